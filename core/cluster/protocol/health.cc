@@ -1,6 +1,7 @@
 #include "core/cluster/protocol/health.h"
 
 #include <algorithm>
+#include <optional>
 
 #include "core/cluster/protocol/cron.h"
 #include "core/cluster/protocol/lease.h"
@@ -26,28 +27,41 @@ bool IsSilent(const Turn& t) {
          !s.rules.bugs.Has(Bug::kSilentClaimantServes);
 }
 
-// The members of a forgotten shard can give their primary a lease or a term. The only sign is that
-// the voters accept its connections after a start, but do not answer.
-bool MayBeForgotten(const Turn& t, bool needs_majority) {
-  const State& s = t.s;
+struct VotersSinceStart {
+  uint32_t heard = 0;    // including this node
+  bool awaited = false;  // one has neither answered nor refused a connection
+};
+
+// Returns nothing if the voters cannot have forgotten this node while it was down.
+std::optional<VotersSinceStart> CountVotersSinceStart(const State& s) {
   if (!s.rules.leases || s.rules.bugs.Has(Bug::kForgottenNodeReturns) || s.restarted == kLongAgo ||
       !s.i_am_voting())
-    return false;
-  if (s.health.ok && (needs_majority || !s.health.voter_accepted)) return false;
-  uint32_t heard = 0;
-  bool awaited = false;
+    return std::nullopt;
+  VotersSinceStart voters;
   for (const NodeKey node : s.peers.order()) {
     if (!s.peers.IsVoting(node)) continue;
     const bool answers = node == s.myself || s.peers.data_received_ms(node) > s.restarted;
-    heard += answers ? 1 : 0;
-    awaited = awaited || (!answers && !s.peers.Refuses(node));
+    voters.heard += answers ? 1 : 0;
+    voters.awaited = voters.awaited || (!answers && !s.peers.Refuses(node));
   }
-  if (needs_majority) return heard < s.quorum() && t.ms - s.restarted <= 2 * s.timeout_ms();
-  return heard == 1 && awaited &&
-         (s.health.voter_accepted || t.ms - s.restarted < kWritableDelayMs);
+  return voters;
+}
+
+// The replicas of a forgotten primary give it a lease, and it takes a node timeout to suspect the
+// voters.
+bool AwaitsFirstQuorum(const Turn& t) {
+  if (t.s.health.ok || t.ms - t.s.restarted > 2 * t.s.timeout_ms()) return false;
+  const std::optional<VotersSinceStart> voters = CountVotersSinceStart(t.s);
+  return voters && voters->heard < t.s.quorum();
 }
 
 }  // namespace
+
+bool MayBeForgotten(const State& s) {
+  if (!s.health.voter_accepted && s.health.safe_to_join) return false;
+  const std::optional<VotersSinceStart> voters = CountVotersSinceStart(s);
+  return voters && voters->heard == 1 && voters->awaited;
+}
 
 void CountVoters(State& s) {
   const PeerTable::Voters& voters = s.peers.voters();
@@ -81,7 +95,8 @@ void UpdateClusterState(Turn& t) {
   if (!s.rules.bugs.Has(Bug::kMinorityServes)) {
     if (isolated && needs_majority) h.minority = t.ms;
     if ((isolated && needs_majority) ||
-        (reason == StateReason::kNone && MayBeForgotten(t, needs_majority)))
+        (reason == StateReason::kNone &&
+         (needs_majority ? AwaitsFirstQuorum(t) : MayBeForgotten(s))))
       reason = StateReason::kMinority;
   }
   const bool ok = reason == StateReason::kNone;

@@ -12,6 +12,9 @@ namespace gossamer {
 inline constexpr int64_t kWritableDelayMs = 2000;
 
 void UpdateClusterState(Turn& t);
+// True for a restarted primary that no voter has answered, although one has accepted a connection
+// or kWritableDelayMs has not passed. That is how voters treat a node whose slots were reassigned.
+bool MayBeForgotten(const State& s);
 // Ends the service of a primary if it has been silent for so long that others may replace it.
 void StopIfSilent(Turn& t);
 // Counts the voting primaries, and the reachable ones among them, into s.health without a verdict.

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "core/cluster/protocol/health.h"
 #include "core/node/member/peer_status.h"
 
 namespace gossamer::server {
@@ -78,6 +79,7 @@ sync_replication::ClusterView GossipView(const State& s, const Routing& routing,
   view.reaches_quorum = 2 * s.peers.voters().reachable > view.voters;
   view.node_timeout = config.cluster.node_timeout;
   view.owns_slots = routing.primary && s.peers.slot_count(s.myself) != 0;
+  view.may_be_forgotten = MayBeForgotten(s);
   view.settled = s.health.safe_to_join;
   view.may_fail_over = !config.cluster.replica_no_failover;
   view.data_check_timeout = config.cluster.data_check_timeout;

@@ -21,6 +21,7 @@ bool Candidate::Step() {
 bool Candidate::IsReady() {
   const Eligibility own = MayLead(facts_);
   if (!own.qualified || facts_.now < next_election_ || IsReplaced()) return false;
+  if (facts_.view.may_be_forgotten) return false;
   // A node that has restarted may have been replaced, and must not depose its successor.
   if (!facts_.view.settled && facts_.record()->primary != facts_.view.myself) return false;
   if (facts_.restart && own.ahead != nullptr) host_.Mark(RarePath::kSyncRestartedBehind);
@@ -94,6 +95,9 @@ bool Candidate::NeedsSuccessor() const {
 }
 
 std::string Candidate::Missing() const {
+  if (facts_.view.may_be_forgotten)
+    return "no other primary has answered on the cluster bus since this node started; they may "
+           "have forgotten it";
   if (IsReplaced()) return "another member has become the primary, and takes this node's slots";
   if (election_ || !facts_.restart) return ExplainElection(facts_);
   return facts_.LacksReplicas()

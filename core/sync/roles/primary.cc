@@ -108,7 +108,13 @@ void Primary::ReviewCommittee() {
   const std::vector<std::string> wanted = choose(/*with_doubtful=*/false);
   nominees_ = choose(/*with_doubtful=*/true);
   nominees_.insert(nominees_.end(), wanted.begin(), wanted.end());
+  wants_seats_since_ = wanted.size() == 1 ? kNever : std::min(wants_seats_since_, facts_.now);
   if (std::optional<std::vector<Holder>> seats = leader_.NextSeats(wanted)) {
+    // A committee of two cannot undo the choice of a node that has died since its last heartbeat.
+    const PeerStates::Peer* const second = facts_.peers.Find(seats->back().node);
+    if (leader_.record().seats.size() == 1 && second != nullptr &&
+        second->asked_at < wants_seats_since_)
+      return;
     Record next = leader_.record();
     next.seats = *std::move(seats);
     Propose(std::move(next));

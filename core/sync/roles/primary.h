@@ -58,6 +58,7 @@ class Primary {
   Leader leader_;
   Instant next_save_;  // after a failure
   std::vector<std::string> nominees_;
+  Instant wants_seats_since_ = kNever;  // other than its own
 };
 
 }  // namespace gossamer::sync_replication

@@ -71,6 +71,7 @@ struct ClusterView {
   Duration data_check_timeout = Seconds(15);
   // If several primaries with this shard ID own slots, one of them other than `primary`.
   std::string other_owner = {};
+  bool may_be_forgotten = false;  // no voter has answered this primary since its start
 };
 
 // Maps each shard whose slots all belong to a running server other than Gossamer to that node's ID.
