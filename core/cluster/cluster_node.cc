@@ -203,7 +203,6 @@ void ClusterNode::OnLinkUp(Now now, LinkId link, const LinkPeer& peer, Effects* 
   if (!s.links.Contains(link)) return;
   const NodeKey node = s.links.peer(link);
   s.peers.ClearMark(node, mark::kRefuses);
-  s.health.voter_accepted = s.health.voter_accepted || s.peers.IsVoting(node);
   // A new link does not restart the clock by which the node is suspected.
   const bool was_pending = s.peers.PingPending(node);
   const MonoMs sent = was_pending ? s.peers.ping_sent_ms(node) : 0;
@@ -243,6 +242,10 @@ void ClusterNode::OnLinkDown(Now now, LinkId link, LinkError error, Effects* out
   t.Event({.type = EventType::kLinkDown,
            .subject = state_.links.peer(link),
            .value = link.inbound() ? 1 : 0});
+  // The kernel also accepts connections for a process that hangs, but does not close them.
+  const bool closed = error == LinkError::kClosed || error == LinkError::kReset;
+  if (closed && !link.inbound() && state_.peers.IsVoting(state_.links.peer(link)))
+    state_.health.voter_accepted = true;
   if (!link.inbound()) NoteLinkEnd(t, state_.links.peer(link), error == LinkError::kRefused);
   ForgetLink(t, link);
 }

@@ -174,6 +174,8 @@ bool TurnAwayForgotten(Turn& t, LinkId link, const Message& message, bool first)
   // their new owner.
   const bool ignored =
       reassigned || (gossamer && fate == SlotsFate::kUnassigned && !Blacklisted(t, name));
+  // See MayBeForgotten.
+  if (ignored && gossamer) FreeLink(t, link);
   // Gossip would lead it to newer nodes, which do not know that it was forgotten.
   if (!ignored && message.type != MessageType::kPong) SendOn(t, link, MakeNotice(t, kNoKey, 0));
   return true;
