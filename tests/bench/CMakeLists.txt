@@ -58,7 +58,7 @@ if(GOSSAMER_BENCH AND GOSSAMER_TESTS)
     COMMAND "${Python3_EXECUTABLE}" "${CMAKE_CURRENT_SOURCE_DIR}/server_bench.py" $<TARGET_FILE:gossamer-server> --rounds 1
       --scale 50000 --standalone --port 21100
     LABELS bench)
-  foreach(row IN ITEMS "eviction;3000;lru, standalone" "pause;20000;^set, BGSAVE" "memory;1000;^100 B")
+  foreach(row IN ITEMS "eviction;3000;lru, standalone" "pause;20000;^set, BGSAVE" "memory;1000;^100 B" "command;10;^hash")
     list(POP_FRONT row name size only)
     gossamer_add_ctest(bench_${name}
       COMMAND "${Python3_EXECUTABLE}" "${CMAKE_CURRENT_SOURCE_DIR}/${name}_bench.py" $<TARGET_FILE:gossamer-server> --size ${size} --only "${only}"

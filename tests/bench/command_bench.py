@@ -7,6 +7,7 @@ above 1.5 and has risen fourfold since the previous size. The exit code is 1 if 
 """
 
 import contextlib
+import pathlib
 import re
 import statistics
 import sys
@@ -45,15 +46,18 @@ def commands_without_row(client: rig.Client) -> set[str]:
 
 
 def cpu_us(client: rig.Client, requests: bytes) -> float:
-    """Includes the freeing that the server has put off."""
-    clock = (~client.pid << 3) | 2  # as clock_getcpuclockid(3) computes it
-    began_ns = time.clock_gettime_ns(clock)
+    """Waits until the server is idle, and so includes the freeing that it has put off."""
+    def read_ns() -> int:
+        # Linux adds the time of a running thread to the clock only when the thread stops.
+        stats = list(pathlib.Path(f"/proc/{client.pid}/task").glob("*/stat"))
+        with contextlib.suppress(OSError):
+            while any(") R " in stat.read_text() for stat in stats):
+                time.sleep(0.0002)
+        return time.clock_gettime_ns((~client.pid << 3) | 2)  # the ID that clock_getcpuclockid(3) computes
+
+    began_ns = read_ns()
     client.discard_replies(requests)
-    ended_ns = time.clock_gettime_ns(clock)
-    while b"\r\nt\r\n" in requests[:200] and "lazyfree_pending_objects:0" not in client("INFO", "memory"):
-        time.sleep(0.002)
-        ended_ns = time.clock_gettime_ns(clock)
-    return (ended_ns - began_ns) / 1000
+    return (read_ns() - began_ns) / 1000
 
 
 def requests_of(client: rig.Client, row: str, size: int) -> bytes | None:
@@ -86,8 +90,6 @@ def measure_storage(client: rig.Client, size: int, total: int) -> list[float | N
     client.discard_replies(b"".join(rig.encode(("RESTORE", i, 0, payload)) for i in range(copies)))
     save_ns, load_ns = (min(cpu_us(client, rig.encode(command.split())) for _ in range(ROUNDS)) * 1000
                         for command in ("SAVE", "DEBUG RELOAD NOSAVE"))
-    while client.info("lazyfree_pending_objects") != "0":
-        time.sleep(0.002)
     used_bytes = int(client.info("used_memory"))
     client("FLUSHALL", "SYNC")
     return [figure / (copies * size) for figure in (used_bytes - int(client.info("used_memory")), save_ns, load_ns)]
