@@ -26,6 +26,7 @@ constexpr DirectiveAlias kAliases[] = {
     {"hash-max-ziplist-entries", "hash-max-listpack-entries"},
     {"hash-max-ziplist-value", "hash-max-listpack-value"},
     {"list-max-ziplist-size", "list-max-listpack-size"},
+    {"lua-enable-deprecated-api", "lua-enable-insecure-api"},
     {"lua-time-limit", "busy-reply-threshold"},
     {"masterauth", "primaryauth"},
     {"masteruser", "primaryuser"},

@@ -208,7 +208,7 @@ void FieldTable::PutText(std::optional<Place> old, std::string_view name, std::s
                          Expiry expiry) {
   const size_t longest = std::max(name.size(), value.size());
   if (large_ == nullptr) {
-    if (Fits(!old, longest) && !expiry.exists()) {
+    if (Fits(!old, longest) && packed_.bytes() <= kMaxLongBlockBytes && !expiry.exists()) {
       const std::array<CodedText, 2> field = {CodedText(name), CodedText(value)};
       const size_t place = old.value_or(packed_.end());
       const size_t each = texts();

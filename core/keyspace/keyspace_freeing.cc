@@ -16,11 +16,13 @@ bool IsScheduled(const Entry& entry) {
          static_cast<const FieldTable*>(CollectionOf(entry))->scheduled().exists();
 }
 
-void Dispose(std::unique_ptr<Collection> collection, CollectionHome* home) {
+bool IsFreedLater(const Collection& collection) {
   constexpr size_t kMaxBytesAtOnce = size_t{1} << 20;
-  if (collection->size() > kFreedAtOnce || collection->memory_bytes() > kMaxBytesAtOnce) {
-    home->unfreed.push_back({std::move(collection), 0});
-  }
+  return collection.size() > kFreedAtOnce || collection.memory_bytes() > kMaxBytesAtOnce;
+}
+
+void Dispose(std::unique_ptr<Collection> collection, CollectionHome* home) {
+  if (IsFreedLater(*collection)) home->unfreed.push_back({std::move(collection), 0});
 }
 
 }  // namespace
@@ -46,7 +48,7 @@ void Keyspace::LimitGarbage() {
 }
 
 void Keyspace::Free(Database* database, Entry* entry) {
-  if (entry->type() != ValueType::kString) LimitGarbage();
+  if (entry->type() != ValueType::kString && IsFreedLater(*CollectionOf(*entry))) LimitGarbage();
   if (entry->type() == ValueType::kHash) Schedule(database, *entry, {});
   FreeUnscheduled(entry);
 }

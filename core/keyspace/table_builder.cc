@@ -143,8 +143,8 @@ bool TableBuilder::Pack(Texts texts, FieldTable* table) {
     longest = std::max(longest, texts[i].size());
     bytes += texts[i].size();
   }
-  const bool fits = longest <= FieldTable::kMaxPackedBytes ||
-                    (table->FitsAsLong(longest) && bytes <= FieldTable::kMaxLongBlockBytes);
+  const bool fits =
+      bytes <= FieldTable::kMaxLongBlockBytes && table->Fits(/*is_new=*/false, longest);
   if (!fits || !AreDistinct(texts, step, table->home_.seed)) return false;
   table->packed_.Replace(
       &table->home_.slab, PackedTexts::begin(), PackedTexts::begin(), 0,

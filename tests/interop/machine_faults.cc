@@ -3,7 +3,11 @@
 #include <dlfcn.h>
 #include <fcntl.h>
 #include <netdb.h>
+#include <pthread.h>
+#include <sys/epoll.h>
 #include <sys/mman.h>
+#include <sys/socket.h>
+#include <sys/stat.h>
 #include <unistd.h>
 
 #include <atomic>
@@ -21,6 +25,11 @@ struct Faults {
   std::atomic<int64_t> stalled_syncs;
   std::atomic<int64_t> writeback_fails;
   std::atomic<int64_t> writebacks;
+  std::atomic<int64_t> threads_fail;
+  std::atomic<int64_t> directory_syncs_fail;
+  // The errno of the next call.
+  std::atomic<int64_t> accept_error;
+  std::atomic<int64_t> watch_error;
 };
 
 Faults& SharedFaults() {
@@ -40,6 +49,11 @@ Function* Original(const char* name) {
   return reinterpret_cast<Function*>(::dlsym(RTLD_NEXT, name));
 }
 
+int FailWith(int64_t error) {
+  errno = static_cast<int>(error);
+  return -1;
+}
+
 }  // namespace
 
 // The names are those of the C library.
@@ -57,6 +71,32 @@ int fdatasync(int descriptor) {
   if (SharedFaults().disk_stalls != 0) ++SharedFaults().stalled_syncs;
   while (SharedFaults().disk_stalls != 0) ::usleep(1000);
   return Original<int(int)>("fdatasync")(descriptor);
+}
+
+int fsync(int descriptor) {
+  struct stat file {};
+  if (SharedFaults().directory_syncs_fail != 0 && ::fstat(descriptor, &file) == 0 &&
+      S_ISDIR(file.st_mode))
+    return FailWith(EINVAL);
+  return Original<int(int)>("fsync")(descriptor);
+}
+
+int pthread_create(pthread_t* thread, const pthread_attr_t* attributes, void* (*run)(void*),
+                   void* argument) noexcept {
+  if (SharedFaults().threads_fail != 0) return EAGAIN;
+  return Original<int(pthread_t*, const pthread_attr_t*, void* (*)(void*), void*)>(
+      "pthread_create")(thread, attributes, run, argument);
+}
+
+int accept4(int listener, sockaddr* address, socklen_t* size, int flags) {
+  if (const int64_t error = SharedFaults().accept_error.exchange(0)) return FailWith(error);
+  return Original<int(int, sockaddr*, socklen_t*, int)>("accept4")(listener, address, size, flags);
+}
+
+int epoll_ctl(int epoll, int operation, int descriptor, epoll_event* event) noexcept {
+  static const auto kOriginal = Original<int(int, int, int, epoll_event*)>("epoll_ctl");
+  const int64_t error = operation == EPOLL_CTL_ADD ? SharedFaults().watch_error.exchange(0) : 0;
+  return error != 0 ? FailWith(error) : kOriginal(epoll, operation, descriptor, event);
 }
 
 int sync_file_range(int /*descriptor*/, off64_t /*offset*/, off64_t /*bytes*/, unsigned /*flags*/) {

@@ -1,15 +1,18 @@
 #!/usr/bin/env python3
-"""The server as a process: what the process list shows of it, and the report after a stack overflow.
+"""The server as a process: what the process list shows of it, its files, refused resources, renamed commands and crashes.
 
 usage: process_test.py <gossamer-server> <gossamer-sim> [unittest arguments]
 """
 
+import errno
 import pathlib
 import re
 import signal
 import subprocess
+import sys
 
 import case
+from machine_faults import faulty_machine
 from servers import PATIENCE, Client, Reply, free_ports, until
 
 SOURCES = pathlib.Path(case.HERE).parents[1] / "tools/gossamer_server"
@@ -25,6 +28,11 @@ class Process(case.Case):
         self.addCleanup(self.process.wait)
         self.addCleanup(self.process.kill)
         return self.connect(starts=1)
+
+    def tearDown(self):
+        # The servers must be gone before their directory is removed.
+        self.doCleanups()
+        super().tearDown()
 
     def connect(self, starts):
         def ready():
@@ -78,6 +86,113 @@ class ProcessList(Process):
         self.assertRaisesRegex(Reply, "WRONGPASS", client, "AUTH", "******")
         self.assertEqual(client("AUTH", "secret"), "OK")
         self.assert_shown(*arguments, "******")
+
+
+class Files(Process):
+    def contents(self):
+        return {file: file.read_bytes() for file in pathlib.Path(self.directory).rglob("*") if file.is_file() and file.suffix != ".log"}
+
+    def test_a_second_server_is_refused_before_it_repairs_the_append_only_file(self):
+        self.start("--appendonly", "yes")("SET", "key", 1)
+        with open(next(pathlib.Path(self.directory).rglob("*.incr.aof")), "ab") as file:
+            file.write(b"*3\r\n$3\r\nSE")
+        before = self.contents()
+        second = subprocess.run([case.programs["server"], "--appendonly", "yes", *self.common, "--port", str(free_ports(1)[0])],
+                                cwd=self.directory, capture_output=True, text=True, timeout=PATIENCE, check=False)
+        self.assertEqual(second.returncode, 5)
+        self.assertIn("in use by another server", second.stderr)
+        self.assertRaisesRegex(Reply, "in use by another server", self.start(), "CONFIG", "SET", "appendonly", "yes")
+        self.assertEqual(self.contents(), before)
+        self.assertEqual(self.start("--appendonly", "yes", "--appendfilename", "other.aof")("DBSIZE"), 0)
+
+    def test_new_files_follow_the_umask(self):
+        self.start("--appendonly", "yes", before=["sh", "-c", 'umask 077 && exec "$@"', "sh"])("SAVE")
+        self.assertEqual({file.stat().st_mode & 0o777 for file in self.contents()}, {0o600})
+
+    def test_a_standalone_server_reserves_no_descriptors_for_a_bus(self):
+        client = self.start(before=["sh", "-c", 'ulimit -n 1000 && exec "$@"', "sh"])
+        self.assertEqual(client("CONFIG", "GET", "maxclients")[1], "968")
+
+
+class RefusedResources(Process):
+    def setUp(self):
+        super().setUp()
+        self.faults, environment = faulty_machine(self.directory)
+        self.client = self.start(before=["env", *(f"{name}={value}" for name, value in environment.items())])
+        self.client("SET", "key", "value")
+
+    def test_a_save_needs_neither_a_thread_nor_a_sync_of_the_directory(self):
+        self.faults.threads_fail = self.faults.directory_syncs_fail = 1
+        self.assertRaisesRegex(Reply, "cannot start a thread", self.client, "CONFIG", "SET", "io-threads", 2)
+        self.client("BGSAVE")
+        until(lambda: "rdb_changes_since_last_save:0" in self.client("INFO"), "the save")
+        self.assertEqual(self.start()("GET", "key"), "value")
+
+    def test_an_error_of_one_connection_does_not_strand_the_next(self):
+        for self.faults.accept_error in (errno.ECONNABORTED, errno.EINTR, errno.EPROTO):
+            self.assertEqual(self.connect(starts=1)("GET", "key"), "value")
+
+    def test_a_client_that_cannot_be_watched_is_closed(self):
+        self.faults.watch_error = errno.ENOSPC
+        self.assertRaises(ConnectionError, self.connect(starts=1), "PING")
+        self.assertEqual(self.connect(starts=1)("PING"), "PONG")
+
+
+class RenamedCommands(Process):
+    def setUp(self):
+        super().setUp()
+        options = ["--hash-seed", "same", "--enable-debug-command", "yes", "--slowlog-log-slower-than", "0"]
+        self.usual = self.start(*options)
+        self.usual_port = self.port
+        names = [name for name in self.usual("COMMAND", "LIST") if "|" not in name]
+        self.options = [*options, "--appendonly", "yes", *(part for name in names for part in ("--rename-command", name, "my-" + name))]
+        self.client = self.start(*self.options)
+
+    def renamed(self, name, *arguments):
+        return self.client("my-" + name, *arguments)
+
+    def test_every_data_command_replies_and_is_replayed_as_under_its_own_name(self):
+        sys.path.append(str(pathlib.Path(case.HERE).parent / "bench"))
+        from command_rows import FAMILIES
+        varying = re.compile(r"RAND|SPOP|TTL|TIME|XINFO|XPENDING|XADD")
+        for family in FAMILIES.values():
+            self.usual("FLUSHALL")
+            self.renamed("FLUSHALL")
+            script = f"for i = 1, 10 do {family.add} end"
+            self.usual("EVAL", script, 0)
+            self.renamed("EVAL", script.replace("call('", "call('my-"), 0)
+            for command in re.split(r"[|;]", family.rows.replace("@", "10").replace("%", "5")):
+                replies = [send(*command.split()) for send in (self.usual, self.renamed)]
+                self.assertEqual(*(map(type, replies) if varying.search(command) else replies), command)
+            digest = self.renamed("DEBUG", "DIGEST")
+            self.process.kill()
+            self.process.wait()
+            self.client = self.start(*self.options)
+            self.assertEqual(self.renamed("DEBUG", "DIGEST"), digest)
+
+    def test_commands_that_share_an_implementation_stay_apart(self):
+        self.assertEqual(self.renamed("SAVE"), "OK")
+        self.assertEqual(self.renamed("BGSAVE"), "Background saving started")
+        self.assertIn("append only", self.renamed("BGREWRITEAOF"))
+        self.assertEqual(self.renamed("REPLCONF", "listening-port", 1), "OK")
+        self.assertRaisesRegex(Reply, "requires connected replicas", self.renamed, "FAILOVER")
+        for name in ("REPLICAOF", "SLAVEOF"):
+            self.assertEqual(self.renamed(name, "127.0.0.1", self.usual_port), "OK")
+            self.assertEqual(self.renamed(name, "NO", "ONE"), "OK")
+
+    def test_secrets_stay_hidden(self):
+        self.assertNotIn("my-", str(self.renamed("CONFIG", "GET", "*")))
+        for name in ("dir", "dbfilename", "lua-enable-insecure-api", "lua-enable-deprecated-api"):
+            self.assertRaisesRegex(Reply, "protected config", self.renamed, "CONFIG", "SET", name, "yes")
+        monitor = self.connect(starts=1)
+        monitor("my-MONITOR")
+        for name in ("primaryuser", "masteruser", "primaryauth", "masterauth", "tls-key-file-pass", "tls-client-key-file-pass"):
+            self.renamed("CONFIG", "SET", name, "secret")
+        self.renamed("ACL", "SETUSER", "ann", "on", ">secret", "+@all", "~*")
+        self.renamed("HELLO", 2, "SETNAME", "auth", "AUTH", "ann", "secret")
+        self.assertRegex(monitor("my-PING"), r'"AUTH" "\(redacted\)" "\(redacted\)"$')
+        self.renamed("MIGRATE", "127.0.0.1", self.usual_port, "missing", 0, 1, "AUTH", "secret")
+        self.assertNotIn("secret", str(self.renamed("SLOWLOG", "GET", -1)))
 
 
 class StackOverflow(Process):

@@ -15,8 +15,9 @@ namespace {
 
 // Says whether the command can occur in a replication stream or an append-only file.
 bool IsPropagated(const Command& command) {
-  constexpr std::array<std::string_view, 9> kNames = {
-      "pfcount", "select", "multi", "exec", "ping", "publish", "spublish", "function", "cluster"};
+  constexpr std::array<std::string_view, 10> kNames = {"pfcount", "select",  "multi",    "exec",
+                                                       "ping",    "publish", "spublish", "function",
+                                                       "cluster", "xgroup"};
   return command.Has(CommandFlag::kWrite) || std::ranges::count(kNames, command.name) != 0;
 }
 

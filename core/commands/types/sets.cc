@@ -197,6 +197,16 @@ std::unique_ptr<FieldTable> Combine(const Keyspace& keys, Operation operation,
     SubtractSets(sets, result.get());
     return result;
   }
+  // Packed sets have the same order on every node. Their union keeps it, since SORT can store it.
+  if (operation == Operation::kUnion && std::ranges::all_of(sets, [](const FieldTable* set) {
+        return set == nullptr || set->packed();
+      })) {
+    for (const FieldTable* set : sets) {
+      if (set != nullptr)
+        set->ForEach([&result](const Field& member) { result->Put(member.name.view(), ""); });
+    }
+    return result;
+  }
   const auto [smallest, largest] = std::ranges::minmax(sets, {}, SizeOf);
   TableBuilder builder(result.get(), SizeOf(operation == Operation::kUnion ? largest : smallest));
   if (operation == Operation::kIntersection) {

@@ -127,9 +127,13 @@ std::optional<std::vector<std::string>> ReadElements(Call& call, Options* option
   } else if (type == ValueType::kSortedSet) {
     read(static_cast<const SortedTable&>(value), add_member);
   } else {
+    const auto& set = static_cast<const FieldTable&>(value);
     size_t seen = 0;
-    static_cast<const FieldTable&>(value).ForEachWhile(
+    set.ForEachWhile(
         [&](const Field& member) { return seen++ < page.begin || add_member(member); });
+    // Members with equal weights keep this order, and that of the hashes differs between nodes.
+    if (options->store && options->by && options->by_text && !set.packed())
+      std::ranges::sort(elements);
   }
   return elements;
 }

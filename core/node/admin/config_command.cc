@@ -13,6 +13,7 @@
 #include "core/config/directives.h"
 #include "core/config/user_directives.h"
 #include "core/node/admin/host_commands.h"
+#include "core/storage/aof_files.h"
 
 namespace gossamer::server {
 
@@ -86,8 +87,9 @@ void RefuseSet(Call& call, const std::string& name, const std::string& why) {
 
 // Says whether a client could use the directive to overwrite any file of the server's user, or to
 // weaken the sandbox of scripts.
-bool IsProtected(std::string_view name) {
-  return name == "dir" || name == "dbfilename" || CanonicalName(name) == "lua-enable-insecure-api";
+bool IsProtected(std::string_view name, std::string_view value) {
+  return name == "dir" || name == "dbfilename" ||
+         (CanonicalName(name) == "lua-enable-insecure-api" && !IsWord(value, "no"));
 }
 
 // Tools that write back what CONFIG GET * showed leave out what Valkey cannot set. They do not know
@@ -144,9 +146,9 @@ bool HostCommands::ReadSettings(Call& call, ServerConfig* next, std::set<std::st
     absl::Status applied;
     if (!IsSettable(name)) {
       applied = absl::InvalidArgumentError("can't set immutable config");
-    } else if (IsProtected(name) && !Admits(config_.protected_access, call.session.local)) {
+    } else if (IsProtected(name, value) && !Admits(config_.protected_access, call.session.local)) {
       applied = absl::PermissionDeniedError("can't set protected config");
-    } else if (IsProtected(name) && call.data.loading) {
+    } else if (IsProtected(name, value) && call.data.loading) {
       return Reject(call, kLoadingError);
     } else if (!seen->insert(std::string(CanonicalName(name))).second) {
       applied = absl::InvalidArgumentError("duplicate parameter");
@@ -178,6 +180,12 @@ void HostCommands::ConfigSet(Call& call) {
     const char* const port = next.port != config_.port ? "port" : "tls-port";
     const bool unbound = next.bind.empty() && seen.contains("bind");
     return RefuseSet(call, unbound ? "bind" : port, std::string(whole.message()));
+  }
+  // The first rewrite would be retried until the owner of the files stops, and then replace them.
+  if (next.append_only && !config_.append_only) {
+    const absl::Status own = AofFiles(next, &env_.disk).Read();
+    if (absl::IsFailedPrecondition(own))
+      return RefuseSet(call, "appendonly", std::string(own.message()));
   }
   if (const std::optional<ConfigRefusal> refused = env_.process.PrepareConfig(next, seen)) {
     return RefuseSet(call, refused->directive, refused->why);

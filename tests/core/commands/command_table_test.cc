@@ -8,6 +8,7 @@
 #include <set>
 
 #include "core/base/strings.h"
+#include "core/commands/table/command_syntax.h"
 #include "nlohmann/json.hpp"
 #include "tests/core/commands/command_rig.h"
 
@@ -150,6 +151,27 @@ TEST(CommandTable, ARenamedCommandLosesItsOriginalName) {
   EXPECT_EQ(rig("FeTcH a"), "\"1\"");
   EXPECT_EQ(rig("GET a"), "ERR unknown command 'GET', with args beginning with: 'a' ");
   EXPECT_EQ(rig("KEYS *"), "ERR unknown command 'KEYS', with args beginning with: '*' ");
+}
+
+int FewestArguments(const ArgumentSyntax& syntax) {
+  if (syntax.optional) return 0;
+  int count = syntax.parts.empty() && syntax.type != "pure-token" ? 1 : 0;
+  if (syntax.type == "oneof") count = INT16_MAX;
+  for (const ArgumentSyntax& part : syntax.parts)
+    count = syntax.type == "oneof" ? std::min(count, FewestArguments(part))
+                                   : count + FewestArguments(part);
+  return count + (syntax.token.empty() ? 0 : 1);
+}
+
+TEST(CommandSyntaxTest, AgreesWithTheArityOfEveryCommand) {
+  const CommandRig r;
+  for (const Command& command : r.data.commands.rows()) {
+    if (command.container || command.run == nullptr) continue;
+    const int fewest =
+        (IsSubcommand(command) ? 2 : 1) +
+        FewestArguments({.name = "", .type = "pure-token", .parts = ArgumentsOf(command)});
+    EXPECT_TRUE(command.Fits(static_cast<size_t>(fewest))) << command.name << ": " << fewest;
+  }
 }
 
 }  // namespace

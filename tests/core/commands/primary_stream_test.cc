@@ -199,5 +199,15 @@ TEST(PrimaryStreamTest, APromotedReplicaDropsASlotThatLeftDuringItsFullSync) {
   EXPECT_EQ(rig("KEYS *"), "[\"own\"]");
 }
 
+TEST(FirstSyncTest, AnEmptyReplicaServesNoReadButObeysOperators) {
+  CommandRig r;
+  r.data.replica = true;
+  EXPECT_EQ(r("GET key"), "nil");
+  r.data.primary.state = "sync";
+  for (const char* read : {"GET key", "PING", "DBSIZE"})
+    EXPECT_TRUE(r(read).starts_with("LOADING"));
+  EXPECT_EQ(r("REPLICAOF NO ONE"), "REPLICATION");
+}
+
 }  // namespace
 }  // namespace gossamer

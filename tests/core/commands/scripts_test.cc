@@ -289,5 +289,14 @@ TEST(Functions, CanBeDumpedAndRestored) {
                   .starts_with("ERR failed loading functions payload"));
 }
 
+TEST(ReadOnlyTablesTest, RawAccessSeesTheirContents) {
+  CommandRig r;
+  EXPECT_EQ(
+      r.Run({"EVAL",
+             "return {type(rawget(_G, 'KEYS')), type(rawget(_G, 'none')), type((next(math)))}",
+             "0"}),
+      R"(["table", "nil", "string"])");
+}
+
 }  // namespace
 }  // namespace gossamer

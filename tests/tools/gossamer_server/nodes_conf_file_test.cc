@@ -73,7 +73,7 @@ TEST_F(NodesConfFileTest, SavesOnItsOwnThreadAndTellsOfFailures) {
   NodesConfFile file;
   ASSERT_TRUE(file.Open(path_).ok());
   std::promise<std::string> done;
-  file.Start([&done](std::string error) { done.set_value(std::move(error)); });
+  ASSERT_TRUE(file.Start([&done](std::string error) { done.set_value(std::move(error)); }).ok());
   file.Save(kConf, true);
   EXPECT_EQ(done.get_future().get(), "");
   EXPECT_EQ(Content(), kConf);

@@ -1,0 +1,106 @@
+// The shortcuts that make commands cheap give the results of the plain way.
+#include <gtest/gtest.h>
+
+#include <algorithm>
+#include <bit>
+#include <memory>
+#include <string>
+
+#include "core/commands/util/byte_loops.h"
+#include "core/commands/util/hyperloglog.h"
+#include "tests/core/commands/command_rig.h"
+
+namespace gossamer {
+namespace {
+
+TEST(CostTest, ByteLoopsAgreeOnEveryInstructionSet) {
+  Rng rng(1, "bytes");
+  for (const Instructions with : {Instructions::kBaseline, BestInstructions()}) {
+    std::string a;
+    std::string b;
+    std::string results[5];  // by ByteOperation
+    uint64_t bits = 0;
+    for (size_t size = 0; size < 400; ++size) {
+      ASSERT_EQ(CountSetBits(a, with), bits);
+      ASSERT_EQ(CountLeading(std::string(size, '\xff') + "x" + a, '\xff', with), size);
+      const auto x = static_cast<uint8_t>(rng.Below(256));
+      const auto y = static_cast<uint8_t>(rng.Below(256));
+      const int next[] = {x & y, x | y, x ^ y, ~y, std::max(x, y)};
+      for (size_t i = 0; i < std::size(results); ++i) {
+        std::string target = a;
+        CombineBytes(static_cast<ByteOperation>(i), b, target.data(), with);
+        ASSERT_EQ(target, results[i]);
+        results[i] += static_cast<char>(next[i]);
+      }
+      a += static_cast<char>(x);
+      b += static_cast<char>(y);
+      bits += static_cast<uint64_t>(std::popcount(x));
+    }
+  }
+}
+
+TEST(CostTest, DenseRegistersAreTheSameInBulk) {
+  Rng rng(1, "registers");
+  const auto written = std::make_unique<Registers>();
+  for (uint8_t& value : *written) value = static_cast<uint8_t>(rng.Below(64));
+  std::string dense = ToDense(EmptyHll()).value_or("");
+  SetDenseRegisters(dense, *written);
+  for (uint32_t i = 0; i < kRegisters; ++i) ASSERT_EQ(DenseRegister(dense, i), (*written)[i]);
+  const auto read = std::make_unique<Registers>();
+  ASSERT_TRUE(MergeRegisters(dense, read.get()));
+  EXPECT_EQ(*read, *written);
+}
+
+TEST(CostTest, GarbageDoesNotPileUpBetweenTurns) {
+  for (const char* removal : {"PING", "UNLINK copy", "FLUSHDB ASYNC"}) {
+    CommandRig r;
+    for (int i = 0; i < 2000; ++i)
+      r.Run({"SADD", "set", std::string(400, 'x') + std::to_string(i)});
+    for (int i = 0; i < 30; ++i) {
+      r("SELECT 0");
+      r("COPY set copy DB 1 REPLACE");
+      r("SELECT 1");
+      r(removal);
+    }
+    EXPECT_LT(r.data.keys.slab().allocated_bytes(), size_t{8} << 20) << removal;
+  }
+}
+
+TEST(CostTest, DeletingLargeKeysInARowStaysLazy) {
+  CommandRig r;
+  for (int i = 0; i < 2000; ++i) r.Run({"RPUSH", "a", std::string(4000, 'x')});
+  r("COPY a b");
+  r("UNLINK a b");
+  EXPECT_EQ(r.data.keys.unfreed(), 2U);
+}
+
+TEST(CostTest, AScanWithAHashTagEndsAfterItsSlot) {
+  CommandRig r({.by_slot = true});
+  for (int i = 0; i < 500; ++i) r("SET k" + std::to_string(i) + " 1");
+  r("SET {user}a 1");
+  EXPECT_EQ(r("SCAN 0 MATCH {user}*"), R"(["0", ["{user}a"]])");
+  EXPECT_EQ(r("KEYS {user}?"), R"(["{user}a"])");
+}
+
+TEST(CostTest, AStoredSortOfAUnionIsTheSameWithEveryHashSeed) {
+  const auto stored = [](uint64_t seed, int members) {
+    CommandRig r({.by_slot = false, .seed = seed});
+    for (int i = 0; i < members; ++i) r("SADD s m" + std::to_string(i));
+    r("SUNIONSTORE u s s");
+    r("SORT u BY w* ALPHA STORE l");
+    return r("LRANGE l 0 -1");
+  };
+  for (const int members : {12, 300}) EXPECT_EQ(stored(1, members), stored(2, members));
+}
+
+TEST(CostTest, SortReadsAndOrdersOnlyThePage) {
+  CommandRig r;
+  r("RPUSH l 3 10 2 prefix-b prefix-a");
+  EXPECT_EQ(r("SORT l BY nosort LIMIT 1 2"), R"(["10", "2"])");
+  EXPECT_EQ(r("SORT l BY nosort DESC LIMIT 3 9"), R"(["10", "3"])");
+  EXPECT_EQ(r("SORT l BY nosort DESC LIMIT 5 1"), "[]");
+  EXPECT_EQ(r("SORT l ALPHA LIMIT 2 2"), R"(["3", "prefix-a"])");
+}
+
+}  // namespace
+}  // namespace gossamer
