@@ -294,7 +294,7 @@ CommandReply SetSlotCommand(CommandCall& call) {
 
 namespace {
 
-// Any claim wins these slots of this node, whatever its epoch, and no others.
+// A claim with this node's own epoch wins these slots of it, and no others.
 CommandReply YieldSlotsCommand(CommandCall& call, SlotSet slots) {
   State& s = call.t.s;
   const SlotSet& mine = s.peers.facts(s.myself).slots->set();

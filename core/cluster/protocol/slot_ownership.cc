@@ -111,6 +111,9 @@ void CollectGains(Turn& t, NodeKey sender, Epoch epoch, const SlotSet& claimed, 
   others -= owned;
   result->gained = others;
   result->gained &= s.slots.not_claiming();
+  // See SYNCSLOTS YIELD. A sender with a lower epoch yields too, and nobody would keep the slots.
+  if (const PeerFacts& own = s.peers.facts(s.myself); s.rules.leases && epoch < own.config_epoch)
+    result->gained -= own.slots->set();
   s.slots.ForEachOwner(others, [&](SlotRange range, NodeKey owner) {
     const bool newer = !owner.valid() || s.peers.facts(owner).config_epoch < epoch ||
                        (ties.holds_term && YieldsToTerm(s, owner, sender, epoch)) ||

@@ -182,7 +182,7 @@ void SlotHandover::EndExports() {
   }
 }
 
-// This needs no term: a replaced primary may have an epoch that the target's does not beat.
+// This needs no term: a replaced primary may have the target's epoch, and can take no other.
 void SlotHandover::YieldGivenSlots() {
   const Routing& routing = *data_.routing;
   const Record* const record = participant_.record();
@@ -196,7 +196,8 @@ void SlotHandover::YieldGivenSlots() {
       if (routing.owner[slot] == routing.myself && !added_.test(slot)) slots.set(slot);
     });
   }
-  if (!std::exchange(yields_, !slots.empty()) && !yields_) return;
+  // The command publishes a new routing, so it must not be repeated for that alone.
+  if (std::exchange(yielded_, slots) == slots) return;
   ClusterCommand command;
   command.words = {"SYNCSLOTS", "YIELD", participant_.view().myself};
   AppendSlotRanges(slots, &command.words);

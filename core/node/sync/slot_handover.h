@@ -75,7 +75,7 @@ class SlotHandover {
   std::optional<std::tuple<uint64_t, uint64_t, bool>> published_;
   // The routing, term and version from which the member last learned which slots it yields.
   std::tuple<std::shared_ptr<const Routing>, uint64_t, uint64_t> yielded_for_;
-  bool yields_ = false;
+  SlotSet yielded_;
   bool deletes_ = false;
   std::shared_ptr<const Routing> claimed_in_;  // the routing in which nothing is left to claim
   Instant next_claim_;
