@@ -20,12 +20,19 @@ class LossPolicy {
   // Says whether `no_lost_write` and the strict form of `linearizable` are in force.
   bool strict() const { return strict_; }
 
-  // For these two: a value that a client had seen by `seen_at` is missing at `missed_at`.
-  std::string_view MayLose(Slot slot, Instant seen_at, Instant missed_at) const {
+  // For `kept_writes` in a synchronous shard.
+  std::string_view MayLoseCommitted(Slot slot, Instant seen_at, Instant missed_at) const {
     using enum Hazard;
     return hazards_.ForSlot(
         {kAcceptedLoss, kSyncDisabled, kManualSlots, kCorruptMessage, kRestoredAlone}, slot,
         seen_at, missed_at);
+  }
+
+  // For `no_lost_write` and the strict form, which can also be expected of asynchronous shards: a
+  // value that a client had seen by `seen_at` is missing at `missed_at`.
+  std::string_view MayLose(Slot slot, Instant seen_at, Instant missed_at) const {
+    const std::string_view reason = MayLoseCommitted(slot, seen_at, missed_at);
+    return reason.empty() ? hazards_.ForSlot({Hazard::kReset}, slot, seen_at, missed_at) : reason;
   }
 
   // For the weak form: the slot may have changed its shard without its keys.

@@ -91,8 +91,8 @@ std::vector<size_t> LossRules::Situation(const WriteHistory::Write& write, Obser
 }
 
 Ruling LossRules::OnMissingSynchronous(const WriteHistory::Write& write, Observation first) const {
-  return {ReasonOrNull(
-              LossPolicy(&hazards_, /*strict=*/true).MayLose(write.slot, write.run_at, first.at)),
+  return {ReasonOrNull(LossPolicy(&hazards_, /*strict=*/true)
+                           .MayLoseCommitted(write.slot, write.run_at, first.at)),
           first, "with synchronous replication"};
 }
 
