@@ -222,7 +222,7 @@ class Files(case.Case):
         server("EXEC")
         until(lambda: persistence(server)["aof_rewrites"] != "0", "a rewrite")
         self.assertLess(int(persistence(server)["aof_current_size"]), 20000)
-        until(lambda: len(os.listdir(f"{server.directory}/appendonlydir")) == 3, "old files to go")
+        until(lambda: sum(name[0] != "." for name in os.listdir(f"{server.directory}/appendonlydir")) == 3, "old files to go")
 
     def test_a_wrong_manifest_is_named(self):
         server = self.fleet.ours(**ALONE)

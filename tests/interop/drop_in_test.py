@@ -160,7 +160,7 @@ class Process(DropIn):
     def test_maxclients_cannot_exceed_the_descriptors(self):
         self.launch("-c", 'ulimit -n 256 && exec "$@"', "-", case.programs["server"], "--defaults", "valkey", "--port", self.port,
                     program="sh")
-        self.assertRaisesRegex(Reply, "try with 128", self.connect(), "CONFIG", "SET", "maxclients", 5000)
+        self.assertRaisesRegex(Reply, "try with 224", self.connect(), "CONFIG", "SET", "maxclients", 5000)
 
     def test_deleted_keys_give_their_memory_back(self):
         server = self.fleet.ours(cluster_enabled="no")

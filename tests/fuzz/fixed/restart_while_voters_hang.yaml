@@ -1,4 +1,3 @@
-# yaml-language-server: $schema=../../tools/schema/scenario.schema.json
 # The kernel of a paused voter accepts connections, which must not look as if the voter had
 # forgotten the node that restarts.
 version: 1
