@@ -271,7 +271,8 @@ class SyntaxReader {
   static ArgumentSyntax Join(std::string_view type, std::vector<ArgumentSyntax> parts) {
     GOSSAMER_CHECK(!parts.empty());
     if (parts.size() == 1) return std::move(parts.front());
-    return {.name = parts.front().name, .type = type, .parts = std::move(parts)};
+    const auto name = parts.front().name;
+    return {.name = name, .type = type, .parts = std::move(parts)};
   }
 
   bool Take(std::string_view text) {

@@ -5,6 +5,7 @@
 
 #include "absl/strings/str_cat.h"
 #include "sim/check/common/disturbance.h"
+#include "sim/judge/hazard_log.h"
 
 namespace gossamer::sim {
 namespace {
