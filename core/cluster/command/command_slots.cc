@@ -295,7 +295,7 @@ CommandReply SetSlotCommand(CommandCall& call) {
 namespace {
 
 // A claim with this node's own epoch wins these slots of it, and no others.
-CommandReply YieldSlotsCommand(CommandCall& call, SlotSet slots) {
+CommandReply YieldOwnSlots(CommandCall& call, SlotSet slots) {
   State& s = call.t.s;
   const SlotSet& mine = s.peers.facts(s.myself).slots->set();
   slots &= mine;
@@ -306,7 +306,7 @@ CommandReply YieldSlotsCommand(CommandCall& call, SlotSet slots) {
 
 // DEVIATION: Valkey keeps its epoch if that is the highest. With a new one the claim is on disk
 // before the source hears of it and deletes its keys.
-CommandReply TakeSlotsCommand(CommandCall& call, const SlotSet& slots) {
+CommandReply ClaimImportedSlots(CommandCall& call, const SlotSet& slots) {
   State& s = call.t.s;
   const NodeKey source = FindLastingNode(s, call.word(2));
   if (!source.valid()) return UnknownNode(call.word(2));
@@ -324,7 +324,9 @@ CommandReply TakeSlotsCommand(CommandCall& call, const SlotSet& slots) {
   return CommandReply::Ok();
 }
 
-CommandReply MoveSlotsCommand(CommandCall& call) {
+}  // namespace
+
+CommandReply TakeSlotsCommand(CommandCall& call) {
   const bool takes = call.Is(1, "take");
   if (!(takes || call.Is(1, "yield")) || call.size() % 2 == 0) return NoDataPlane(call);
   SlotSet slots;
@@ -335,14 +337,12 @@ CommandReply MoveSlotsCommand(CommandCall& call) {
     if (!read || range.first > range.last) return BadSlot();
     slots.SetRange(range);
   }
-  return takes ? TakeSlotsCommand(call, slots) : YieldSlotsCommand(call, slots);
+  return takes ? ClaimImportedSlots(call, slots) : YieldOwnSlots(call, slots);
 }
-
-}  // namespace
 
 CommandReply SyncSlotsCommand(CommandCall& call) {
   const bool grants = call.Is(1, "grant");
-  if (!grants && !call.Is(1, "inquire") && !call.Is(1, "outbid")) return MoveSlotsCommand(call);
+  if (!grants && !call.Is(1, "inquire") && !call.Is(1, "outbid")) return TakeSlotsCommand(call);
   const NodeKey target = FindLastingNode(call.t.s, call.word(2));
   if (!target.valid()) return UnknownNode(call.word(2));
   if (grants) return PrepareGrant(call.t, target);

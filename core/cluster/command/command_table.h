@@ -94,6 +94,8 @@ CommandReply SaveConfigCommand(CommandCall& call);
 // - INQUIRE|OUTBID <target>: the two steps by which a source voids a claim that has not arrived.
 // - GRANT <target>: a source expects a claim.
 CommandReply SyncSlotsCommand(CommandCall& call);
+// The part of SyncSlotsCommand that runs TAKE and YIELD.
+CommandReply TakeSlotsCommand(CommandCall& call);
 // Refuses commands that need keys, which the core does not have.
 CommandReply NoDataPlane(CommandCall& call);
 
