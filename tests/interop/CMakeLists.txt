@@ -115,3 +115,7 @@ gossamer_add_ctest(real_run COMMAND ${real_run} Untimed DIRECTORY "${PROJECT_SOU
 set_tests_properties(real_run PROPERTIES COST 22)
 gossamer_add_ctest(real_run_timed COMMAND ${real_run} Timed DIRECTORY "${PROJECT_SOURCE_DIR}" LABELS interop slow)
 set_tests_properties(real_run_timed PROPERTIES RUN_SERIAL TRUE)
+
+# No test's command names the library.
+add_dependencies(tests_basic machine_faults)
+add_dependencies(tests_interop machine_faults)
