@@ -26,14 +26,14 @@ bool Affects(const Incident& fault, const std::vector<uint32_t>& nodes) {
   return sides.size() > 1;
 }
 
-bool HasDeletedSlot(const ClusterProbe& probe) {
-  for (NodeIndex node{0}; node.value < probe.node_count(); ++node.value) {
-    const State* const s = probe.state(node);
-    for (Slot slot = 0; s != nullptr && s->slots.assigned() < kSlots && slot < kSlots; ++slot) {
-      if (!s->slots.owner(slot).valid() &&
-          !probe.hazards().ForSlot({Hazard::kManualSlots}, slot, {}, kNever).empty())
-        return true;
-    }
+// Says whether the node rejects writes to `needed` because an operator has deleted that slot or, if
+// it requires full coverage, any other.
+bool LacksDeletedSlot(const ClusterProbe& probe, NodeIndex node, Slot needed) {
+  const State* const s = probe.state(node);
+  for (Slot slot = 0; s != nullptr && s->slots.assigned() < kSlots && slot < kSlots; ++slot) {
+    if ((slot == needed || s->options.require_full_coverage) && !s->slots.owner(slot).valid() &&
+        !probe.hazards().ForSlot({Hazard::kManualSlots}, slot, {}, kNever).empty())
+      return true;
   }
   return false;
 }
@@ -52,7 +52,10 @@ void SyncProgress::OnIncidentEnd(Instant at, const Incident& incident) {
 
 std::string SyncProgress::ExemptionOf(const WriteStall& stall) const {
   if (!stall.obstacle.empty()) return stall.obstacle;
-  if (HasDeletedSlot(probe())) return "an operator has left a slot unassigned";
+  const auto lacks_slot = [&](uint32_t node) {
+    return LacksDeletedSlot(probe(), NodeIndex{node}, stall.slot);
+  };
+  if (std::ranges::any_of(stall.nodes, lacks_slot)) return "an operator has left a slot unassigned";
   const auto affects = [&stall](const Incident* fault) { return Affects(*fault, stall.nodes); };
   return std::ranges::any_of(slowing_, affects) ? "a fault slows down the shard's nodes" : "";
 }

@@ -175,6 +175,24 @@ TEST(SyncProgressTest, LastingDamageBesideAViableShardIsNoExcuse) {
   }
 }
 
+TEST(SyncProgressTest, WithoutFullCoverageADeletedSlotExcusesNoOtherShard) {
+  const auto finding = [](const std::string& more_items) {
+    return RunWithCheckers(
+               "workload: {keys: 30, rate: 30, reads: 0%, server: {sync-replication: yes}}\n"
+               "timeline: [{at: 4s, action: command, target: {all: true}, "
+               "command: CLUSTER DELSLOTSRANGE 5461 8191}" +
+                   more_items + "]\n",
+               32,
+               "version: 1\nname: x\ncluster: {shards: 3, config: {cluster-node-timeout: 1s, "
+               "cluster-require-full-coverage: false}}\n")
+        .found["sync_progress"];
+  };
+  EXPECT_EQ(finding(""), "");
+  EXPECT_THAT(
+      finding(", {at: 5s, action: command, target: {node: 0}, command: CLIENT PAUSE 60000 WRITE}"),
+      HasSubstr("a shard that could serve"));
+}
+
 TEST(SyncProgressTest, AShardWhoseCopiesReachNoMajorityMayStayDown) {
   const DurabilityRun run =
       RunInSyncMode("{at: 4s, fault: partition, target: {node: [0, 3]}, shape: isolate}");
