@@ -77,6 +77,12 @@ void DataCheckHost::End() {
 
 void DataCheckHost::OnDemotion() {
   StopCopy();
+  // The end of the check would have deleted these keys. Now a later promotion has to.
+  if (!ended_) {
+    ForeignSlots(data_).ForEach([this](Slot slot) {
+      if (KeysOfSlot(data_, slot) != 0) data_.departed_slots.set(slot);
+    });
+  }
   // A member of a synchronous shard may yet be promoted with the data that it has loaded.
   if (!data_.commit.enabled()) restarted_at_.reset();
   data_.unchecked_position.reset();
