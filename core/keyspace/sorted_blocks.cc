@@ -100,8 +100,14 @@ void SortedBlocks::Node::DropLastLeaf() {
 const SortedBlocks::Node& SortedBlocks::LeafOf(size_t* position) const {
   const Node* node = &root_;
   while (!node->leaf()) {
-    node = node->children.data();
-    for (; *position >= node->size; ++node) *position -= node->size;
+    if (*position < node->size / 2) {
+      node = node->children.data();
+      for (; *position >= node->size; ++node) *position -= node->size;
+    } else {
+      size_t from_end = node->size - *position;
+      for (node = &node->children.back(); from_end > node->size; --node) from_end -= node->size;
+      *position = node->size - from_end;
+    }
   }
   return *node;
 }

@@ -196,12 +196,16 @@ void BitPos(Call& call) {
 
 // ---- Several strings ----
 
-// The shorter string counts as padded with zeros.
-void Combine(ByteOperation operation, std::string_view source, std::string* result) {
-  const size_t size = std::max(result->size(), source.size());
-  if (operation == ByteOperation::kAnd) result->resize(std::min(result->size(), source.size()));
-  result->resize(size);
-  CombineBytes(operation, source, result->data());
+// `result` begins as a copy of the first source, which is the longest. The others count as padded
+// with zeros.
+void Combine(ByteOperation operation, std::span<const std::string_view> sources,
+             std::span<char> result) {
+  size_t shortest = result.size();
+  for (const std::string_view source : sources.subspan(operation == ByteOperation::kNot ? 0 : 1)) {
+    CombineBytes(operation, source, result.data());
+    shortest = std::min(shortest, source.size());
+  }
+  if (operation == ByteOperation::kAnd) std::ranges::fill(result.subspan(shortest), '\0');
 }
 
 // BITOP operation target source ...
@@ -215,25 +219,30 @@ void BitOp(Call& call) {
   if (inverts && call.keys.size() != 2) {
     return call.reply.Error("ERR BITOP NOT must be called with a single source key.");
   }
-  // One source at a time, as a command may name a large one many times.
-  std::string result;
-  for (size_t i = 1; i < call.keys.size(); ++i) {
-    const Bits bits(call, call.keys[i]);
+  std::vector<std::string_view> sources;
+  bool reads_target = false;
+  for (const Key& key : call.keys.subspan(1)) {
+    const Bits bits(call, key);
     if (!bits.ok()) return;
-    if (i == 1 && !inverts) {
-      result = bits.bytes();
-    } else {
-      Combine(operation, bits.bytes(), &result);
-    }
+    sources.push_back(bits.bytes());
+    if (sources.back().size() > sources.front().size()) std::swap(sources.front(), sources.back());
+    reads_target = reads_target || key.text == call.keys[0].text;
   }
-  const size_t longest = result.size();
+  const size_t longest = sources.front().size();
   const Key& to = call.keys[0];
   Entry* old = Peek(call, call.session.database, to);
   call.reply.Integer(static_cast<int64_t>(longest));
   if (longest == 0 && old == nullptr) return;
   Changed(call);
   if (longest == 0) return Remove(call, to, old);
-  PutString(call, to, old, result, {})->set_form(StringForm::kEdited);
+  if (reads_target) {
+    std::string result(sources.front());
+    Combine(operation, sources, result);
+    return PutString(call, to, old, result, {})->set_form(StringForm::kEdited);
+  }
+  Entry* const target = PutString(call, to, old, sources.front(), {});
+  Combine(operation, sources, target->mutable_value());
+  target->set_form(StringForm::kEdited);
 }
 
 // ---- BITFIELD ----

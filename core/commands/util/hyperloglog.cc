@@ -140,21 +140,6 @@ RunCursor SeekRun(std::string_view bytes, uint32_t index, RunCursor cursor) {
   return cursor;
 }
 
-// ---- Dense ones ----
-
-// Eight registers take six bytes. These convert them to one byte each, and back.
-uint64_t SpreadRegisters(uint64_t bits) {
-  bits = (bits & 0xffffff) | (bits >> 24 << 32);
-  bits = (bits & 0x00000fff00000fff) | (bits << 4 & 0x0fff00000fff0000);
-  return (bits & 0x003f003f003f003f) | (bits << 2 & 0x3f003f003f003f00);
-}
-
-uint64_t GatherRegisters(uint64_t bytes) {
-  bytes = (bytes & 0x003f003f003f003f) | (bytes & 0x3f003f003f003f00) >> 2;
-  bytes = (bytes & 0x00000fff00000fff) | (bytes & 0x0fff00000fff0000) >> 4;
-  return (bytes & 0xffffff) | (bytes >> 32 << 24);
-}
-
 // ---- The estimate ----
 
 double Sigma(double x) {
@@ -272,14 +257,7 @@ std::optional<bool> RaiseSparse(std::string* bytes, RegisterFloor floor, size_t 
 
 bool MergeRegisters(std::string_view bytes, Registers* registers) {
   if (IsDense(bytes)) {
-    std::array<uint64_t, kRegisters / 8> words;
-    for (size_t i = 0; i < words.size(); ++i) {
-      // The load ends with the six bytes, as nothing follows the last ones.
-      std::memcpy(&words[i], &bytes[kHllHeaderBytes + 6 * i - 2], sizeof(uint64_t));
-    }
-    for (uint64_t& word : words) word = SpreadRegisters(word >> 16);
-    CombineBytes(ByteOperation::kMax, {reinterpret_cast<const char*>(words.data()), kRegisters},
-                 reinterpret_cast<char*>(registers->data()));
+    RaiseToSixBitValues(&bytes[kHllHeaderBytes], *registers);
     return true;
   }
   return ForEachRun(bytes, [registers](uint8_t value, uint32_t index, uint32_t length) {
@@ -290,10 +268,7 @@ bool MergeRegisters(std::string_view bytes, Registers* registers) {
 }
 
 void SetDenseRegisters(std::span<char> bytes, const Registers& registers) {
-  auto words = std::bit_cast<std::array<uint64_t, kRegisters / 8>>(registers);
-  for (uint64_t& word : words) word = GatherRegisters(word);
-  for (size_t i = 0; i < words.size(); ++i)
-    std::memcpy(&bytes[kHllHeaderBytes + 6 * i], &words[i], 6);
+  PackSixBitValues(registers, &bytes[kHllHeaderBytes]);
 }
 
 uint64_t EstimateCount(const Registers& registers) {

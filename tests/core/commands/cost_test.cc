@@ -5,6 +5,7 @@
 #include <bit>
 #include <memory>
 #include <string>
+#include <vector>
 
 #include "core/commands/util/byte_loops.h"
 #include "core/commands/util/hyperloglog.h"
@@ -18,14 +19,14 @@ TEST(CostTest, ByteLoopsAgreeOnEveryInstructionSet) {
   for (const Instructions with : {Instructions::kBaseline, BestInstructions()}) {
     std::string a;
     std::string b;
-    std::string results[5];  // by ByteOperation
+    std::string results[4];  // by ByteOperation
     uint64_t bits = 0;
-    for (size_t size = 0; size < 400; ++size) {
+    for (size_t size = 0; size < 600; ++size) {
       ASSERT_EQ(CountSetBits(a, with), bits);
       ASSERT_EQ(CountLeading(std::string(size, '\xff') + "x" + a, '\xff', with), size);
       const auto x = static_cast<uint8_t>(rng.Below(256));
       const auto y = static_cast<uint8_t>(rng.Below(256));
-      const int next[] = {x & y, x | y, x ^ y, ~y, std::max(x, y)};
+      const int next[] = {x & y, x | y, x ^ y, ~y};
       for (size_t i = 0; i < std::size(results); ++i) {
         std::string target = a;
         CombineBytes(static_cast<ByteOperation>(i), b, target.data(), with);
@@ -35,6 +36,25 @@ TEST(CostTest, ByteLoopsAgreeOnEveryInstructionSet) {
       a += static_cast<char>(x);
       b += static_cast<char>(y);
       bits += static_cast<uint64_t>(std::popcount(x));
+    }
+  }
+}
+
+TEST(CostTest, SixBitValuesAgreeOnEveryInstructionSet) {
+  Rng rng(1, "values");
+  for (size_t count = 4; count <= 200; count += 4) {
+    std::vector<uint8_t> values(count);
+    for (uint8_t& value : values) value = static_cast<uint8_t>(rng.Below(64));
+    std::vector<char> packed(count / 4 * 3);
+    std::vector<char> portable(packed.size());
+    PackSixBitValues(values, packed.data());
+    PackSixBitValues(values, portable.data(), Instructions::kBaseline);
+    ASSERT_EQ(packed, portable);
+    for (uint8_t& value : values) value = std::max<uint8_t>(value, 9);
+    for (const Instructions with : {Instructions::kBaseline, BestInstructions()}) {
+      std::vector<uint8_t> raised(count, 9);
+      RaiseToSixBitValues(packed.data(), raised, with);
+      ASSERT_EQ(raised, values);
     }
   }
 }
