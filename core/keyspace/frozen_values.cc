@@ -7,9 +7,11 @@
 namespace gossamer {
 namespace {
 
-// Encoding a collection of this size, or compressing a string of twice the size, takes about half a
-// millisecond.
+// Encoding a collection of this size takes about half a millisecond. Such a string has a wide
+// entry.
 constexpr size_t kLargeValueBytes = size_t{64} << 10;
+// A write to a frozen string copies this much, as the kernel would for a forked process.
+constexpr size_t kPreservedPageBytes = 4096;
 
 std::unique_ptr<FrozenValue> ViewOfLarge(ValueType type, const Collection& collection) {
   if (collection.memory_bytes() <= kLargeValueBytes) return nullptr;
@@ -32,7 +34,7 @@ std::unique_ptr<FrozenValue> FrozenValue::OfLarge(const Entry& entry, Collection
   if (entry.type() != ValueType::kString) {
     value = CollectionOf(entry);
     view = ViewOfLarge(entry.type(), *CollectionOf(entry));
-  } else if (entry.value().size() > 2 * kLargeValueBytes) {
+  } else if (entry.value().size() >= kLargeValueBytes) {
     view = std::make_unique<FrozenString>(entry);
   }
   if (view != nullptr) view->Register(value, home);
@@ -77,17 +79,22 @@ std::string_view FrozenString::PieceAt(size_t number) const {
 
 std::string_view FrozenString::Next() {
   if (abandoned()) return {};
-  auto preserved = preserved_.extract(next_++);
-  if (preserved.empty()) return PieceAt(next_ - 1);
-  current_ = std::move(preserved.mapped());
+  const std::string_view piece = PieceAt(next_++);
+  const auto end = preserved_.lower_bound(next_ * kPieceBytes);
+  if (end == preserved_.begin()) return piece;
+  current_ = piece;
+  for (auto page = preserved_.begin(); page != end; page = preserved_.erase(page))
+    page->second.copy(&current_[page->first % kPieceBytes], kPreservedPageBytes);
   return current_;
 }
 
 void FrozenString::Preserve(size_t begin, size_t end) {
   end = std::min(end, size());
   if (begin >= end) return;
-  for (size_t i = std::max(begin / kPieceBytes, next_); i * kPieceBytes < end; ++i) {
-    if (preserved_.try_emplace(i, PieceAt(i)).second) CountPreserved(PieceAt(i).size());
+  const size_t first = std::max(begin - begin % kPreservedPageBytes, next_ * kPieceBytes);
+  for (size_t at = first; at < end; at += kPreservedPageBytes) {
+    const std::string_view page = std::string_view(data_, size()).substr(at, kPreservedPageBytes);
+    if (preserved_.try_emplace(at, page).second) CountPreserved(page.size());
   }
 }
 

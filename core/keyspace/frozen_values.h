@@ -82,7 +82,7 @@ class FrozenString final : public FrozenValue {
 
   const char* data_;
   size_t next_ = 0;
-  std::map<size_t, std::string> preserved_;  // by the number of the piece
+  std::map<size_t, std::string> preserved_;  // unread pages, by their offset
   std::string current_;
 };
 

@@ -138,6 +138,20 @@ TEST(LargeValues, ANewExpiryDoesNotMakeASnapshotCopyThem) {
   EXPECT_LT(rig.data.keys.snapshot_bytes(), 1000U);
 }
 
+TEST(LargeValues, ASmallWriteMakesASnapshotCopyOnePage) {
+  for (const std::string size : {"70000", "3000000"}) {
+    CommandRig rig;
+    rig("SETRANGE k " + size + " x");
+    Snapshot::Options options;
+    options.format.compress = false;
+    const Snapshot snapshot(&rig.data.keys, options);
+    rig("SETRANGE k 5000 abc");
+    rig("SETBIT k 48000 1");
+    EXPECT_GE(rig.data.keys.snapshot_bytes(), 4096U);
+    EXPECT_LT(rig.data.keys.snapshot_bytes(), 5000U);
+  }
+}
+
 TEST(LargeValues, ASnapshotHasTheExpiriesOfItsBeginning) {
   constexpr std::string_view kValues[] = {"SETRANGE k 500 ", "SETRANGE k 140000 ", "RPUSH k "};
   constexpr std::string_view kChanges[] = {
