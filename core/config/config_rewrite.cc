@@ -178,8 +178,10 @@ std::string RewrittenConfig(std::string_view text, const FileReader& files,
 absl::StatusOr<std::string> RewrittenConfigFile(const FileReader& files, const ServerConfig& config,
                                                 bool all) {
   // A file that is gone is written again, as Valkey does.
-  const std::string text = files.Read(config.file).value_or("");
-  std::string rewritten = RewrittenConfig(text, files, config, all);
+  const absl::StatusOr<std::string> text = files.Read(config.file);
+  if (!text.ok() && !absl::IsNotFound(text.status()))
+    return Explained(text.status(), "cannot read " + config.file);
+  std::string rewritten = RewrittenConfig(text.value_or(""), files, config, all);
   if (!HaveSameUsers(ConfigOf(rewritten, files, config.origin), config)) {
     return absl::FailedPreconditionError(
         "a user that is defined in an included file has changed; update that file too");

@@ -109,7 +109,9 @@ absl::Status ApplyText(std::string_view text, std::string_view file, Nesting nes
 
 absl::Status ApplyFileAt(const std::string& path, Nesting nesting, ServerConfig* config) {
   const absl::StatusOr<std::string> text = nesting.files.Read(path);
-  if (!text.ok()) return absl::InvalidArgumentError("cannot read " + path);
+  if (!text.ok())
+    return absl::InvalidArgumentError("cannot read " + path + ": " +
+                                      std::string(text.status().message()));
   return ApplyText(*text, path, nesting, config);
 }
 

@@ -120,7 +120,9 @@ bool DataNode::HasExactStream(const std::optional<ShutdownMarker>& marker) const
 absl::Status DataNode::EndLoading() {
   if (const DumpLoader* snapshot = loader_->dump())
     GoOnFromDump(*snapshot, env_.NewIdAfter(snapshot->position().id), &data_);
-  const std::optional<ShutdownMarker> marker = TakeMarker(data_, config_, env_);
+  const absl::StatusOr<std::optional<ShutdownMarker>> taken = TakeMarker(data_, config_, env_);
+  if (!taken.ok()) return taken.status();
+  const std::optional<ShutdownMarker>& marker = *taken;
   const sync_replication::LoadedFiles files{
       // Files without a position have been cut.
       .append_only = loader_->append_only() && loader_->position(),

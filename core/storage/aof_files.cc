@@ -64,9 +64,11 @@ absl::Status AofFiles::TakeOverOldFile() {
   const std::string old = StoredPath(options_, options_.aof_name);
   const AofFile base = {options_.aof_name, 1};
   // A crash may have left the old file where it was, with a manifest that names it already.
-  const bool begun =
-      manifest_.base && manifest_.base->name == base.name && !storage_.SizeOf(PathOf(base));
-  if ((!empty() && !begun) || !storage_.SizeOf(old)) return absl::OkStatus();
+  const bool begun = manifest_.base && manifest_.base->name == base.name &&
+                     absl::IsNotFound(storage_.Stat(PathOf(base)).status());
+  if (!empty() && !begun) return absl::OkStatus();
+  if (const absl::Status found = storage_.Stat(old).status(); !found.ok())
+    return OkIfMissing(found, old);
   const absl::Status taken = begun ? storage_.Link(old, PathOf(base)) : AdoptBase(old, base);
   if (taken.ok()) storage_.Remove(old);
   return Explained(taken, "cannot adopt " + old);
@@ -104,14 +106,18 @@ absl::Status AofFiles::Replace(AofManifest next) {
   std::vector<AofFile> known = manifest_.increments;
   if (manifest_.base) known.push_back(*manifest_.base);
   for (const AofFile& file : manifest_.obsolete) {
-    if (storage_.SizeOf(PathOf(file))) known.push_back(file);
+    if (!absl::IsNotFound(storage_.Stat(PathOf(file)).status())) known.push_back(file);
   }
   for (AofFile& file : known) {
     if (!Names(next, file)) next.obsolete.push_back(std::move(file));
   }
   absl::Status written = storage_.WriteAtomically(ManifestPath(), next.Text());
   // An error may have come when the file had its name already. Then the next process reads it.
-  if (written.ok() || ReadWhole(&storage_, ManifestPath()).value_or("") == next.Text()) {
+  const auto may_be_in_force = [&] {
+    const absl::StatusOr<std::string> text = ReadWhole(&storage_, ManifestPath());
+    return text.ok() ? *text == next.Text() : !absl::IsNotFound(text.status());
+  };
+  if (written.ok() || may_be_in_force()) {
     manifest_ = std::move(next);
     NoteNumbers();
   }

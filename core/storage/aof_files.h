@@ -36,7 +36,7 @@ class AofFiles {
   AofFile NextIncrement() const;
 
   // Writes another manifest. What the last one named and this one does not is obsolete. After
-  // an error either of them is in force, and manifest() says which.
+  // an error either of them is in force, and manifest() is the new one unless that is ruled out.
   absl::Status Replace(AofManifest next);
   // Returns the obsolete files. The caller must delete them, which can be slow.
   std::vector<std::string> ObsoletePaths() const;

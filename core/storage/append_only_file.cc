@@ -66,7 +66,9 @@ absl::Status AppendOnlyFile::Begin() {
   // DEVIATION: Valkey begins with no data where there is only an RDB file. A user who turns the
   // directive on wants to keep what there is.
   const std::string dump = DumpPath(options_);
-  if (files_.empty() && storage_.SizeOf(dump).value_or(0) != 0) {
+  const absl::StatusOr<uint64_t> snapshot_bytes = files_.empty() ? storage_.Stat(dump) : 0;
+  if (absl::Status found = OkIfMissing(snapshot_bytes.status(), dump); !found.ok()) return found;
+  if (snapshot_bytes.value_or(0) != 0) {
     const absl::Status adopted = files_.AdoptBase(dump, files_.NextBase(true));
     if (!adopted.ok()) return Explained(adopted, "cannot adopt " + dump);
     storage_.Notice({DataEventType::kAofCreatedFromSnapshot},
@@ -84,7 +86,10 @@ absl::Status AppendOnlyFile::Begin() {
   auto file = storage_.Open(path, first ? Storage::Mode::kAppendToEmpty : Storage::Mode::kAppend);
   const absl::Status begun = file.ok() && first ? files_.Replace(manifest) : file.status();
   if (!begun.ok()) return Explained(begun, "cannot create the append-only file");
-  facts_.bytes = storage_.SizeOf(path).value_or(0);
+  // A failed append truncates the file to this size.
+  const absl::StatusOr<uint64_t> bytes = storage_.Stat(path);
+  if (!bytes.ok()) return Explained(bytes.status(), "cannot read " + path);
+  facts_.bytes = *bytes;
   GoOnIn(*std::move(file), facts_.bytes);
   if (manifest.base) facts_.bytes += storage_.SizeOf(files_.PathOf(*manifest.base)).value_or(0);
   facts_.bytes_at_rewrite = facts_.bytes;
@@ -491,7 +496,9 @@ void AppendOnlyFile::OnRewritten(absl::Status status) {
   storage_.Warning({DataEventType::kAofRewriteFailed, EventVariant(status.code())},
                    "Background AOF rewrite failed: " + std::string(status.message()));
   facts_.scheduled = true;
-  rewrite_not_before_ = data_.now.mono + DelayAfter(++facts_.failures);
+  ++facts_.failures;
+  // Writes are refused until a damaged file is replaced, so there is no backoff.
+  rewrite_not_before_ = data_.now.mono + DelayAfter(damaged_ ? 1 : facts_.failures);
 }
 
 void AppendOnlyFile::BeforeFlush() {

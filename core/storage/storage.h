@@ -60,7 +60,7 @@ class Storage {
 
   // The error is NotFound if there is no such file.
   virtual absl::StatusOr<std::unique_ptr<File>> Open(const std::string& path, Mode mode) = 0;
-  // Returns nothing if there is no such file.
+  // Returns nothing if there is no such file or after an error. Decisions must use Stat.
   virtual std::optional<uint64_t> SizeOf(const std::string& path) const = 0;
   // Succeeds if the directory already exists.
   virtual absl::Status MakeDirectory(const std::string& path) = 0;
@@ -95,12 +95,23 @@ class Storage {
   // Locks that file, which is created if need be, for as long as this process runs. Returns false
   // if another process has the lock.
   virtual bool Lock(const std::string& /*path*/) { return true; }
+
+  // Returns the file's size. The error is NotFound only if there certainly is no such file.
+  virtual absl::StatusOr<uint64_t> Stat(const std::string& path) {
+    if (const std::optional<uint64_t> bytes = SizeOf(path)) return *bytes;
+    return absl::NotFoundError("No such file or directory");
+  }
 };
 
 // Prefixes an error's message with the operation that failed.
 inline absl::Status Explained(const absl::Status& status, const std::string& what) {
   if (status.ok()) return status;
   return absl::Status(status.code(), what + ": " + std::string(status.message()));
+}
+
+// For reading an optional file: one that cannot be read must not count as absent.
+inline absl::Status OkIfMissing(const absl::Status& status, const std::string& path) {
+  return absl::IsNotFound(status) ? absl::OkStatus() : Explained(status, "cannot read " + path);
 }
 
 }  // namespace gossamer

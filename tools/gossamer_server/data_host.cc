@@ -28,6 +28,7 @@ absl::Status DataHost::Start(std::function<void(absl::Status)> loaded) {
   const DataLockGuard held(&lock_);
   loaded_ = std::move(loaded);
   if (absl::Status made = loop_.status(); !made.ok()) return made;
+  if (absl::Status read = info_.Load(); !read.ok()) return read;
   if (absl::Status started = node_.Start(); !started.ok()) return started;
   if (absl::Status listening = clients_.Start(); !listening.ok()) return listening;
   // As with Valkey, clients of a server with little data wait instead of getting LOADING.

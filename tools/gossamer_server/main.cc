@@ -13,6 +13,7 @@
 #include <memory>
 #include <optional>
 #include <string>
+#include <system_error>
 #include <utility>
 #include <vector>
 
@@ -89,9 +90,9 @@ void EndAtOnce(int /*signal*/) {
 // the second. It ignores SIGHUP and SIGUSR1.
 class Signals {
  public:
-  Signals(const HostConfig& config, asio::io_context* io, LogFile* log,
+  Signals(const HostConfig& config, asio::signal_set* set, LogFile* log,
           std::function<void(int)> end)
-      : config_(config), set_(*io), log_(log), end_(std::move(end)) {
+      : config_(config), set_(*set), log_(log), end_(std::move(end)) {
     Begin();
   }
 
@@ -121,7 +122,7 @@ class Signals {
   }
 
   const HostConfig& config_;
-  asio::signal_set set_;
+  asio::signal_set& set_;
   LogFile* log_;
   std::function<void(int)> end_;
 };
@@ -160,6 +161,8 @@ std::string PortsText(const HostConfig& config) {
 int Serve(HostConfig* config, Supervision* supervision, LogFile& log) {
   // This is the bus's thread. The keys and their clients have one of their own, and so have saves.
   asio::io_context io(1);
+  // It opens descriptors and can throw, so it precedes the threads.
+  asio::signal_set signal_set(io);
   // Without a cluster there is nothing to do here between two signals.
   const auto runs = asio::make_work_guard(io);
   std::unique_ptr<BusHost> bus;
@@ -185,7 +188,7 @@ int Serve(HostConfig* config, Supervision* supervision, LogFile& log) {
   }
   // Not before the port is this server's: the file may be that of another one.
   const PidFile pid_file(*config, &log);
-  Signals signals(*config, &io, &log,
+  Signals signals(*config, &signal_set, &log,
                   [&](int number) { data.AskToEnd(number, [&signals] { signals.Begin(); }); });
   supervision->OnListening();
   io.run();
@@ -222,7 +225,13 @@ int Start(const char* program, HostConfig* config) {
   EnableCrashReport(config->logs_crashes);
   ClaimResources(config, &log);
   PurgeHeapInBackground(config->purges_in_background);
-  return Serve(config, &supervision, log);
+  try {
+    return Serve(config, &supervision, log);
+  } catch (const std::system_error& error) {
+    // Asio has no other way to report that it got no descriptors for its event loop.
+    log.Warning(error.what());
+    return Fail(absl::UnavailableError(error.what()), kEnvironment);
+  }
 }
 
 int Main(int argc, char** argv) {

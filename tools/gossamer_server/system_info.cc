@@ -4,6 +4,7 @@
 #include <sys/utsname.h>
 #include <unistd.h>
 
+#include <cerrno>
 #include <filesystem>
 #include <fstream>
 
@@ -45,10 +46,13 @@ uint64_t SystemInfo::SystemMemoryBytes() const {
 
 ProcessInfo::Heap SystemInfo::HeapBytes() const { return HeapStatistics(); }
 
-std::string SystemInfo::BootId() const {
-  std::string id;
-  std::ifstream("/proc/sys/kernel/random/boot_id") >> id;
-  return id;
+absl::Status SystemInfo::Load() {
+  const std::string path = "/proc/sys/kernel/random/boot_id";
+  std::ifstream file(path);
+  if (!file && (errno == EMFILE || errno == ENFILE || errno == ENOMEM))
+    return absl::ErrnoToStatus(errno, "cannot open " + path);
+  file >> boot_id_;
+  return absl::OkStatus();
 }
 
 std::string SystemInfo::Executable() const {

@@ -57,13 +57,19 @@ void WriteMarker(const ShutdownMarker& marker, const ServerConfig& config, const
                    "Could not record the clean shutdown: " + std::string(written.message()));
 }
 
-std::optional<ShutdownMarker> TakeMarker(const DataState& data, const ServerConfig& config,
-                                         const Environment& env) {
+absl::StatusOr<std::optional<ShutdownMarker>> TakeMarker(const DataState& data,
+                                                         const ServerConfig& config,
+                                                         const Environment& env) {
   if (env.member == nullptr) return std::nullopt;
-  const std::string text = env.disk.reader().Read(MarkerPath(config)).value_or("");
-  const bool stays = data.Has(Bug::kShutdownMarkerStays);
-  if (!stays && !env.disk.RemoveDurably(MarkerPath(config)).ok()) return std::nullopt;
-  return ParseMarker(text);
+  const std::string path = MarkerPath(config);
+  const absl::StatusOr<std::string> text = env.disk.reader().Read(path);
+  if (absl::IsNotFound(text.status())) return std::nullopt;
+  if (!text.ok()) return Explained(text.status(), "cannot read " + path);
+  if (!data.Has(Bug::kShutdownMarkerStays)) {
+    const absl::Status removed = env.disk.RemoveDurably(path);
+    if (!removed.ok()) return Explained(removed, "cannot remove " + path);
+  }
+  return ParseMarker(*text);
 }
 
 }  // namespace gossamer::server

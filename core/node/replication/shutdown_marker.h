@@ -9,6 +9,7 @@
 #include <string>
 #include <string_view>
 
+#include "absl/status/statusor.h"
 #include "core/config/server_config.h"
 #include "core/node/environment/environment.h"
 #include "core/replication/stored_position.h"
@@ -29,9 +30,11 @@ std::optional<ShutdownMarker> ParseMarker(std::string_view text);
 
 // A failure is logged.
 void WriteMarker(const ShutdownMarker& marker, const ServerConfig& config, const Environment& env);
-// Reads the file and removes it, since a second start from the same files must not find it.
-std::optional<ShutdownMarker> TakeMarker(const DataState& data, const ServerConfig& config,
-                                         const Environment& env);
+// Reads the file and removes it, since a second start from the same files must not find it. After
+// an error the node must therefore not start.
+absl::StatusOr<std::optional<ShutdownMarker>> TakeMarker(const DataState& data,
+                                                         const ServerConfig& config,
+                                                         const Environment& env);
 
 }  // namespace gossamer::server
 

@@ -28,10 +28,9 @@ StateKeeper::StateKeeper(const ServerConfig& config, const DataState& data,
     : config_(config), data_(data), append_only_(*append_only), store_(*store), env_(env) {}
 
 absl::Status StateKeeper::LoadMode() {
-  if (!env_.disk.SizeOf(ModePath())) return absl::OkStatus();
   const absl::StatusOr<std::string> text = env_.disk.reader().Read(ModePath());
-  const absl::StatusOr<sync_replication::SavedMode> saved =
-      text.ok() ? sync_replication::ParseSavedMode(*text) : text.status();
+  if (!text.ok()) return OkIfMissing(text.status(), ModePath());
+  const absl::StatusOr<sync_replication::SavedMode> saved = sync_replication::ParseSavedMode(*text);
   if (!saved.ok()) {
     return absl::InvalidArgumentError(
         "cannot load " + ModePath() + ": " + std::string(saved.status().message()) +
@@ -50,11 +49,19 @@ bool StateKeeper::SaveMode(const sync_replication::SavedMode& saved) {
   return false;
 }
 
+absl::Status StateKeeper::LoadDataTerm() {
+  const absl::StatusOr<std::string> text = env_.disk.reader().Read(DataTermPath());
+  if (!text.ok()) return OkIfMissing(text.status(), DataTermPath());
+  data_term_ = sync_replication::ParseDataTerm(*text).value_or(sync_replication::DataTerm{});
+  return absl::OkStatus();
+}
+
 absl::Status StateKeeper::Load() {
+  if (absl::Status term = LoadDataTerm(); !term.ok()) return term;
   if (absl::Status mode = LoadMode(); !mode.ok()) return mode;
-  if (!env_.disk.SizeOf(Path())) return absl::OkStatus();
   const absl::StatusOr<std::string> text = env_.disk.reader().Read(Path());
-  absl::Status loaded = text.ok() ? store_.Load(*text) : text.status();
+  if (!text.ok()) return OkIfMissing(text.status(), Path());
+  absl::Status loaded = store_.Load(*text);
   if (loaded.ok()) {
     // The last process may have ended before the file's name was on disk.
     store_.SaveAgain();
@@ -108,11 +115,7 @@ Durability StateKeeper::configured() const {
 }
 
 void StateKeeper::OnLoaded() {
-  if (!env_.disk.SizeOf(DataTermPath())) return;
-  const absl::StatusOr<std::string> text = env_.disk.reader().Read(DataTermPath());
-  data_term_ =
-      sync_replication::ParseDataTerm(text.value_or("")).value_or(sync_replication::DataTerm{});
-  if (data_.log.end() < data_term_->offset) data_term_->term = 0;
+  if (data_term_ && data_.log.end() < data_term_->offset) data_term_->term = 0;
 }
 
 uint64_t StateKeeper::DataTermOf(const std::string& shard) const {

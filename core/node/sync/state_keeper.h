@@ -63,6 +63,7 @@ class StateKeeper {
 
  private:
   absl::Status LoadMode();
+  absl::Status LoadDataTerm();
   bool UpdateProof();
   std::string ModePath() const { return StoredPath(config_, config_.nodes_conf + ".mode"); }
   std::string Path() const { return SyncConfPath(config_); }

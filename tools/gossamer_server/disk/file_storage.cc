@@ -1,8 +1,10 @@
 #include "tools/gossamer_server/disk/file_storage.h"
 
 #include <fcntl.h>
+#include <sys/stat.h>
 #include <unistd.h>
 
+#include <algorithm>
 #include <cerrno>
 #include <cstdio>
 #include <cstdlib>
@@ -52,10 +54,31 @@ class OpenFile final : public Storage::File {
   const int descriptor_;
 };
 
+// After a failed fsync, Linux keeps the pages as if they were on disk, and the next process reads
+// them. Writing them again makes the next fsync cover them.
+// SOURCE: https://www.usenix.org/conference/atc20/presentation/rebello
+absl::Status WriteTailAgain(const std::string& path) {
+  constexpr off_t kTailBytes = off_t{16} << 20;
+  const int descriptor = ::open(path.c_str(), O_RDWR | O_CLOEXEC);
+  // EPERM: the file has the append-only attribute.
+  if (descriptor < 0) return OkOrErrno(errno == ENOENT || errno == EPERM);
+  const OpenFile closer(descriptor);
+  const off_t from = std::max<off_t>(::lseek(descriptor, 0, SEEK_END) - kTailBytes, 0);
+  const auto seek = [&] { return ::lseek(descriptor, from, SEEK_SET) == from; };
+  std::string tail;
+  const bool written =
+      seek() && ReadWhole(descriptor, &tail) && seek() && WriteWhole(descriptor, tail);
+  // A full copy-on-write file system must not keep the server down.
+  return OkOrErrno(written || errno == ENOSPC || errno == EDQUOT || errno == EFBIG);
+}
+
 }  // namespace
 
 absl::StatusOr<std::unique_ptr<Storage::File>> FileStorage::Open(const std::string& path,
                                                                  Mode mode) {
+  if (mode == Mode::kAppend) {
+    if (absl::Status written = WriteTailAgain(path); !written.ok()) return written;
+  }
   const bool reads = mode == Mode::kRead;
   const int writing = O_WRONLY | O_CREAT | O_APPEND | (mode == Mode::kAppendToEmpty ? O_TRUNC : 0);
   const int descriptor = ::open(path.c_str(), (reads ? O_RDONLY : writing) | O_CLOEXEC, 0644);
@@ -70,6 +93,13 @@ std::optional<uint64_t> FileStorage::SizeOf(const std::string& path) const {
   std::error_code error;
   const uint64_t bytes = std::filesystem::file_size(path, error);
   return error ? std::nullopt : std::optional(bytes);
+}
+
+absl::StatusOr<uint64_t> FileStorage::Stat(const std::string& path) {
+  struct stat file {};
+  if (::stat(path.c_str(), &file) != 0) return FileError(errno);
+  if (!S_ISREG(file.st_mode)) return absl::NotFoundError("Not a regular file");
+  return static_cast<uint64_t>(file.st_size);
 }
 
 absl::Status FileStorage::MakeDirectory(const std::string& path) {

@@ -10,20 +10,6 @@
 #include "tools/gossamer_server/os/crash_report.h"
 
 namespace gossamer::server {
-namespace {
-
-bool ReadWhole(int descriptor, std::string* text) {
-  char buffer[1 << 16];
-  while (true) {
-    const ssize_t got = ::read(descriptor, buffer, sizeof(buffer));
-    if (got == 0) return true;
-    if (got < 0 && errno == EINTR) continue;
-    if (got < 0) return false;
-    text->append(buffer, static_cast<size_t>(got));
-  }
-}
-
-}  // namespace
 
 NodesConfFile::~NodesConfFile() {
   Stop();

@@ -18,6 +18,22 @@ constexpr mode_t kPermissions = 07777;
 
 std::string ErrorText(const std::string& what) { return what + ": " + std::strerror(errno); }
 
+absl::Status FileError(int error) {
+  const bool missing = error == ENOENT || error == ENOTDIR;
+  return {missing ? absl::StatusCode::kNotFound : absl::StatusCode::kUnavailable,
+          std::strerror(error)};
+}
+
+bool ReadWhole(int descriptor, std::string* text) {
+  char buffer[16384];
+  while (true) {
+    const ssize_t got = ::read(descriptor, buffer, sizeof buffer);
+    if (got < 0 && errno == EINTR) continue;
+    if (got <= 0) return got == 0;
+    text->append(buffer, static_cast<size_t>(got));
+  }
+}
+
 bool WriteWhole(int descriptor, std::string_view text) {
   while (!text.empty()) {
     const ssize_t put = ::write(descriptor, text.data(), text.size());
@@ -60,6 +76,7 @@ std::string WriteFileAtomically(const std::string& path, std::string_view text, 
   // A file that is replaced keeps its mode. The umask applies to a new one.
   struct stat old {};
   const bool replaces = ::stat(path.c_str(), &old) == 0;
+  if (!replaces && errno != ENOENT) return ErrorText("cannot read the mode of " + path);
   const mode_t mode = replaces ? old.st_mode & kPermissions : kNewFileMode;
   const int descriptor = ::open(next.c_str(), O_RDWR | O_CREAT | O_TRUNC | O_CLOEXEC, mode);
   if (descriptor < 0) return ErrorText("cannot create " + next);

@@ -6,6 +6,8 @@
 #include <string>
 #include <string_view>
 
+#include "absl/status/status.h"
+
 namespace gossamer::server {
 
 // Writes a new file beside `path`, syncs it if asked, renames it over `path` and syncs the
@@ -26,6 +28,10 @@ bool SyncDirectoryOf(const std::string& path);
 
 // Returns "what: " and the description of errno.
 std::string ErrorText(const std::string& what);
+// Returns NotFound if that errno means that there is no such file, and otherwise Unavailable.
+absl::Status FileError(int error);
+// Appends the rest of the file. Returns false with errno set.
+bool ReadWhole(int descriptor, std::string* text);
 
 }  // namespace gossamer::server
 

@@ -1,27 +1,36 @@
 #include "tools/gossamer_server/os/local_files.h"
 
+#include <fcntl.h>
 #include <glob.h>
+#include <unistd.h>
 
 #include <cerrno>
-#include <cstring>
 #include <filesystem>
-#include <fstream>
-#include <iterator>
+
+#include "tools/gossamer_server/os/atomic_file.h"
 
 namespace gossamer::server {
 
 absl::StatusOr<std::string> LocalFiles::Read(const std::string& path) const {
-  if (IsDirectory(path)) return absl::NotFoundError(std::strerror(EISDIR));
-  std::ifstream file(path, std::ios::binary);
-  if (!file) return absl::NotFoundError(std::strerror(errno));
-  return std::string{std::istreambuf_iterator<char>(file), {}};
+  const int descriptor = ::open(path.c_str(), O_RDONLY | O_CLOEXEC);
+  if (descriptor < 0) return FileError(errno);
+  std::string text;
+  const int error = ReadWhole(descriptor, &text) ? 0 : errno;
+  ::close(descriptor);
+  if (error != 0) return FileError(error);
+  return text;
 }
 
 std::vector<std::string> LocalFiles::Glob(const std::string& pattern) const {
+  const auto is_fatal = [](const char* /*directory*/, int error) {
+    return error == ENOENT || error == ENOTDIR || error == EACCES ? 0 : 1;
+  };
   glob_t found{};
-  const int result = ::glob(pattern.c_str(), 0, nullptr, &found);
+  const int result = ::glob(pattern.c_str(), 0, is_fatal, &found);
   std::vector<std::string> paths;
   for (size_t i = 0; result == 0 && i < found.gl_pathc; ++i) paths.emplace_back(found.gl_pathv[i]);
+  // The caller then fails to read it, instead of going on without the files.
+  if (result != 0 && result != GLOB_NOMATCH) paths.push_back(pattern);
   ::globfree(&found);
   return paths;
 }
