@@ -37,9 +37,11 @@ ClassSet DrawClasses(uint64_t seed, const FuzzWishes& wishes) {
                                           : OneOf<uint64_t>(&rng, {2, 3});
   ClassSet on;
   for (size_t i = 0; i < kClasses; ++i) {
-    // Procedures have a table of their own.
+    // Procedures and errors are not in the table of operations.
     const bool is_step = i >= ClassOf(ActionKind::kWait) && i <= ClassOf(ActionKind::kCopyDisk);
-    if (is_step || i == ClassOf(Feature::kProcedures)) continue;
+    const bool is_error =
+        i == ClassOf(FaultKind::kDiskError) || i == ClassOf(FaultKind::kSyscallError);
+    if (is_step || is_error || i == ClassOf(Feature::kProcedures)) continue;
     on.set(i, rng.Chance(i < kFaultKinds + kActionKinds ? operations_in_four : 2, 4));
   }
   // Most incidents include some of these.
@@ -49,6 +51,13 @@ ClassSet DrawClasses(uint64_t seed, const FuzzWishes& wishes) {
   }
   if (!wishes.against.empty()) on.set(ClassOf(Feature::kLastingDamage));
   on.set(ClassOf(Feature::kProcedures), DrawsProcedures(seed, wishes));
+  // Valkey and Redis exit at many errors by design.
+  const bool handles_errors =
+      wishes.against.empty() && (wishes.rules == "gossamer" || wishes.beyond);
+  if (wishes.errors_only || (handles_errors && rng.Chance(1, 8))) {
+    on.set(ClassOf(wishes.for_programs && rng.Chance(2, 3) ? FaultKind::kSyscallError
+                                                           : FaultKind::kDiskError));
+  }
   return on;
 }
 

@@ -31,10 +31,11 @@ struct FuzzWishes {
   bool protocol_only = false;    // no run has mixed clients
   bool for_programs = false;     // the runs are for real programs, which follow `rules`
   bool procedures_only = false;  // every run follows procedures of the server's manual
+  bool errors_only = false;      // every run has disk errors or failing system calls
 };
 
 // Changes when seeds get other scenarios. Campaigns store it.
-inline constexpr int kGeneratorVersion = 5;
+inline constexpr int kGeneratorVersion = 6;
 
 // In version 1, only seeds from this one on had hosts, pods, a data size or scaling.
 inline constexpr uint64_t kFirstOperationsSeed = 1'000'000'000;

@@ -93,6 +93,28 @@ void AddCascade(TimelineBuilder* b) {
   b->MoveTo(b->now() + b->timeout() * 3);
 }
 
+// An idle node makes few calls that can fail, so the errors begin just before another item. A
+// supervisor often restarts the node, which may have exited, while they last and afterward.
+void AddErrors(FaultKind kind, TimelineBuilder* b) {
+  const TimelineItem other = b->Pick(b->scenario().timeline);
+  const Duration busy_at = b->Chance(1, 2) ? other.at : EndOf(other, b->scenario());
+  b->MoveTo(std::max(Duration{}, busy_at - b->FewTrips()));
+  const Target nodes = b->Chance(1, 4) ? Target{} : b->Nodes();
+  TimelineItem& errors = b->AddFault(kind, nodes);
+  const Duration length = *errors.length += Seconds(1);
+  errors.probability = b->Pick<Ppm>({{10'000}, {50'000}, {300'000}});
+  if (kind == FaultKind::kDiskError) {
+    errors.mode = b->Pick<std::string>({"default", "read", "write", "fsync"});
+    if (b->Chance(1, 4)) errors.probability = {};
+  }
+  for (int restarts = 0; restarts < 2; ++restarts) {
+    b->MoveTo(b->now() + length / 2);
+    if (b->Chance(1, 2)) continue;
+    b->AddFault(b->Pick<FaultKind>({FaultKind::kKill, FaultKind::kHostLoss}), nodes).length =
+        b->FewTrips();
+  }
+}
+
 // Any two monotonic clocks stay within 1 % of each other.
 void AddClockDrift(TimelineBuilder* b) {
   b->MoveTo(Seconds(1));
@@ -307,6 +329,10 @@ void TimelineDraw::Fill() {
   }
   if (s_.timeline.empty()) AddEvent(on_, &b);
   if (b.Chance(1, 3)) FreezeSomeFaults(&b);
+  for (const FaultKind kind : {FaultKind::kDiskError, FaultKind::kSyscallError}) {
+    if (!on_.test(ClassOf(kind)) || (kind == FaultKind::kSyscallError && !for_programs_)) continue;
+    for (auto left = b.Pick<int>({1, 1, 2}); left > 0; --left) AddErrors(kind, &b);
+  }
   Finish(&s_);
 }
 

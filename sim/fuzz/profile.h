@@ -27,7 +27,8 @@ inline constexpr int64_t kDataRunNodes = 9;
 inline bool DrawsProcedures(uint64_t seed, const FuzzWishes& wishes) {
   const bool unrestricted = !wishes.sync_only && !wishes.data_only && !wishes.protocol_only &&
                             wishes.against.empty() && wishes.min_nodes <= kDataRunNodes &&
-                            wishes.rules == "gossamer" && !wishes.for_programs;
+                            wishes.rules == "gossamer" && !wishes.for_programs &&
+                            !wishes.errors_only;
   return wishes.procedures_only || (unrestricted && Rng(seed, "fuzz-procedures").Chance(1, 32));
 }
 

@@ -110,7 +110,11 @@ std::string FileChecks::Inspect(uint32_t node, Promise promise, const DataState&
   for (uint32_t key = 0; key < keys_; ++key) data[key] = tracker_.values().Read(loaded.keys, key);
   const Expiry time = std::max(tracker_.latest_time(), Expiry{loaded.now.wall.ms()});
   const std::string wrong = tracker_.disk(node).Check(tracker_.values(), data, promise, time);
-  return wrong.empty() ? tracker_.Compare(data, id, offset, time).value_or("") : wrong;
+  // Such a file has to hold the data of the replication stream at its position.
+  const bool is_of_primary = promise == Promise::kSaved && unloaded_rdb_.contains(node) &&
+                             unloaded_rdb_.at(node) == nodes_[node].rdb_version;
+  return wrong.empty() || is_of_primary ? tracker_.Compare(data, id, offset, time).value_or("")
+                                        : wrong;
 }
 
 void FileChecks::OnLoaded(uint32_t node, const DataState& data) {
@@ -141,6 +145,9 @@ void FileChecks::TryRestart(uint32_t node) {
         machines_.files(node).VersionOf(DumpPath(machines_.process(node)->config()));
     const uint64_t of_rdb = std::exchange(n.rdb_version, rdb) != rdb ? 1 : 0;
     if (of_rdb != 0) n.due[IndexOf(Promise::kSaved)] = true;
+    if (of_rdb != 0 && tracker_.data(node).replica &&
+        machines_.servers().error_rates(node).of_disk())
+      unloaded_rdb_[node] = rdb;
     if (replaced > of_rdb)
       n.due[IndexOf(Promise::kWritten)] = n.due[IndexOf(Promise::kSynced)] = true;
   }

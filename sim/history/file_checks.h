@@ -11,6 +11,7 @@
 #include <cstddef>
 #include <cstdint>
 #include <deque>
+#include <map>
 #include <optional>
 #include <string>
 #include <vector>
@@ -79,6 +80,8 @@ class FileChecks {
   DataTracker& tracker_;
   Verdicts& verdicts_;
   std::vector<Node> nodes_;
+  // By node: the version of an RDB file that a disk error may have kept a replica from loading.
+  std::map<uint32_t, uint64_t> unloaded_rdb_;
 };
 
 }  // namespace gossamer::sim::traffic

@@ -102,7 +102,9 @@ void WriteAudit::OnLoaded(uint32_t node, server::DataNode* data) {
 }
 
 void WriteAudit::OnLoadFailed(uint32_t node, std::string_view why) {
-  if (!machines_.servers().disk_full(node)) unreadable_.emplace_back(node, why);
+  const Servers& servers = machines_.servers();
+  if (!servers.disk_full(node) && !servers.error_rates(node).of_disk())
+    unreadable_.emplace_back(node, why);
 }
 
 void WriteAudit::OnStop(uint32_t node, bool /*orderly*/) { processes_[node] = nullptr; }

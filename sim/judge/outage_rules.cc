@@ -33,6 +33,11 @@ bool OutageRules::DestroysCopy(const LogEntry& entry) const {
   using Aof = Persistence::Aof;
   if (!entry.IsOneOf({kKill, kShutdown, kPowerLoss}))
     return entry.IsOneOf({kDataDeleted, kStateDeleted, kDataRestored});
+  const auto damages_files = [&](const Fault& fault) {
+    return fault.damages_files && fault.Affects(entry.node, entry.node) && fault.from <= entry.at &&
+           entry.at - RepairTime() <= fault.until;
+  };
+  if (std::ranges::any_of(log_.faults(), damages_files)) return true;
   const Persistence persistence = guarantees_.PersistenceOf(log_, entry.node, entry.at);
   if (entry.kind == kPowerLoss) return persistence.aof != Aof::kAlways;
   if (persistence.aof != Aof::kOff) return false;

@@ -27,7 +27,7 @@ struct Fault {
   enum class Kind : uint8_t {
     kStopped,    // the process is down or paused
     kSlowed,     // by its processor, a stalled thread, its clock, a command or a wrong password
-    kDisk,       // full or stalled
+    kDisk,       // full, stalled or failing, as is a kernel that returns errors
     kLocked,     // a command may keep clients or replicas out
     kDiverging,  // a command lets its data differ from those of its primary or replicas
     kDelay,      // of links, as are the following ones
@@ -51,6 +51,7 @@ struct Fault {
   Instant until = kNever;
   // Of a black hole: when one node first opened a new connection to the client port of another.
   std::map<std::pair<uint32_t, uint32_t>, Instant> reconnected = {};
+  bool damages_files = false;  // it can fail an fsync, or the removal of a partial write
 };
 
 // A node's replication state, as INFO shows it.

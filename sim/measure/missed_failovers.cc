@@ -33,6 +33,8 @@ bool IsHiddenFault(const TimelineItem& item) {
     case FaultKind::kDiskStall:
     case FaultKind::kDiskFull:
     case FaultKind::kStall:
+    case FaultKind::kDiskError:
+    case FaultKind::kSyscallError:
       return true;
     default:
       return false;

@@ -27,10 +27,13 @@ Machines::Machines(const Options& options, const Servers* servers, EventQueue* q
 Machines::~Machines() { StopAll(); }
 
 std::unique_ptr<SimulatedStorage> Machines::NewFiles(uint32_t node) {
-  return std::make_unique<SimulatedStorage>(rng_.Next64(), [this, node](auto operation) {
+  auto files = std::make_unique<SimulatedStorage>(rng_.Next64(), [this, node](auto operation) {
     const bool grows = operation == SimulatedStorage::Operation::kGrow;
     return grows && !context_.ideal_disks && servers().disk_full(node);
   });
+  if (!context_.ideal_disks)
+    files->SetErrorRates([this, node] { return servers().error_rates(node); });
+  return files;
 }
 
 void Machines::Start(uint32_t node, server::ServerConfig config, bool with_disk) {

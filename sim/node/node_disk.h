@@ -37,6 +37,7 @@ class NodeDisk final : public server::Disk, private server::FileReader {
   std::optional<uint64_t> SizeOf(const std::string& path) const override {
     return files_.SizeOf(path);
   }
+  absl::StatusOr<uint64_t> Stat(const std::string& path) override { return files_.Stat(path); }
   absl::Status MakeDirectory(const std::string& path) override {
     return files_.MakeDirectory(path);
   }

@@ -13,6 +13,7 @@
 #include <utility>
 
 #include "core/base/ids.h"
+#include "core/base/rng.h"
 #include "core/base/time.h"
 #include "core/cluster/cluster_node.h"
 
@@ -32,6 +33,22 @@ struct BlockedInterval {
 
   Instant from{kLongAgo};
   Instant until{kLongAgo};
+};
+
+// The shares of a machine's operations that fail.
+struct ErrorRates {
+  static constexpr uint32_t kAlwaysPpm = 1'000'000;
+
+  // Draws no number for a rate of zero, so that a run without errors does not depend on it.
+  static bool Fails(uint32_t rate_ppm, Rng* rng) {
+    return rate_ppm != 0 && rng->Chance(rate_ppm, kAlwaysPpm);
+  }
+  bool of_disk() const { return (read_ppm | write_ppm | fsync_ppm) != 0; }
+
+  uint32_t read_ppm = 0;   // includes looking up a file
+  uint32_t write_ppm = 0;  // includes creating, renaming, truncating and removing one
+  uint32_t fsync_ppm = 0;
+  uint32_t syscall_ppm = 0;
 };
 
 class Servers {
@@ -88,6 +105,7 @@ class Servers {
   virtual bool BusPasses(uint32_t from, uint32_t to) const { return Reachable(from, to); }
   // Returns the passwords that clients and operators know.
   virtual std::span<const std::string> passwords() const { return {}; }
+  virtual ErrorRates error_rates(uint32_t /*node*/) const { return {}; }
 };
 
 }  // namespace gossamer::sim

@@ -10,6 +10,7 @@ class SimulatedStorage::OpenFile final : public File {
       : storage_(*storage), content_(std::move(content)) {}
 
   absl::StatusOr<size_t> Read(std::span<char> to) override {
+    if (absl::Status read = storage_.DrawError(&ErrorRates::read_ppm); !read.ok()) return read;
     const size_t got = content_->bytes.copy(to.data(), to.size(), read_bytes_);
     read_bytes_ += got;
     return got;
@@ -75,18 +76,29 @@ class SimulatedStorage::SteppedDump final : public Dump {
   const std::shared_ptr<Done> done_;
 };
 
+absl::Status SimulatedStorage::DrawError(uint32_t ErrorRates::*rate_ppm) {
+  const bool fails = error_rates_ && ErrorRates::Fails(error_rates_().*rate_ppm, &rng_);
+  return fails ? absl::UnavailableError("Input/output error") : absl::OkStatus();
+}
+
 absl::Status SimulatedStorage::Try(Operation operation) {
-  if (!halted_ && !fails_(operation)) return absl::OkStatus();
+  if (!halted_ && !fails_(operation)) {
+    return DrawError(operation == Operation::kSync ? &ErrorRates::fsync_ppm
+                                                   : &ErrorRates::write_ppm);
+  }
   return absl::UnavailableError(operation == Operation::kGrow ? "No space left on device"
                                                               : "Input/output error");
 }
 
 absl::StatusOr<std::unique_ptr<Storage::File>> SimulatedStorage::Open(const std::string& path,
                                                                       Mode mode) {
+  if (absl::Status found = DrawError(&ErrorRates::read_ppm); !found.ok()) return found;
   if (mode == Mode::kAppendToEmpty || !files_.contains(path)) {
     if (mode == Mode::kRead) return absl::NotFoundError("No such file or directory");
     if (absl::Status made = WriteAtomically(path, ""); !made.ok()) return made;
   }
+  // The server's storage writes the end of the file again.
+  if (mode == Mode::kAppend) files_[path]->stuck = false;
   return std::make_unique<OpenFile>(this, files_[path]);
 }
 
@@ -94,6 +106,11 @@ std::optional<uint64_t> SimulatedStorage::SizeOf(const std::string& path) const 
   const auto found = files_.find(path);
   if (found == files_.end()) return std::nullopt;
   return found->second->bytes.size();
+}
+
+absl::StatusOr<uint64_t> SimulatedStorage::Stat(const std::string& path) {
+  const absl::Status found = DrawError(&ErrorRates::read_ppm);
+  return found.ok() ? Storage::Stat(path) : found;
 }
 
 absl::Status SimulatedStorage::MakeDirectory(const std::string& /*path*/) {

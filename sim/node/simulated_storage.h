@@ -21,6 +21,7 @@
 
 #include "core/base/rng.h"
 #include "core/storage/storage.h"
+#include "sim/node/servers.h"
 
 namespace gossamer::sim {
 
@@ -41,6 +42,7 @@ class SimulatedStorage final : public Storage {
 
   absl::StatusOr<std::unique_ptr<File>> Open(const std::string& path, Mode mode) override;
   std::optional<uint64_t> SizeOf(const std::string& path) const override;
+  absl::StatusOr<uint64_t> Stat(const std::string& path) override;
   absl::Status MakeDirectory(const std::string& path) override;
   absl::Status WriteAtomically(const std::string& path, std::string_view text) override;
   absl::Status Link(const std::string& from, const std::string& to) override;
@@ -52,6 +54,9 @@ class SimulatedStorage final : public Storage {
   void Warning(std::string_view /*text*/) override {}
   // Blocks all file changes until EndProcess.
   void Halt() override { halted_ = true; }
+
+  // Adds I/O errors at the rates that `rates` returns at each operation. A Copy has none.
+  void SetErrorRates(std::function<ErrorRates()> rates) { error_rates_ = std::move(rates); }
 
   bool halted() const { return halted_; }
   const Counts& counts() const { return counts_; }
@@ -91,9 +96,11 @@ class SimulatedStorage final : public Storage {
   };
 
   absl::Status Try(Operation operation);
+  absl::Status DrawError(uint32_t ErrorRates::*rate_ppm);
 
   Rng rng_;
   Fails fails_;
+  std::function<ErrorRates()> error_rates_;
   std::map<std::string, std::shared_ptr<Content>> files_;  // by path
   std::deque<std::pair<Job, Done>> jobs_;
   Counts counts_;

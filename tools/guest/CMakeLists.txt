@@ -17,6 +17,7 @@ add_library(gossamer_guest STATIC EXCLUDE_FROM_ALL
   calls/call.cc calls/call.h
   calls/descriptor_calls.cc
   calls/file_calls.cc
+  calls/injected_errors.cc calls/injected_errors.h
   calls/process_calls.cc
   calls/socket_calls.cc
   calls/system_info_calls.cc
@@ -27,6 +28,7 @@ add_library(gossamer_guest STATIC EXCLUDE_FROM_ALL
   kernel/devices.cc kernel/devices.h
   kernel/disk_file.h
   kernel/environment.h
+  kernel/error_source.h
   kernel/event_poll.cc kernel/event_poll.h
   kernel/file.h
   kernel/file_copies.h

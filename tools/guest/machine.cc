@@ -10,6 +10,7 @@
 #include "core/base/check.h"
 #include "core/base/hash.h"
 #include "tools/guest/calls/call.h"
+#include "tools/guest/calls/injected_errors.h"
 #include "tools/guest/kernel/devices.h"
 
 namespace gossamer::guest {
@@ -65,6 +66,7 @@ void Machine::LosePower() {
   Kill();
   kernel_.environment.streams().LoseMachine(options_.node);
   kernel_.disk.LosePower(&rng_);
+  ++kernel_.reboots;
 }
 
 void Machine::SetPaused(bool paused) {
@@ -146,11 +148,13 @@ bool Machine::Attempt(Thread* thread) {
   const SystemCall* const known = FindSystemCall(channel.number);
   thread->has_event_loop |= WaitsForEvents(*thread);
   Call call(&kernel_, thread);
-  Result result =
-      known != nullptr
-          ? known->run(call)
-          : call.Fail({Failure::Kind::kUnsupported,
-                       absl::StrCat("system call ", channel.number, " is not simulated")});
+  Result result = InjectError(call);
+  if (known == nullptr) {
+    call.Fail({Failure::Kind::kUnsupported,
+               absl::StrCat("system call ", channel.number, " is not simulated")});
+  } else if (!result) {
+    result = known->run(call);
+  }
   if (call.failure() && !failure_) failure_ = call.failure();
   if (call.faulted()) result = -EFAULT;
   if (!result || thread->ended() || call.failure()) return false;

@@ -38,6 +38,7 @@ class Machine {
   Machine(const Options& options, Environment* environment);
 
   FileSystem& disk() { return kernel_.disk; }
+  const ErrorSource& errors() const { return kernel_.errors; }
   bool running() const { return !kernel_.processes.empty(); }
   const Options& options() const { return options_; }
   // Returns the clocks that the program has read last.

@@ -190,6 +190,7 @@ void GuestCluster::OnRestart(uint32_t node, bool with_disk) {
   if (n.found_corrupt_file) disk.Install(kNodesConfPath, "damaged\n");
   disk.Install(kConfigPath, ConfigText(*n.binary, (*world_.nodes)[node], directives_[node]));
   n.crash = {};
+  n.started_at = now();
   n.started_on_full_disk = h.disk.full();
   n.console.reset();
   n.blocked_since.reset();
@@ -384,24 +385,31 @@ void GuestCluster::TrackEmptied(uint32_t node) {
 
 void GuestCluster::OnExit(uint32_t node, int wait_status) {
   WhileRunning(node, now(), [this, node] { world_.hosts->Kill(node); });
-  if (wait_status == 0) return;
   const Node& n = nodes_[node];
+  // A shutdown can come before the program has installed its signal handler.
+  if (wait_status == 0 || (wait_status == SIGTERM && n.watch->starting())) return;
   const std::string text = n.crash.Text(wait_status);
-  if (n.crash.rejects_configuration() || (!begun_ && !n.crash.has_crashed())) {
+  const std::string excuse = WhyMayExit(node, text);
+  const bool had_errors = n.machine.errors().last_error_at() >= n.started_at;
+  if (!had_errors && (n.crash.rejects_configuration() || (!begun_ && !n.crash.has_crashed()))) {
     return EndRun(node, absl::InvalidArgumentError(n.binary->program.Text() + " " + text));
   }
-  const bool disk_full = host(node).disk.full() || (n.started_on_full_disk && n.watch->starting());
+  Report({now(), {node}, /*hangs=*/false, text, n.crash.backtrace(), excuse});
+}
+
+std::string GuestCluster::WhyMayExit(uint32_t node, const std::string& text) const {
+  const Node& n = nodes_[node];
+  if (n.found_corrupt_file) return "damaged nodes.conf";
   // See replica-ignore-disk-write-errors.
-  const bool lacks_room = (disk_full && !n.crash.has_crashed()) ||
-                          text.find("unable to write command to disk") != std::string::npos;
-  Report({now(),
-          {node},
-          /*hangs=*/false,
-          text,
-          n.crash.backtrace(),
-          n.found_corrupt_file ? "damaged nodes.conf"
-          : lacks_room         ? "exit on a full disk"
-                               : ""});
+  const bool cannot_append = text.find("unable to write command to disk") != std::string::npos;
+  if (n.crash.has_crashed() && !cannot_append) return "";
+  const ErrorSource& errors = n.machine.errors();
+  if (n.watch->starting() && errors.last_error_at() >= n.started_at) return "error at startup";
+  // The exit may have to wait for another thread or for an fsync.
+  const Instant recently = std::min(now(), n.blocked_since.value_or(now())) - Seconds(1);
+  if (errors.last_file_error_at() >= recently) return "exit after a disk error";
+  const bool disk_full = host(node).disk.full() || (n.started_on_full_disk && n.watch->starting());
+  return disk_full || cannot_append ? "exit on a full disk" : "";
 }
 
 void GuestCluster::OnFailure(uint32_t node, const Failure& failure) {

@@ -69,6 +69,7 @@ class GuestCluster final : public sim::Guests, private Environment {
     const Binary* binary = nullptr;
     std::optional<NodeWatch> watch;
     CrashLog crash;
+    Instant started_at;
     bool started_on_full_disk = false;
     bool found_corrupt_file = false;
     std::optional<sim::RespClient> console;  // the operator's connection
@@ -110,6 +111,8 @@ class GuestCluster final : public sim::Guests, private Environment {
   void NoteCommand(uint32_t node, const std::vector<std::string>& arguments);
   // Observers get what has happened in the warm-up when they begin to watch.
   void Notify(std::function<void(sim::Observer*)> notify);
+  // Returns the fault that explains an exit with an error, or an empty string.
+  std::string WhyMayExit(uint32_t node, const std::string& text) const;
   void Report(uint32_t node, const Failure& failure, std::string_view when);
   void Report(const sim::ProgramFailure& failure);
   void EndRun(uint32_t node, const absl::Status& error);

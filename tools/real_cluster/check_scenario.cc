@@ -30,7 +30,10 @@ std::string_view NeedOf(FaultKind kind) {
     case FaultKind::kDiskStall:
     case FaultKind::kDiskFull:
     case FaultKind::kDiskCorrupt:
+    case FaultKind::kDiskError:
       return "a simulated disk";
+    case FaultKind::kSyscallError:
+      return "the simulated kernel of --binary";
     case FaultKind::kClockSkew:
       return "simulated clocks: all processes share the machine's";
     case FaultKind::kStall:

@@ -21,6 +21,8 @@ bool KeepsApart(FaultKind kind) {
     case FaultKind::kDiskStall:
     case FaultKind::kDiskFull:
     case FaultKind::kStall:
+    case FaultKind::kDiskError:
+    case FaultKind::kSyscallError:
       return true;
     default:
       return false;

@@ -181,7 +181,7 @@ std::optional<HostInput> ConfStore::FinishSave(const TimedEvent& event) {
   if (h.node == nullptr || !mine || !h.disk.writing() || h.disk.current().number != event.data) {
     return std::nullopt;
   }
-  const bool ok = !h.disk.full();
+  const bool ok = !h.disk.fails_save();
   const Ticket ticket = h.disk.current().last;
   const auto next = h.disk.Finish(ok, SavedOf(h, now()));
   run_.trace->Record(TraceTag::kPersisted, now(), node, ticket.value * 2 + (ok ? 1 : 0));
@@ -203,7 +203,7 @@ bool ConfStore::SaveImportNow(uint32_t node, Slot slot) {
   const State& s = h.node->state();
   const UnsavedClaim* const claim = UnsavedImport(s, slot);
   if (claim == nullptr) return true;
-  if (h.disk.full()) return IgnoresFailedSaves(s);
+  if (h.disk.fails_save()) return IgnoresFailedSaves(s);
   if (claim->overdue || h.disk.SyncTime(now()) > Millis(ClaimTimeoutMs(s))) return false;
   for (const SavedOpenSlot& mark : OpenSlotsToSave(s, {*s.slots.importing().find(slot)})) {
     h.disk.AddImport(mark);

@@ -36,6 +36,9 @@ class DataServers final : public Servers {
   Now NowOf(uint32_t node) const override { return hosts_.NowOf(node); }
   Duration MonotonicDrift(uint32_t node) const override { return hosts_.host(node).mono_drift; }
   bool disk_full(uint32_t node) const override { return hosts_.host(node).disk.full(); }
+  ErrorRates error_rates(uint32_t node) const override {
+    return hosts_.host(node).disk.error_rates();
+  }
   Instant SyncedAt(uint32_t node) const override {
     return queue_.now() + hosts_.host(node).disk.SyncTime(queue_.now());
   }

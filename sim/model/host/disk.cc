@@ -7,8 +7,13 @@ namespace gossamer::sim {
 Disk::Write Disk::Begin(Ticket ticket, bool fsync, const SavedSelf& now) {
   writing_ = true;
   current_ = {++writes_, ticket, fsync, now};
-  if (!full_) written_ = now;
+  if (!full_ && !write_fails_) written_ = now;
   return current_;
+}
+
+void Disk::DrawErrors() {
+  write_fails_ = ErrorRates::Fails(error_rates_.write_ppm, &errors_);
+  fsync_fails_ = ErrorRates::Fails(error_rates_.fsync_ppm, &errors_);
 }
 
 void Disk::AddImport(const SavedOpenSlot& mark) {
@@ -40,6 +45,7 @@ std::optional<Disk::Write> Disk::Finish(bool ok, const SavedSelf& now) {
     done_ = std::max(done_, current_.last);
     if (current_.fsync) durable_ = current_.self;
   }
+  DrawErrors();
   if (!asked_) return std::nullopt;
   asked_ = false;
   const Ticket ticket = asked_ticket_;

@@ -19,6 +19,7 @@
 #include "core/cluster/state/saved_leases.h"
 #include "core/slots/slot_set.h"
 #include "sim/model/common/observer.h"
+#include "sim/node/servers.h"
 
 namespace gossamer::sim {
 
@@ -97,6 +98,19 @@ class Disk {
   bool stalled(Instant now) const { return stalled_until_ > now; }
   void SetFull(bool full) { full_ = full; }
   bool full() const { return full_; }
+  // `seed` selects the operations that fail.
+  void SetErrorRates(const ErrorRates& rates, uint64_t seed) {
+    error_rates_ = rates;
+    errors_ = Rng(seed, "disk-errors");
+    DrawErrors();
+  }
+  const ErrorRates& error_rates() const { return error_rates_; }
+  // Says whether the write that is under way, or else the next one, fails.
+  bool fails_save() const {
+    return full_ || write_fails_ || (fsync_fails_ && (!writing_ || current_.fsync));
+  }
+  // Returns whether an attempt to read the file succeeds.
+  bool TryRead() { return !corrupt_ && !ErrorRates::Fails(error_rates_.read_ppm, &errors_); }
   // Makes what is there unreadable, until a write ends well.
   void SetCorrupt() { corrupt_ = true; }
   bool corrupt() const { return corrupt_; }
@@ -111,6 +125,7 @@ class Disk {
 
  private:
   Write Begin(Ticket ticket, bool fsync, const SavedSelf& now);
+  void DrawErrors();
 
   Duration fsync_;
   Instant stalled_until_{kLongAgo};
@@ -125,6 +140,10 @@ class Disk {
   Ticket done_;
   SavedSelf written_;
   SavedSelf durable_;
+  ErrorRates error_rates_;
+  Rng errors_{0, "disk-errors"};
+  bool write_fails_ = false;
+  bool fsync_fails_ = false;
 };
 
 }  // namespace gossamer::sim

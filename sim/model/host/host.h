@@ -126,7 +126,7 @@ inline bool IsValkey9OrLater(const Rules& rules) {
 }
 
 inline bool ExitsOnSave(const Host& host) {
-  return host.disk.full() && host.rules.saves_inline && !host.options.best_effort_saves;
+  return host.disk.fails_save() && host.rules.saves_inline && !host.options.best_effort_saves;
 }
 
 // What hosts need of the run that they are part of. All of it outlives them.

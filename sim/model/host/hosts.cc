@@ -182,8 +182,8 @@ void Hosts::Handle(const TimedEvent& event) {
     case kind::kWake:
       return loop_.WakeDue(node, event.data);
     case kind::kPersisted:
-      if (auto input = conf_.FinishSave(event)) {
-        ExitsOnSave(hosts_[node]) ? Kill(node) : loop_.TakeOrWait(node, *std::move(input));
+      if (const bool exits = ExitsOnSave(hosts_[node]); auto input = conf_.FinishSave(event)) {
+        exits ? Kill(node) : loop_.TakeOrWait(node, *std::move(input));
       }
       return;
     case kind::kQueueNote: {

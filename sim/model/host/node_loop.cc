@@ -396,7 +396,7 @@ bool NodeLoop::IsLocal(const TimedEvent& event) const {
     case kind::kRefusals:
       return true;
     case kind::kPersisted:
-      return h.held.empty() && !h.disk.full();
+      return h.held.empty() && !h.disk.full() && !h.disk.error_rates().of_disk();
     case kind::kMessage:
       return network_->ArrivalIsLocal(event) &&
              !ClusterNode::ChangesNames(*TransportModel::Peek(event.data));

@@ -100,7 +100,7 @@ void ProcessControl::Shutdown(uint32_t node) {
 }
 
 void ProcessControl::Exit(uint32_t node) {
-  if (!hosts_[node].disk.full()) conf_->SaveNow(node);
+  if (!hosts_[node].disk.fails_save()) conf_->SaveNow(node);
   data_->OnShutdown(node);
   // The node closes its listener first, so that nobody connects meanwhile.
   Die(node, false);
@@ -114,7 +114,7 @@ bool ProcessControl::Restart(uint32_t node, bool with_disk) {
     data_->OnRestart(node, with_disk);
     return true;
   }
-  if (with_disk && h.disk.corrupt() && h.restored_conf == nullptr) return false;
+  if (with_disk && h.restored_conf == nullptr && !h.disk.TryRead()) return false;
   const std::optional<NodesConf> conf = conf_->Reopen(node, with_disk);
   data_->OnRestart(node, conf.has_value());
   Boot(node, conf, false);

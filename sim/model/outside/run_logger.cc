@@ -85,7 +85,7 @@ std::optional<LoggedFault> LoggedFaultOf(const TimelineItem& item) {
   const auto is = [&item](auto... kinds) { return ((item.fault == kinds) || ...); };
   if (is(kKill, kHostLoss, kShutdown, kPause, kDiskCorrupt)) return std::nullopt;
   if (is(kSlow, kStall, kClockSkew)) return LoggedFault::kSlowed;
-  if (is(kDiskStall, kDiskFull)) return LoggedFault::kDisk;
+  if (is(kDiskStall, kDiskFull, kDiskError, kSyscallError)) return LoggedFault::kDisk;
   if (is(kDelay)) return LoggedFault::kDelay;
   const bool two_sides = item.between.size() <= 2 && item.shape != PartitionShape::kIsolate;
   const bool blocks_all = is(kPartition, kBlackhole) && item.mode != "bus" &&
@@ -271,6 +271,7 @@ void RunLogger::OnIncident(Instant at, const Incident& incident) {
   if (!kind || (incident.victims.empty() && incident.sides.empty())) return;
   judge::Fault fault{*kind, incident.sides, at,
                      item.fault == FaultKind::kResetConnection ? at : kNever};
+  fault.damages_files = item.fault == FaultKind::kDiskError && item.mode != "read";
   if (fault.sides.empty()) {
     fault.sides.resize(nodes_.size());
     for (const NodeIndex node : incident.victims) fault.sides[node.value] = 1;

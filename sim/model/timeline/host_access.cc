@@ -314,7 +314,9 @@ void HostAccess::FinishWork(const TimedEvent& event) {
 
 std::string HostAccess::Boot(NodeIndex node, bool with_disk) {
   if (!hosts_->Restart(node.value, with_disk)) {
-    return "its nodes.conf is damaged: the process does not start";
+    return HostOf(node).disk.corrupt()
+               ? "its nodes.conf is damaged: the process does not start"
+               : "its nodes.conf cannot be read: the process does not start";
   }
   for (Observer* o : *run_.observers) o->OnRestart(now(), node, with_disk);
   return {};

@@ -140,8 +140,12 @@ bool NoteRefusal(NodeIndex node, const std::string& why, RefusalTexts* refusals)
 
 std::vector<NodeIndex> ChooseVictims(const TimelineItem& item, ClusterAccess* cluster, Rng* rng,
                                      RefusalTexts* refusals) {
-  std::vector<NodeIndex> nodes = Select(item.target, cluster->view(), Selectable::kUp, rng);
-  NoteMissed(item.target, false, nodes, cluster->view(), refusals);
+  // Errors also affect the next start of a node that is down.
+  const bool down_too =
+      item.fault == FaultKind::kDiskError || item.fault == FaultKind::kSyscallError;
+  std::vector<NodeIndex> nodes =
+      Select(item.target, cluster->view(), down_too ? Selectable::kAny : Selectable::kUp, rng);
+  NoteMissed(item.target, down_too, nodes, cluster->view(), refusals);
   std::erase_if(nodes, [&](NodeIndex node) {
     return !NoteRefusal(node, WhySpared(item.fault, node, cluster), refusals);
   });

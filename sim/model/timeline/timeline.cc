@@ -6,6 +6,7 @@
 #include <set>
 #include <utility>
 
+#include "core/base/hash.h"
 #include "sim/model/common/kinds.h"
 #include "sim/model/host/guests.h"
 #include "sim/model/timeline/moments.h"
@@ -15,6 +16,17 @@
 
 namespace gossamer::sim {
 namespace {
+
+void RaiseErrorRates(const TimelineItem& item, ErrorRates* rates) {
+  const uint32_t ppm = item.probability.value > 0 ? item.probability.value : ErrorRates::kAlwaysPpm;
+  if (item.fault == FaultKind::kSyscallError)
+    rates->syscall_ppm = std::max(rates->syscall_ppm, ppm);
+  if (item.fault != FaultKind::kDiskError) return;
+  const bool all = item.mode.empty() || item.mode == "default";
+  if (all || item.mode == "read") rates->read_ppm = std::max(rates->read_ppm, ppm);
+  if (all || item.mode == "write") rates->write_ppm = std::max(rates->write_ppm, ppm);
+  if (all || item.mode == "fsync") rates->fsync_ppm = std::max(rates->fsync_ppm, ppm);
+}
 
 bool HitsLinks(FaultKind kind) {
   switch (kind) {
@@ -298,6 +310,8 @@ void Timeline::ApplyNodeFault(const TimelineItem& item, NodeIndex node, Entry* e
       return hosts_->Pause(node.value, entry->incident.number);
     case FaultKind::kSlow:
     case FaultKind::kDiskFull:
+    case FaultKind::kDiskError:
+    case FaultKind::kSyscallError:
       return SetWorst(node);
     case FaultKind::kShutdown:
       access_.SetEndedBy(node, entry->incident.number);
@@ -325,23 +339,24 @@ Instant Timeline::StallEnd(const TimelineItem& item) const {
   return scenario_.workload ? std::min(end, Instant{} + scenario_.duration + Seconds(5)) : end;
 }
 
-// Sets the worst of several faults that slow the node down or fill its disk at once.
+// Sets the worst of several faults that slow the node down or make its operations fail at once.
 void Timeline::SetWorst(NodeIndex node) {
   uint32_t factor = 1;
   bool full = false;
+  ErrorRates rates;
   for (const Entry& entry : entries_) {
     const Incident& incident = entry.incident;
-    if (incident.item == nullptr) continue;
-    const TimelineItem& item = *incident.item;
-    const bool slow = item.is_fault && item.fault == FaultKind::kSlow;
-    const bool fills = item.is_fault && item.fault == FaultKind::kDiskFull;
-    if (entry.over || !(slow || fills)) continue;
+    if (incident.item == nullptr || !incident.item->is_fault || entry.over) continue;
     if (!std::binary_search(incident.victims.begin(), incident.victims.end(), node)) continue;
-    if (slow) factor = std::max(factor, item.factor);
-    full = full || fills;
+    const TimelineItem& item = *incident.item;
+    if (item.fault == FaultKind::kSlow) factor = std::max(factor, item.factor);
+    full = full || item.fault == FaultKind::kDiskFull;
+    RaiseErrorRates(item, &rates);
   }
   cpu_->SetFactor(node.value, factor);
-  hosts_->host(node.value).disk.SetFull(full);
+  Disk& disk = hosts_->host(node.value).disk;
+  disk.SetFull(full);
+  disk.SetErrorRates(rates, CombineHash(run_.seed + node.value, static_cast<uint64_t>(now().us)));
 }
 
 void Timeline::UndoNodeFault(const TimelineItem& item, NodeIndex node, Entry* entry) {
@@ -360,6 +375,8 @@ void Timeline::UndoNodeFault(const TimelineItem& item, NodeIndex node, Entry* en
       return hosts_->Resume(node.value, entry->incident.number);
     case FaultKind::kSlow:
     case FaultKind::kDiskFull:
+    case FaultKind::kDiskError:
+    case FaultKind::kSyscallError:
       return SetWorst(node);
     case FaultKind::kClockSkew:
       if (item.mode == "monotonic") return hosts_->DriftMonotonicClock(node.value, -item.drift);

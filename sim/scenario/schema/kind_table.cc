@@ -102,8 +102,19 @@ constexpr KindInfo kFaults[] = {
      .required = "target",
      .optional = "mode for",
      .modes = "data bus reply"},
+    {.word = "disk-error",
+     .about = "reads, writes and fsyncs, or only those of `mode`, fail with an I/O error; without "
+              "`probability`, all of them do",
+     .required = "target",
+     .optional = "probability mode for",
+     .modes = "default read write fsync"},
+    {.word = "syscall-error",
+     .about = "system calls fail or write only a part, in the ways that Linux documents for them; "
+              "needs --binary",
+     .required = "target probability",
+     .optional = "for"},
 };
-static_assert(std::size(kFaults) == static_cast<size_t>(FaultKind::kStall) + 1);
+static_assert(std::size(kFaults) == static_cast<size_t>(FaultKind::kSyscallError) + 1);
 
 constexpr KindInfo kActions[] = {
     {.word = "restart",

@@ -39,8 +39,8 @@ inline Words ConditionWords() {
           "link-up",  "sync-ready", "sync-off", "seats-moved"};
 }
 inline Words ModeWords() {
-  return {"default", "force", "takeover", "soft",  "hard",
-          "atomic",  "data",  "bus",      "reply", "monotonic"};
+  return {"default", "force", "takeover",  "soft", "hard",  "atomic", "data",
+          "bus",     "reply", "monotonic", "read", "write", "fsync"};
 }
 inline Words EventWords() {
   Words words;
@@ -113,7 +113,9 @@ inline constexpr KeyInfo kKeys[] = {
      .about = "maximum random deviation from the latency",
      .default_text = "0s",
      .max = 600 * kSecond},
-    {.key = "probability", .type = kShare, .about = "share of the packets or messages affected"},
+    {.key = "probability",
+     .type = kShare,
+     .about = "share of the packets, messages or calls affected"},
     {.key = "burst",
      .type = kDuration,
      .about = "time for which the packets on one path share the same outcome; by default each is "
@@ -187,7 +189,7 @@ inline constexpr KeyInfo kKeys[] = {
      .type = kWord,
      .about = "failover: default, force, takeover; reset: soft, hard; migrate-slots, rebalance and "
               "remove-node: default, atomic; stall: data, bus; clock-skew: default, monotonic; "
-              "partition: default, bus",
+              "partition: default, bus; disk-error: default, read, write, fsync",
      .words = ModeWords},
     {.key = "to",
      .type = kSection,

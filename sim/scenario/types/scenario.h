@@ -91,6 +91,8 @@ enum class FaultKind : uint8_t {
   kDiskCorrupt,
   kClockSkew,
   kStall,
+  kDiskError,
+  kSyscallError,
 };
 enum class ActionKind : uint8_t {
   kRestart,
@@ -184,7 +186,7 @@ struct TimelineItem {
   PartitionShape shape = PartitionShape::kSides;
   LatencySpec latency;            // delay, reorder; slice: between two pieces
   Duration jitter;                // delay: so much more or less
-  Ppm probability;                // loss, duplicate, corrupt, reorder
+  Ppm probability;                // loss, duplicate, corrupt, reorder, the errors
   Duration burst;                 // loss, ...: packets of one path share their luck for so long
   Ppm correlation{1'000'000};     // and how many of them do
   int64_t piece_bytes = 0;        // slice

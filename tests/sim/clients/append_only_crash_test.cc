@@ -207,6 +207,28 @@ TEST(AppendOnlyFullDiskTest, LeavesNoPartOfALongCommand) {
   EXPECT_EQ(process.aof.Facts().bytes, bytes);
 }
 
+TEST(AppendOnlyReadErrorTest, AnUnreadableSnapshotIsNeverTakenForAbsent) {
+  int failed_starts = 0;
+  for (int failing = 0; failing < 30; ++failing) {
+    SimulatedStorage storage(1, [](SimulatedStorage::Operation /*any*/) { return false; });
+    StorageOptions options;
+    options.append_only = true;
+    const std::string snapshot(5000, 'x');
+    ASSERT_TRUE(storage.WriteAtomically(DumpPath(options), snapshot).ok());
+    storage.SetErrorRates([left = failing]() mutable {
+      return ErrorRates{.read_ppm = left-- == 0 ? ErrorRates::kAlwaysPpm : 0};
+    });
+    Process process(options, &storage, /*by_slot=*/false);
+    if (process.aof.FilesToLoad(true).ok() && process.aof.Begin().ok()) {
+      EXPECT_EQ(process.aof.Facts().bytes, snapshot.size()) << failing;
+    } else {
+      ++failed_starts;
+    }
+  }
+  EXPECT_GT(failed_starts, 3);
+  EXPECT_LT(failed_starts, 30);
+}
+
 class AppendOnlyCrashTest : public testing::TestWithParam<AppendFsync> {};
 
 TEST_P(AppendOnlyCrashTest, ThousandsOfCrashesLoseNothingThatThePolicyPromises) {

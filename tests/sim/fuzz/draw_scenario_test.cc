@@ -147,7 +147,8 @@ TEST(DrawScenarioTest, DrawsEveryClassOften) {
       }
     }
     for (size_t i = 0; i < kClasses; ++i) {
-      if (!beyond && only_beyond.contains(i)) {
+      // Only programs make system calls.
+      if ((!beyond && only_beyond.contains(i)) || i == ClassOf(FaultKind::kSyscallError)) {
         EXPECT_EQ(seen[i], 0) << ClassName(i);
       } else {
         EXPECT_GE(seen[i], kSeeds / 100) << ClassName(i) << (beyond ? " beyond the promise" : "");

@@ -282,6 +282,17 @@ TEST(SyncProgressTest, APrimaryThatHasRestartedNeedsNoLeaseFromTheVoters) {
               testing::Each(testing::Field(&WriteStall::slot, testing::Gt(10922))));
 }
 
+TEST(DurabilityTest, WritesResumeSoonAfterALongDiskError) {
+  const DurabilityRun run = RunWithCheckers(
+      "workload: {keys: 5, rate: 10, reads: 0%, persistence: aof-everysec}\n"
+      "timeline: [{at: 2s, for: 25s, fault: disk-error, mode: fsync, target: {node: 0}}]\n"
+      "expect: [{invariant: no_lost_write}]\n",
+      36, "version: 1\nname: x\ncluster: {shards: 1, replicas_per_shard: 0}\n");
+  EXPECT_THAT(run.found, testing::IsEmpty());
+  EXPECT_GT(run.clients.durability->longest_write_gap, Seconds(20));
+  EXPECT_GT(run.clients.durability->last_acknowledged, Instant{} + Seconds(34));
+}
+
 TEST(FitReplicaTest, AnInSyncReplicaIsNeverTooOld) {
   // The primary is killed, and its replica reaches no voter for 40 s.
   DurabilityRun run = RunWithCheckers(

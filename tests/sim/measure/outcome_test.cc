@@ -217,6 +217,16 @@ TEST(Outcome, ValkeyExitsOnAFullDiskUnlessSavesAreBestEffort) {
   EXPECT_TRUE(survives("gossamer", ""));
 }
 
+TEST(Outcome, ValkeyExitsIfADiskErrorFailsASave) {
+  const auto survives = [](const std::string& rules, const std::string& mode) {
+    return RunWithDiskFault("disk-error, mode: " + mode, rules).result.final_nodes[0].running;
+  };
+  EXPECT_FALSE(survives("valkey-9.1", "write"));
+  EXPECT_FALSE(survives("valkey-9.1", "fsync"));
+  EXPECT_TRUE(survives("valkey-9.1", "read"));
+  EXPECT_TRUE(survives("gossamer", "default"));
+}
+
 TEST(Outcome, ValkeyDoesNotStartOnAFullDisk) {
   const RunReport run = RunSmall(
       "{at: 9s, fault: disk-full, target: {node: 3}}, "

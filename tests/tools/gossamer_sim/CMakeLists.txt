@@ -59,6 +59,7 @@ endfunction()
 gossamer_campaign(promised 768 64 --nodes 3..10)
 gossamer_campaign(beyond 512 32 --nodes 3..10 --beyond)
 gossamer_campaign(data 64 8 --data)
+gossamer_campaign(errors 32 4 --data --errors)
 gossamer_campaign(sync 128 4 --sync)
 
 gossamer_test(transports_test

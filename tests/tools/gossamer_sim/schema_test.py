@@ -93,6 +93,7 @@ timeline:
   - {at: 44s, action: failover, target: {shard: 3, role: replica, one: true}, mode: takeover}
   - {at: 50s, action: migrate-slots, target: {node: 1}, to: {node: 2}, slots: 5000-5010}
   - {at: 52s, fault: disk-full, target: {node: 2}, for: 3s}
+  - {at: 52s, fault: disk-error, target: {node: 2}, mode: fsync, probability: 5%, for: 3s}
   - {at: 55s, fault: corrupt, target: {node: 3}, probability: 50%, for: 4s}
   - {at: 62s, action: address-change, target: {node: 5}}
   - {at: 66s, fault: partition, target: {shard: 1}, for: 10s}

@@ -7,11 +7,16 @@ target_link_libraries(test_guest PRIVATE gossamer_flags Threads::Threads)
 set_target_properties(test_guest PROPERTIES ENABLE_EXPORTS ON)
 gossamer_test_flags(test_guest)
 
+add_executable(portable_guest portable_guest.cc)
+target_link_libraries(portable_guest PRIVATE gossamer_flags)
+gossamer_test_flags(portable_guest)
+
 gossamer_test(guest_test
-  SOURCES executable_test.cc file_system_test.cc machine_test.cc observation_test.cc test_world.h
+  SOURCES executable_test.cc file_system_test.cc machine_test.cc observation_test.cc portable_test.cc test_world.h
   DEPS gossamer_guest_cluster)
-target_compile_definitions(guest_test PRIVATE "TEST_GUEST=\"$<TARGET_FILE:test_guest>\"")
-add_dependencies(guest_test test_guest)
+target_compile_definitions(guest_test PRIVATE "TEST_GUEST=\"$<TARGET_FILE:test_guest>\""
+  "PORTABLE_GUEST=\"$<TARGET_FILE:portable_guest>\"")
+add_dependencies(guest_test portable_guest test_guest)
 
 gossamer_test(guest_servers_test SOURCES servers_test.cc test_world.h DEPS gossamer_guest LABELS interop)
 target_compile_definitions(guest_servers_test PRIVATE "GOSSAMER_SERVER=\"$<TARGET_FILE:gossamer-server>\"")
@@ -40,3 +45,8 @@ target_compile_features(data_faults PRIVATE cxx_std_20)
 gossamer_add_ctest(binary_judge_test
   COMMAND "${Python3_EXECUTABLE}" "${CMAKE_CURRENT_SOURCE_DIR}/judge_test.py" $<TARGET_FILE:gossamer-sim> $<TARGET_FILE:data_faults>
   DIRECTORY "${PROJECT_SOURCE_DIR}" LABELS tools)
+
+gossamer_add_ctest(fuzz_campaign_binary_errors
+  COMMAND gossamer-sim fuzz --quiet --binary $<TARGET_FILE:gossamer-server> --errors --nodes 3..6 --seeds 1..8 --jobs 1
+    --findings "${CMAKE_CURRENT_BINARY_DIR}/findings"
+  LABELS tools)

@@ -83,6 +83,37 @@ class Runs(Case):
             self.assertEqual(bool(report["clients"]["lost_writes"]), code == 1)
             self.assertGreater(judged(report, "no_lost_write"), 100)
 
+    def test_a_synchronous_shard_distinguishes_a_crash_from_a_reboot(self):
+        for fault, code in (("kill", 0), ("host-loss", 1)):
+            self.scenario({"at": "2s", "for": "1s", "fault": fault, "target": {"shard": 0}}, cluster={"shards": 1},
+                          workload={"rate": 10, "keys": 5, "persistence": "aof-no", "server": {"sync-replication": "yes"}},
+                          expect=[{"state": "served", "by": "end"}])
+            self.report(SERVER, code=code)
+
+    def test_a_shutdown_during_startup_is_no_crash(self):
+        self.scenario({"at": "100ms", "for": "2s", "fault": "shutdown", "target": {"node": 0}}, cluster={"shards": 1, "start": "cold"},
+                      disk={"fsync": "300ms"}, workload={"rate": 1, "persistence": "aof-no"})
+        self.assertEqual(self.report(SERVER)["binary"]["failures"], [])
+
+    def test_a_failed_fsync_does_not_lose_the_writes_of_the_next_process(self):
+        node = {"target": {"node": 0}}
+        self.scenario({"at": "2s", "for": "1s", "fault": "disk-error", "mode": "fsync", **node}, {"at": "4s", "action": "restart", **node},
+                      {"at": "9s", "for": "1s", "fault": "host-loss", **node}, cluster={"shards": 1, "replicas_per_shard": 0},
+                      duration="15s", workload={"rate": 50, "keys": 5, "persistence": "aof-always"}, expect=[{"invariant": "kept_writes"}])
+        for binary, code in ((REDIS, 1), (SERVER, 0)):
+            self.assertEqual(bool(self.report(binary, code=code)["clients"]["lost_writes"]), code == 1)
+
+    def test_restarts_with_errors_lose_no_write(self):
+        restarts = [{"at": f"{ms}ms", "action": "restart", "target": {"node": 0}} for ms in range(2000, 100_000, 2500)]
+        for fault in ("disk-error", "syscall-error"):
+            self.scenario({"at": "1s", "for": "95s", "fault": fault, "probability": "3%", "target": {"node": 0}}, *restarts,
+                          cluster={"shards": 1, "replicas_per_shard": 0}, duration="105s",
+                          workload={"rate": 20, "keys": 5, "persistence": "aof-always"}, expect=[{"invariant": "no_lost_write"}])
+            report = self.report(SERVER)
+            self.assertGreater(judged(report, "no_lost_write"), 10)
+            self.assertIn("error at startup", [one["exemption"] for one in report["binary"]["failures"]])
+        self.assertIn("'syscall-error' needs --binary", self.sim("run", "s.json", code=2).stderr)
+
     def test_writes_that_cannot_be_read_are_not_taken_for_kept(self):
         self.scenario(KILL, cluster={"replicas_per_shard": 0}, duration="5s", workload={"rate": 50},
                       expect=[{"metric": "client-lost-writes", "max": 0}])

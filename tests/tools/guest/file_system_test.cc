@@ -41,14 +41,41 @@ TEST(FileSystemTest, AReplacementIsAtomic) {
   EXPECT_THAT(OutcomesOfRenaming(true, false, false), ElementsAre("ab", "old"));
 }
 
-TEST(FileSystemTest, AnOverwriteThatWasNotSyncedIsUndone) {
-  FileSystem disk;
-  disk.Install("/data/file", "old text");
-  disk.Find("/data/file")->Resize(3);
-  disk.Find("/data/file")->Write(0, "new");
-  Rng rng(1);
-  disk.LosePower(&rng);
-  EXPECT_EQ(disk.Find("/data/file")->bytes(), "old text");
+std::set<std::string> OutcomesOfChange(const std::string& synced, void (*change)(Inode*)) {
+  std::set<std::string> outcomes;
+  for (uint64_t seed = 0; seed < 200; ++seed) {
+    FileSystem disk;
+    disk.Install("/data/file", synced);
+    change(disk.Find("/data/file").get());
+    Rng rng(seed);
+    disk.LosePower(&rng);
+    outcomes.insert(disk.Find("/data/file")->bytes());
+  }
+  return outcomes;
+}
+
+TEST(FileSystemTest, ATruncatedFileCanBeOldEmptyOrNew) {
+  const auto rewrite = [](Inode* file) {
+    file->Resize(0);
+    file->Write(0, "ab");
+  };
+  EXPECT_THAT(OutcomesOfChange("old", rewrite), ElementsAre("", "a", "ab", "old"));
+}
+
+TEST(FileSystemTest, AnOverwriteReachesTheDiskByBlocks) {
+  const std::string a(4096, 'a');
+  const std::string b(4096, 'b');
+  EXPECT_THAT(OutcomesOfChange(a + a, [](Inode* file) { file->Write(0, std::string(8192, 'b')); }),
+              ElementsAre(a + a, b + a, b + b));
+}
+
+TEST(FileSystemTest, RetryingAFailedSyncDoesNotHelp) {
+  const auto retry = [](Inode* file) {
+    file->Write(1, "b");
+    file->FailSync();
+    file->Sync(2);
+  };
+  EXPECT_THAT(OutcomesOfChange("a", retry), ElementsAre("a", "ab"));
 }
 
 TEST(FileSystemTest, NamesNeedTheirDirectories) {

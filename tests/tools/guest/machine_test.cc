@@ -44,10 +44,6 @@ TEST(MachineTest, RandomNumbersAndAddressesDependOnlyOnTheSeed) {
 
 TEST(MachineTest, ThreadsWaitForEachOther) { EXPECT_EQ(RunGuest("threads").log, "abc 2000\n"); }
 
-TEST(MachineTest, AChildProcessWritesToAPipeAndIsReaped) {
-  EXPECT_EQ(RunGuest("fork").log, "read 1048576\nexit 7\nwait ECHILD\n");
-}
-
 TEST(MachineTest, SignalsInterruptAndKill) {
   TestWorld world(1);
   world.Start(0, TEST_GUEST, {"signals"});
@@ -130,6 +126,35 @@ TEST(MachineTest, AFullDiskRefusesWrites) {
   world.Start(0, TEST_GUEST, {"files"});
   world.RunFor(Millis(1));
   EXPECT_EQ(world.nodes[0].log, "write ENOSPC\n");
+}
+
+std::string ResultsWith(const sim::ErrorRates& errors, bool fills_disk = false, uint64_t seed = 1) {
+  TestWorld world(1, seed);
+  world.Start(0, TEST_GUEST, {"repeat-calls"});
+  world.RunFor(Millis(500));
+  world.errors = errors;
+  world.disks_full = fills_disk;
+  world.RunFor(Seconds(2));
+  return world.nodes[0].log;
+}
+
+TEST(MachineTest, DiskErrorsAffectOnlyTheirOperations) {
+  EXPECT_EQ(ResultsWith({.read_ppm = 1'000'000}), "fsync 0\nread EIO\nsocket 0\nwrite 2\n");
+  EXPECT_EQ(ResultsWith({.write_ppm = 1'000'000}), "fsync 0\nread 1\nsocket 0\nwrite EIO\n");
+  EXPECT_EQ(ResultsWith({.fsync_ppm = 500'000}), "fsync 0\nfsync EIO\nread 1\nsocket 0\nwrite 2\n");
+}
+
+TEST(MachineTest, EachCallFailsInItsOwnWays) {
+  EXPECT_EQ(ResultsWith({.syscall_ppm = 1'000'000}),
+            "fsync 0\nread 1\nsocket EMFILE\nsocket ENFILE\nsocket ENOBUFS\nsocket ENOMEM\n"
+            "write 1\nwrite 2\nwrite EDQUOT\nwrite ENOSPC\n");
+}
+
+TEST(MachineTest, ADiskCanFillUpWithinAWrite) {
+  std::string results;
+  for (uint64_t seed = 1; seed <= 12; ++seed) results += ResultsWith({}, /*fills_disk=*/true, seed);
+  EXPECT_THAT(results,
+              AllOf(HasSubstr("write 1\nwrite ENOSPC"), testing::Not(HasSubstr("write 2"))));
 }
 
 // Node 0 accepts a connection of node 1.

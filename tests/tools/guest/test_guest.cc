@@ -7,10 +7,10 @@
 #include <sys/random.h>
 #include <sys/socket.h>
 #include <sys/syscall.h>
-#include <sys/wait.h>
 #include <unistd.h>
 #include <x86intrin.h>
 
+#include <algorithm>
 #include <atomic>
 #include <cerrno>
 #include <chrono>
@@ -25,6 +25,7 @@
 #include <map>
 #include <mutex>
 #include <random>
+#include <set>
 #include <string>
 #include <thread>
 #include <vector>
@@ -117,22 +118,6 @@ void Threads() {
   Print(order, NowMs());
 }
 
-void Fork() {
-  constexpr size_t kBytes = 1 << 20;
-  int ends[2];
-  if (pipe(ends) != 0) return;
-  if (fork() == 0) _exit(Write(ends[1], std::string(kBytes, 'x')) == kBytes ? 7 : 1);
-  close(ends[1]);
-  int64_t total = 0;
-  char buffer[10'000];
-  for (int64_t bytes = 0; (bytes = read(ends[0], buffer, sizeof buffer)) > 0;) total += bytes;
-  int status = 0;
-  wait(&status);
-  Print("read", total);
-  Print("exit", WEXITSTATUS(status));
-  Print("wait", wait(&status));
-}
-
 void Signals() {
   std::signal(SIGTERM, [](int) { Write(STDOUT_FILENO, "handled\n"); });
   // Neither an ignored signal nor a blocked one interrupts a call.
@@ -186,6 +171,25 @@ void Files() {
     std::cout << entry.path().filename().string() << std::endl;
   }
   pause();
+}
+
+// Prints each distinct result.
+void RepeatCalls() {
+  const int fd = open("file", O_CREAT | O_RDWR, 0644);
+  Write(fd, "ab");
+  sleep(1);
+  std::set<std::string> results;
+  const auto note = [&results](const std::string& what, int64_t result) {
+    results.insert(what + " " + (result < 0 ? strerrorname_np(errno) : std::to_string(result)));
+  };
+  for (int i = 0; i < 100; ++i) {
+    char byte = 0;
+    note("read", pread(fd, &byte, 1, 0));
+    note("write", Write(fd, "ab"));
+    note("fsync", fsync(fd));
+    note("socket", std::min(socket(AF_INET, SOCK_STREAM, 0), 0));
+  }
+  for (const std::string& result : results) std::cout << result << std::endl;
 }
 
 // ---- The network ----
@@ -249,7 +253,6 @@ int main(int argc, char** argv) {
       {"clocks", Clocks},
       {"entropy", Entropy},
       {"threads", Threads},
-      {"fork", Fork},
       {"signals", Signals},
       {"sleep", SleepWithChild},
       {"crash", [] { WriteTo(nullptr); }},
@@ -261,6 +264,7 @@ int main(int argc, char** argv) {
       {"unknown-option",
        [] { SetOption(socket(AF_INET, SOCK_STREAM, 0), IPPROTO_TCP, TCP_CORK, 1); }},
       {"files", Files},
+      {"repeat-calls", RepeatCalls},
       {"receive", Receive},
       {"send", SendAndHalfClose},
       {"send-twice", SendTwice<0>},

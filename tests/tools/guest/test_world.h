@@ -59,6 +59,7 @@ class TestWorld final : public Environment, private sim::Servers {
   std::vector<Node> nodes;
   std::set<uint32_t> isolated;
   bool disks_full = false;
+  sim::ErrorRates errors;
   uint64_t digest = 0;  // of all calls
 
  private:
@@ -84,6 +85,7 @@ class TestWorld final : public Environment, private sim::Servers {
     return {queue_.now(), {queue_.now().us + Seconds(kWallS).us}};
   }
   bool disk_full(uint32_t /*node*/) const override { return disks_full; }
+  sim::ErrorRates error_rates(uint32_t /*node*/) const override { return errors; }
   Instant SyncedAt(uint32_t /*node*/) const override { return queue_.now() + Millis(5); }
   uint32_t IndexOf(NodeKey /*key*/) const override { return sim::kNoServer; }
   uint32_t NodeAt(std::string_view /*address*/) const override { return sim::kNoServer; }

@@ -79,6 +79,11 @@ void AddProfileOptions(CLI::App* command, FuzzArguments* fuzz) {
                  "Only runs in which an operator follows the server's manual while faults occur")
       ->excludes("--protocol", "--against", "--rules")
       ->group("What runs");
+  command
+      ->add_flag("--errors", fuzz->errors_only,
+                 "Only runs with disk errors or, with --binary, failing system calls")
+      ->excludes("--procedures", "--against")
+      ->group("What runs");
 }
 
 }  // namespace

@@ -76,6 +76,7 @@ FuzzPlan PlanOf(const Arguments& arguments) {
   plan.wishes.data_only = arguments.fuzz.data_only;
   plan.wishes.sync_only = arguments.fuzz.sync_only;
   plan.wishes.procedures_only = arguments.fuzz.procedures_only;
+  plan.wishes.errors_only = arguments.fuzz.errors_only;
   plan.wishes.protocol_only = arguments.fuzz.protocol_only;
   plan.wishes.against = arguments.fuzz.against;
   plan.wishes.min_nodes = arguments.fuzz.min_nodes;

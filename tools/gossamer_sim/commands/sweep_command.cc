@@ -119,7 +119,7 @@ class Sweep : public RunListener {
         if (!conf.ok()) return Fail(ExitCode::kUsage, std::string(conf.status().message()));
       }
       const sim::GuestPrograms* const programs = arguments_.binary.programs();
-      if (programs != nullptr && chosen_[hashes_.size()] &&
+      if (chosen_[hashes_.size()] &&
           !CheckPrograms(programs, {path, *text, "", {}, {}}, cell.scenario,
                          WantsColor(arguments_.color, STDERR_FILENO))) {
         return ExitCode::kUsage;

@@ -35,6 +35,7 @@ Json PlanJson(const FuzzPlan& plan) {
   json["sync"] = plan.wishes.sync_only;
   if (plan.wishes.protocol_only) json["protocol"] = true;
   if (plan.wishes.procedures_only) json["procedures"] = true;
+  if (plan.wishes.errors_only) json["errors"] = true;
   if (!plan.wishes.against.empty()) json["against"] = plan.wishes.against;
   if (!plan.programs.empty()) json.update({{"programs", plan.programs}, {"binary", plan.binary}});
   if (plan.HasEnd()) json["last_seed"] = plan.last_seed;
@@ -56,6 +57,7 @@ bool ReadPlan(const Json& json, FuzzPlan* plan) {
   ReadField(json, "sync", &plan->wishes.sync_only);
   ReadField(json, "protocol", &plan->wishes.protocol_only);
   ReadField(json, "procedures", &plan->wishes.procedures_only);
+  ReadField(json, "errors", &plan->wishes.errors_only);
   ReadField(json, "against", &plan->wishes.against);
   ReadField(json, "programs", &plan->programs);
   ReadField(json, "binary", &plan->binary);

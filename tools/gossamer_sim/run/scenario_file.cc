@@ -87,6 +87,13 @@ bool CheckPrograms(const sim::GuestPrograms* programs, const ScenarioFile& file,
       sink.Add(sim::Severity::kError, part.place, 1, part.message, part.help);
     }
   }
+  for (const sim::TimelineItem& item : scenario.timeline) {
+    if (programs != nullptr || !item.is_fault || item.fault != sim::FaultKind::kSyscallError)
+      continue;
+    sink.Add(sim::Severity::kError, item.place, 1,
+             "'syscall-error' needs --binary: simulated nodes make no system calls",
+             "add --binary gossamer-server, or use 'disk-error'");
+  }
   std::vector<sim::Diagnostic> diagnostics;
   sink.Finish(&diagnostics);
   std::fputs(sim::Render(diagnostics, color).c_str(), stderr);

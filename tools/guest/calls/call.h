@@ -79,6 +79,7 @@ class Call {
   Kernel& kernel;
   Thread& thread;
   Process& process;
+  bool writes_short = false;  // a write transfers only some of its bytes
 
  private:
   bool faulted_ = false;

@@ -215,10 +215,12 @@ Result WriteFrom(Call& call, File* file, std::span<const iovec> parts, Transfer 
   size_t written = call.thread.wait ? call.thread.wait->bytes : 0;
   Result result = 0;
   for (std::string chunk; !(chunk = LoadChunk(call, parts, written)).empty() && !call.faulted();) {
+    if (call.writes_short) chunk.resize(1 + call.kernel.errors.rng().Below(chunk.size()));
     result = file->Write(chunk);
     if (result <= 0) break;
     call.Record(std::string_view(chunk).substr(0, static_cast<size_t>(*result)));
     written += static_cast<size_t>(*result);
+    if (call.writes_short) break;
   }
   if (result == -EAGAIN && file->blocks() && !how.dont_wait) {
     result = call.Block(file->write_timeout, -EAGAIN);

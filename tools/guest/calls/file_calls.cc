@@ -80,7 +80,15 @@ InodePtr FindProcFile(const Process& process, const std::string& name) {
   return inode;
 }
 
+InodePtr BootIdFile(const Kernel& kernel) {
+  auto inode = std::make_shared<Inode>(/*number=*/0, /*is_directory=*/false);
+  inode->Write(0, absl::StrCat(absl::Hex(kernel.node, absl::kZeroPad8), "-0000-4000-8000-",
+                               absl::Hex(kernel.reboots, absl::kZeroPad12), "\n"));
+  return inode;
+}
+
 InodePtr Find(Call& call, const std::string& path) {
+  if (path == "/proc/sys/kernel/random/boot_id") return BootIdFile(call.kernel);
   constexpr std::string_view kOwnProcess = "/proc/self/";
   if (path.starts_with(kOwnProcess))
     return FindProcFile(call.process, std::filesystem::path(path).filename());
@@ -88,20 +96,31 @@ InodePtr Find(Call& call, const std::string& path) {
   return inode != nullptr ? inode : FindLibrary(&call.kernel, path);
 }
 
+bool LookupFails(Call& call, const std::string& path) {
+  return call.kernel.DiskFails(&sim::ErrorRates::read_ppm, path);
+}
+
+bool ChangeFails(Call& call, const std::string& path) {
+  return call.kernel.DiskFails(&sim::ErrorRates::write_ppm, path);
+}
+
 // ---- Names ----
 
 Result Open(Call& call, const std::string& path, int flags) {
   Kernel& kernel = call.kernel;
+  if (!call.process.HasFreeDescriptor()) return -EMFILE;
   if (path == "/dev/null") return call.process.Open(NewNullDevice());
   if (path == "/dev/urandom" || path == "/dev/random")
     return call.process.Open(NewRandomDevice(&kernel.entropy));
   if ((flags & (O_DSYNC | O_DIRECT | O_PATH)) != 0 || (flags & O_TMPFILE) == O_TMPFILE)
     return call.Unsupported("with O_SYNC, O_DIRECT, O_PATH or O_TMPFILE");
+  if (LookupFails(call, path)) return -EIO;
   const bool writes = (flags & O_ACCMODE) != O_RDONLY;
   InodePtr inode = writes ? kernel.disk.Find(path) : Find(call, path);
   if (inode != nullptr && (flags & O_CREAT) != 0 && (flags & O_EXCL) != 0) return -EEXIST;
   if (inode == nullptr) {
     if ((flags & O_CREAT) == 0) return -ENOENT;
+    if (ChangeFails(call, path)) return -EIO;
     if (const int error = kernel.disk.Create(path, /*is_directory=*/false)) return error;
     inode = kernel.disk.Find(path);
   }
@@ -116,16 +135,24 @@ Result Open(Call& call, const std::string& path, int flags) {
 Result Rename(Call& call, const std::string& from, const std::string& to) {
   const InodePtr inode = call.kernel.disk.Find(from);
   if (inode != nullptr && inode->is_directory()) return call.Unsupported("of a directory");
-  return call.kernel.disk.Rename(from, to);
+  return ChangeFails(call, to) ? -EIO : call.kernel.disk.Rename(from, to);
+}
+
+Result Remove(Call& call, const std::string& path, bool is_directory) {
+  if (call.kernel.disk.Find(path) != nullptr && ChangeFails(call, path)) return -EIO;
+  return call.kernel.disk.Remove(path, is_directory);
 }
 
 Result MakeDirectory(Call& call, const std::string& path) {
-  if (call.kernel.LacksRoomFor(path) && call.kernel.disk.Find(path) == nullptr) return -ENOSPC;
+  if (call.kernel.disk.Find(path) != nullptr) return -EEXIST;
+  if (call.kernel.LacksRoomFor(path)) return -ENOSPC;
+  if (ChangeFails(call, path)) return -EIO;
   return call.kernel.disk.Create(path, /*is_directory=*/true);
 }
 
 // A guest may do anything with its files, so permissions are not stored.
 Result Exists(Call& call, const std::string& path) {
+  if (LookupFails(call, path)) return -EIO;
   return Find(call, path) == nullptr ? -ENOENT : 0;
 }
 
@@ -151,6 +178,7 @@ Result GetDirectory(Call& call) {
 Result ListDirectory(Call& call) {
   const auto directory = call.FileAt<DiskFile>(0);
   if (directory == nullptr || directory->type() != S_IFDIR) return -ENOTDIR;
+  if (LookupFails(call, directory->path())) return -EIO;
   std::vector<std::string> names = call.kernel.disk.List(directory->path());
   names.insert(names.begin(), {".", ".."});
   std::string entries;
@@ -186,6 +214,7 @@ Result StoreStatus(Call& call, mode_t type, const Inode* inode, uint64_t address
 }
 
 Result StatusOfPath(Call& call, const std::string& path, uint64_t address) {
+  if (LookupFails(call, path)) return -EIO;
   const InodePtr inode = Find(call, path);
   if (inode == nullptr) return -ENOENT;
   return StoreStatus(call, inode->is_directory() ? S_IFDIR : S_IFREG, inode.get(), address);
@@ -236,19 +265,21 @@ Result WriteAt(Call& call, const std::shared_ptr<DiskFile>& file) {
   if (call.Long(3) < 0 || call.Word(2) > DiskFile::kLargestBytes) return -EINVAL;
   const std::string bytes = call.LoadBytes(call.Word(1), call.Word(2));
   call.Record(bytes);
-  return file->WriteAt(call.Word(3), bytes);
+  const bool appends = (file->flags & O_APPEND) != 0;
+  return file->WriteAt(appends ? file->inode().bytes().size() : call.Word(3), bytes);
 }
 
-Result Resize(Call& call, Inode* inode) {
+Result Resize(Call& call, const std::string& path, Inode* inode) {
   if (inode == nullptr) return -ENOENT;
   if (inode->is_directory()) return -EISDIR;
   if (call.Word(1) > DiskFile::kLargestBytes) return call.Long(1) < 0 ? -EINVAL : -EFBIG;
+  if (ChangeFails(call, path)) return -EIO;
   inode->Resize(call.Word(1));
   return 0;
 }
 
 Result ResizeFile(Call& call, const std::shared_ptr<DiskFile>& file) {
-  return file->writable() ? Resize(call, &file->inode()) : -EINVAL;
+  return file->writable() ? Resize(call, file->path(), &file->inode()) : -EINVAL;
 }
 
 // What another thread appends meanwhile is not synced.
@@ -257,6 +288,10 @@ Result Sync(Call& call, const std::shared_ptr<DiskFile>& file) {
   const Result result = call.BlockUntil(call.kernel.SyncedAt(file->path()));
   if (begins) call.thread.wait->bytes = file->inode().bytes().size();
   if (!result) return result;
+  if (call.kernel.DiskFails(&sim::ErrorRates::fsync_ppm, file->path())) {
+    file->inode().FailSync();
+    return -EIO;
+  }
   file->inode().Sync(call.thread.wait->bytes);
   call.kernel.disk.SyncNames();
   return 0;
@@ -296,16 +331,12 @@ constexpr SystemCall kFileCalls[] = {
     {SYS_link, "link",
      [](Call& c) -> Result {
        const std::string from = PathIn(c, 0);
-       return c.kernel.disk.Link(from, PathIn(c, 1));
+       return ChangeFails(c, from) ? -EIO : c.kernel.disk.Link(from, PathIn(c, 1));
      }},
-    {SYS_unlink, "unlink",
-     [](Call& c) -> Result { return c.kernel.disk.Remove(PathIn(c, 0), false); }},
-    {SYS_rmdir, "rmdir",
-     [](Call& c) -> Result { return c.kernel.disk.Remove(PathIn(c, 0), true); }},
+    {SYS_unlink, "unlink", [](Call& c) { return Remove(c, PathIn(c, 0), false); }},
+    {SYS_rmdir, "rmdir", [](Call& c) { return Remove(c, PathIn(c, 0), true); }},
     {SYS_unlinkat, "unlinkat",
-     [](Call& c) -> Result {
-       return c.kernel.disk.Remove(PathAt(c, 1), (c.Int(2) & AT_REMOVEDIR) != 0);
-     }},
+     [](Call& c) { return Remove(c, PathAt(c, 1), (c.Int(2) & AT_REMOVEDIR) != 0); }},
     {SYS_mkdir, "mkdir", [](Call& c) { return MakeDirectory(c, PathIn(c, 0)); }},
     {SYS_access, "access", [](Call& c) { return Exists(c, PathIn(c, 0)); }},
     {SYS_chmod, "chmod", [](Call& c) { return Exists(c, PathIn(c, 0)); }},
@@ -323,12 +354,18 @@ constexpr SystemCall kFileCalls[] = {
     {SYS_pread64, "pread64", OnDiskFile<ReadAt, ESPIPE>},
     {SYS_pwrite64, "pwrite64", OnDiskFile<WriteAt, ESPIPE>},
     {SYS_truncate, "truncate",
-     [](Call& c) { return Resize(c, c.kernel.disk.Find(PathIn(c, 0)).get()); }},
+     [](Call& c) {
+       const std::string path = PathIn(c, 0);
+       return Resize(c, path, c.kernel.disk.Find(path).get());
+     }},
     {SYS_ftruncate, "ftruncate", OnDiskFile<ResizeFile, EINVAL>},
     {SYS_fsync, "fsync", OnDiskFile<Sync, EINVAL>},
     {SYS_fdatasync, "fdatasync", OnDiskFile<Sync, EINVAL>},
     {SYS_flock, "flock", OnDiskFile<Lock, EINVAL>},
     {SYS_mmap, "mmap", Map},
+    // A caller falls back to read and write.
+    {SYS_sendfile, "sendfile", Always<-ENOSYS>},
+    {SYS_copy_file_range, "copy_file_range", Always<-ENOSYS>},
     // These two promise nothing about durability.
     {SYS_sync_file_range, "sync_file_range", Always<0>},
     {SYS_fadvise64, "fadvise64", Always<0>},

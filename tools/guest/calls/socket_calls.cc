@@ -60,6 +60,8 @@ Result Connect(Call& call, TcpSocket& socket) {
 }
 
 Result Accept(Call& call, TcpSocket& listener) {
+  // Without a free descriptor, the connection stays in the queue.
+  if (!call.process.HasFreeDescriptor()) return -EMFILE;
   std::shared_ptr<TcpSocket> socket;
   const int64_t result = listener.Accept(&socket);
   if (result == -EAGAIN && listener.blocks()) return call.Block(listener.read_timeout, -EAGAIN);

@@ -2,6 +2,7 @@
 #ifndef GOSSAMER_TOOLS_GUEST_KERNEL_DISK_FILE_H_
 #define GOSSAMER_TOOLS_GUEST_KERNEL_DISK_FILE_H_
 
+#include <algorithm>
 #include <cstddef>
 #include <cstdint>
 #include <memory>
@@ -33,12 +34,14 @@ class DiskFile final : public File {
     class Full final : public File {
       int64_t Write(std::string_view /*bytes*/) override { return -ENOSPC; }
     };
-    return kernel_.LacksRoomFor(path_) ? std::make_shared<Full>() : nullptr;
+    const bool fails = kernel_.MayFail(path_) && kernel_.error_rates().write_ppm != 0;
+    return fails || kernel_.LacksRoomFor(path_) ? std::make_shared<Full>() : nullptr;
   }
 
   int64_t ReadAt(size_t at, size_t bytes, std::string* to) const {
     if ((flags & O_ACCMODE) == O_WRONLY) return -EBADF;
     if (inode_->is_directory()) return -EISDIR;
+    if (kernel_.DiskFails(&sim::ErrorRates::read_ppm, path_)) return -EIO;
     if (at < inode_->bytes().size()) *to = inode_->bytes().substr(at, bytes);
     return std::ssize(*to);
   }
@@ -47,7 +50,15 @@ class DiskFile final : public File {
     if (!writable()) return -EBADF;
     if (at + bytes.size() > kLargestBytes) return -EFBIG;
     kernel_.environment.OnFileWrite(kernel_.node, path_, bytes);
-    if (at + bytes.size() > inode_->bytes().size() && kernel_.LacksRoomFor(path_)) return -ENOSPC;
+    if (kernel_.DiskFails(&sim::ErrorRates::write_ppm, path_)) return -EIO;
+    if (at + bytes.size() > inode_->bytes().size()) {
+      const bool fits = !kernel_.LacksRoomFor(path_);
+      const bool had_room = std::exchange(kernel_.last_write_fit, fits);
+      if (!fits)
+        bytes = bytes.substr(
+            0, had_room ? kernel_.errors.rng().Below(std::max<size_t>(bytes.size(), 1)) : 0);
+      if (!fits && bytes.empty()) return -ENOSPC;
+    }
     inode_->Write(at, bytes);
     return std::ssize(bytes);
   }

@@ -65,7 +65,6 @@ class File {
   std::optional<Duration> read_timeout;
   std::optional<Duration> write_timeout;
 
- protected:
   // To be called when Ready() may have gained a bit.
   void Changed() {
     for (Watcher* watcher : watchers_) watcher->OnChanged(this);

@@ -16,26 +16,37 @@ void Inode::BeforeChangeAt(size_t offset) {
 
 void Inode::Write(size_t offset, std::string_view bytes) {
   BeforeChangeAt(offset);
+  if (offset <= synced_bytes_ && offset + bytes.size() >= bytes_.size()) sync_failed_ = false;
   bytes_.resize(std::max(bytes_.size(), offset));
   bytes_.replace(offset, bytes.size(), bytes);
 }
 
 void Inode::Resize(size_t size) {
   BeforeChangeAt(size);
+  if (size < synced_bytes_) truncated_to_bytes_ = std::min(truncated_to_bytes_, size);
+  if (size <= synced_bytes_) sync_failed_ = false;
   bytes_.resize(size);
 }
 
 void Inode::Sync(size_t size) {
+  if (sync_failed_) return;
   if (std::exchange(on_disk_, std::nullopt)) synced_bytes_ = 0;
+  truncated_to_bytes_ = SIZE_MAX;
   synced_bytes_ = std::min(std::max(synced_bytes_, size), bytes_.size());
 }
 
 void Inode::LosePower(Rng* rng) {
-  if (on_disk_) {
+  constexpr size_t kBlockBytes = 4096;
+  if (on_disk_ && rng->Chance(1, 3)) {
     bytes_ = *on_disk_;
+  } else if (on_disk_ && truncated_to_bytes_ == SIZE_MAX) {
+    const size_t written = (1 + rng->Below(bytes_.size() / kBlockBytes + 1)) * kBlockBytes;
+    bytes_ = bytes_.substr(0, written) + on_disk_->substr(std::min(written, on_disk_->size()));
   } else {
-    bytes_.resize(synced_bytes_ + rng->Below(bytes_.size() - synced_bytes_ + 1));
+    const size_t kept = std::min(synced_bytes_, truncated_to_bytes_);
+    bytes_.resize(kept + rng->Below(bytes_.size() - kept + 1));
   }
+  sync_failed_ = false;
   Sync(bytes_.size());
 }
 

@@ -2,8 +2,9 @@
 //
 // It loses what ext4 may lose in its default mode. A file's bytes are durable once that file is
 // synced or has replaced another, and names once any file is synced. A power loss keeps a random
-// prefix of the later changes of names, and of the bytes that were appended to each file. Paths are
-// absolute and normalized.
+// prefix of the later changes of names, and of the bytes that were appended to each file. A file
+// that was overwritten or truncated can be old, new, or new up to some point. Paths are absolute
+// and normalized.
 //
 // Thread safety: none. Errors: a negative errno.
 #ifndef GOSSAMER_TOOLS_GUEST_KERNEL_FILE_SYSTEM_H_
@@ -36,6 +37,8 @@ class Inode {
   void Resize(size_t size);
   // The first `size` bytes are on the disk.
   void Sync(size_t size);
+  // Nothing that is not on the disk yet will reach it, although later syncs succeed.
+  void FailSync() { sync_failed_ = sync_failed_ || on_disk_ || synced_bytes_ < bytes_.size(); }
   void LosePower(Rng* rng);
 
   std::weak_ptr<const void> lock_holder;  // of flock
@@ -47,7 +50,9 @@ class Inode {
   const bool is_directory_;
   std::string bytes_;
   size_t synced_bytes_ = 0;
-  std::optional<std::string> on_disk_;  // only if it is no prefix of bytes_
+  std::optional<std::string> on_disk_;    // only if it is no prefix of bytes_
+  size_t truncated_to_bytes_ = SIZE_MAX;  // the least size since then
+  bool sync_failed_ = false;
 };
 
 using InodePtr = std::shared_ptr<Inode>;

@@ -30,6 +30,7 @@ Kernel::Kernel(uint32_t the_node, uint64_t the_seed, Environment* the_environmen
       environment(*the_environment),
       wake(the_wake),
       entropy(seed, "guest-entropy", node),
+      errors(seed, node),
       tcp{node, &environment, wake} {}
 
 Process& Kernel::AddProcess(Process process) {

@@ -19,6 +19,7 @@
 #include "core/base/time.h"
 #include "tools/guest/host/host_process.h"
 #include "tools/guest/kernel/environment.h"
+#include "tools/guest/kernel/error_source.h"
 #include "tools/guest/kernel/file.h"
 #include "tools/guest/kernel/file_system.h"
 #include "tools/guest/kernel/tcp_socket.h"
@@ -30,6 +31,7 @@ struct Process {
   FilePtr FileOf(int fd) const;
   // Returns the lowest free descriptor from `lowest` on, or -EMFILE.
   int Open(FilePtr file, int lowest = 0);
+  bool HasFreeDescriptor() { return Open(nullptr) >= 0; }
 
   int pid = 0;
   int parent = 0;                     // 0 for the machine's program, and once it has been reaped
@@ -77,6 +79,15 @@ class Kernel {
   bool LacksRoomFor(const std::string& path) const {
     return environment.servers().disk_full(node) && !environment.IsOnIdealDisk(path);
   }
+  sim::ErrorRates error_rates() const { return environment.servers().error_rates(node); }
+  // Says whether the file is on the disk that faults affect.
+  bool MayFail(const std::string& path) const {
+    return path.starts_with(FileSystem::kHome) && !environment.IsOnIdealDisk(path);
+  }
+  // Draws whether an operation on the file gets an I/O error.
+  bool DiskFails(uint32_t sim::ErrorRates::*rate_ppm, const std::string& path) {
+    return MayFail(path) && errors.Draw(error_rates().*rate_ppm, now(), /*of_file=*/true);
+  }
   Instant SyncedAt(const std::string& path) const {
     return environment.IsOnIdealDisk(path) ? now() : environment.servers().SyncedAt(node);
   }
@@ -100,12 +111,15 @@ class Kernel {
   Environment& environment;
   const File::Wake wake;
   Rng entropy;
+  ErrorSource errors;
   FileSystem disk;
   TcpStack tcp;
   std::map<std::string, InodePtr> libraries;  // of the host, by path
   std::list<Process> processes;               // the first one is the machine's program
   std::list<Thread> threads;
   uint64_t tickets = 0;
+  uint64_t reboots = 0;
+  bool last_write_fit = false;  // so a disk that is full now has become so within this write
 
  private:
   int last_pid_ = 99;

@@ -1,0 +1,210 @@
+// A guest whose output depends on neither time nor addresses, so that portable_test.cc can expect
+// the same of the simulated kernel and of Linux. Its first argument selects what it does. It uses
+// only its working directory and the loopback interface.
+#include <arpa/inet.h>
+#include <fcntl.h>
+#include <poll.h>
+#include <sys/epoll.h>
+#include <sys/eventfd.h>
+#include <sys/file.h>
+#include <sys/resource.h>
+#include <sys/socket.h>
+#include <sys/stat.h>
+#include <sys/wait.h>
+#include <unistd.h>
+
+#include <cerrno>
+#include <csignal>
+#include <cstdint>
+#include <cstdio>
+#include <cstdlib>
+#include <cstring>
+#include <iostream>
+#include <map>
+#include <string>
+
+namespace {
+
+void Print(const std::string& what, int64_t result) {
+  std::cout << what << " " << (result < 0 ? strerrorname_np(errno) : std::to_string(result))
+            << std::endl;
+}
+
+int64_t Write(int fd, const std::string& text) { return write(fd, text.data(), text.size()); }
+
+int64_t Read(int fd, size_t bytes = 100) {
+  std::string buffer(bytes, '\0');
+  return read(fd, buffer.data(), bytes);
+}
+
+int64_t SizeOf(const char* path) {
+  struct stat status = {};
+  return stat(path, &status) == 0 ? status.st_size : -1;
+}
+
+void Await(int fd, int16_t events) {
+  pollfd entry = {fd, events, 0};
+  poll(&entry, 1, -1);
+}
+
+// Returns the events of the first descriptor that is ready, or 0.
+int64_t Events(int epoll) {
+  epoll_event event = {};
+  return epoll_wait(epoll, &event, 1, 0) < 0 ? -1 : int64_t{event.events};
+}
+
+int Watch(int epoll, int operation, int fd, uint32_t events) {
+  epoll_event event = {events, {}};
+  return epoll_ctl(epoll, operation, fd, &event);
+}
+
+struct Listener {
+  Listener() {
+    socklen_t length = sizeof address;
+    if (bind(fd, name(), length) != 0 || listen(fd, 8) != 0) std::abort();
+    getsockname(fd, name(), &length);
+    address.sin_addr = {htonl(INADDR_LOOPBACK)};
+  }
+
+  sockaddr* name() { return reinterpret_cast<sockaddr*>(&address); }
+  int Connect() {
+    const int client = socket(AF_INET, SOCK_STREAM, 0);
+    if (connect(client, name(), sizeof address) != 0) return -1;
+    Await(fd, POLLIN);
+    return client;
+  }
+  int Accept() const { return accept4(fd, nullptr, nullptr, SOCK_NONBLOCK); }
+
+  const int fd = socket(AF_INET, SOCK_STREAM | SOCK_NONBLOCK, 0);
+  sockaddr_in address = {AF_INET, 0, {htonl(INADDR_LOOPBACK)}, {}};
+};
+
+void Contents() {
+  const int fd = open("a", O_CREAT | O_RDWR, 0644);
+  Print("write", Write(fd, "12345"));
+  Print("read at the end", Read(fd));
+  Print("beyond the end", pwrite(fd, "x", 1, 9));
+  Print("offset of a duplicate", lseek(dup(fd), 0, SEEK_CUR));
+  Print("negative offset", lseek(fd, -1, SEEK_SET));
+  const int appends = open("a", O_WRONLY | O_APPEND);
+  Print("truncate", ftruncate(appends, 2));
+  Print("pwrite with O_APPEND", pwrite(appends, "abc", 3, 0));
+  Print("size", SizeOf("a"));
+  Print("read if write-only", Read(appends));
+  const int reads = open("a", O_RDONLY);
+  Print("write if read-only", Write(reads, "x"));
+  Print("truncate if read-only", ftruncate(reads, 0));
+  Print("lock", flock(fd, LOCK_EX | LOCK_NB));
+  Print("second lock", flock(reads, LOCK_EX | LOCK_NB));
+  unlink("a");
+  Print("read if removed", Read(reads));
+}
+
+void Names() {
+  Write(open("a", O_CREAT | O_WRONLY, 0644), "123");
+  Print("exclusive", open("a", O_CREAT | O_EXCL | O_WRONLY, 0644));
+  Print("mkdir", mkdir("d", 0755));
+  Print("again", mkdir("d", 0755));
+  Print("link", link("a", "d/b"));
+  Print("again", link("a", "d/b"));
+  Print("rename to its other name", rename("a", "d/b"));
+  Print("size", SizeOf("a"));
+  Print("rename to a directory", rename("a", "d"));
+  Print("rmdir", rmdir("d"));
+  Print("unlink a directory", unlink("d"));
+  Print("write a directory", open("d", O_WRONLY));
+  Print("read a directory", Read(open("d", O_RDONLY)));
+  Print("no parent", open("e/a", O_CREAT | O_WRONLY, 0644));
+  Print("below a file", open("a/b", O_CREAT | O_WRONLY, 0644));
+}
+
+void Epoll() {
+  int ends[2];
+  if (pipe2(ends, O_NONBLOCK) != 0) return;
+  const int epoll = epoll_create1(0);
+  Print("modify unknown", Watch(epoll, EPOLL_CTL_MOD, ends[0], EPOLLIN));
+  Watch(epoll, EPOLL_CTL_ADD, ends[0], EPOLLIN | EPOLLET);
+  Print("add twice", Watch(epoll, EPOLL_CTL_ADD, ends[0], EPOLLIN));
+  Print("empty", Read(ends[0]));
+  Write(ends[1], "ab");
+  Print("edge", Events(epoll));
+  Print("no new edge", Events(epoll));
+  Watch(epoll, EPOLL_CTL_MOD, ends[0], EPOLLIN);
+  Print("level", Events(epoll) & Events(epoll));
+  Read(ends[0]);
+  close(ends[1]);
+  Print("hangup", Events(epoll));
+  close(ends[0]);
+  Print("closed", Events(epoll));
+  const int counter = eventfd(0, EFD_NONBLOCK);
+  Print("zero", Read(counter, 8));
+  eventfd_write(counter, 2);
+  Print("short", Read(counter, 4));
+  Print("counter", Read(counter));
+}
+
+void Sockets() {
+  Listener listener;
+  Print("no connection", listener.Accept());
+  const int other = socket(AF_INET, SOCK_STREAM, 0);
+  Print("same port", bind(other, listener.name(), sizeof listener.address));
+  Print("unconnected", Read(other));
+  const int client = listener.Connect();
+  const int server = listener.Accept();
+  Print("no data", Read(server));
+  Write(client, "abc");
+  shutdown(client, SHUT_WR);
+  Await(server, POLLRDHUP);
+  char byte = 0;
+  Print("peek", recv(server, &byte, 1, MSG_PEEK));
+  Print("read", Read(server));
+  Print("end", Read(server));
+  Print("after shutdown", send(client, "x", 1, MSG_NOSIGNAL));
+  Write(server, "z");
+  Print("reply", Read(client));
+}
+
+void Descriptors() {
+  Listener listener;
+  const int client = listener.Connect();
+  const rlimit limit = {32, 32};
+  setrlimit(RLIMIT_NOFILE, &limit);
+  while (dup(client) >= 0) {
+  }
+  Print("accept", listener.Accept());
+  Print("create", open("a", O_CREAT | O_WRONLY, 0644));
+  Print("size", SizeOf("a"));
+  close(31);
+  Print("still queued", listener.Accept());
+}
+
+void Fork() {
+  constexpr size_t kBytes = 1 << 20;
+  int ends[2];
+  if (pipe(ends) != 0) return;
+  if (fork() == 0) _exit(Write(ends[1], std::string(kBytes, 'x')) == kBytes ? 7 : 1);
+  close(ends[1]);
+  int64_t total = 0;
+  for (int64_t bytes = 0; (bytes = Read(ends[0], 10'000)) > 0;) total += bytes;
+  int status = 0;
+  wait(&status);
+  Print("read", total);
+  Print("exit", WEXITSTATUS(status));
+  const pid_t child = fork();
+  if (child == 0) _exit(pause());
+  Print("running", waitpid(child, &status, WNOHANG));
+  kill(child, SIGKILL);
+  wait(&status);
+  Print("signal", WTERMSIG(status));
+  Print("wait", wait(&status));
+}
+
+}  // namespace
+
+int main(int argc, char** argv) {
+  const std::map<std::string, void (*)()> modes = {
+      {"--version", [] {}}, {"contents", Contents},       {"names", Names}, {"epoll", Epoll},
+      {"sockets", Sockets}, {"descriptors", Descriptors}, {"fork", Fork}};
+  if (argc != 2) return EXIT_FAILURE;
+  modes.at(argv[1])();
+}

@@ -1,0 +1,113 @@
+// Runs portable_guest on the simulated kernel and on Linux, and expects the same output.
+#include <gtest/gtest.h>
+
+#include <cstdio>
+#include <string>
+
+#include "tests/tools/guest/test_world.h"
+
+namespace gossamer::guest {
+namespace {
+
+std::string OutputOnLinux(const std::string& mode) {
+  const std::string command =
+      R"sh(d=$(mktemp -d) && cd "$d" && ')sh" PORTABLE_GUEST "' " + mode + R"(; rm -r "$d")";
+  FILE* const pipe = popen(command.c_str(), "r");
+  if (pipe == nullptr) return "no shell";
+  std::string output(4096, '\0');
+  output.resize(std::fread(output.data(), 1, output.size(), pipe));
+  pclose(pipe);
+  return output;
+}
+
+void ExpectOnBothKernels(const std::string& mode, const std::string& expected) {
+  EXPECT_EQ(OutputOnLinux(mode), expected);
+  TestWorld world(1);
+  world.Start(0, PORTABLE_GUEST, {mode});
+  world.RunFor(Seconds(10));
+  EXPECT_EQ(world.nodes[0].log, expected);
+}
+
+TEST(PortableTest, Contents) {
+  ExpectOnBothKernels("contents", R"(write 5
+read at the end 0
+beyond the end 1
+offset of a duplicate 5
+negative offset EINVAL
+truncate 0
+pwrite with O_APPEND 3
+size 5
+read if write-only EBADF
+write if read-only EBADF
+truncate if read-only EINVAL
+lock 0
+second lock EAGAIN
+read if removed 5
+)");
+}
+
+TEST(PortableTest, Names) {
+  ExpectOnBothKernels("names", R"(exclusive EEXIST
+mkdir 0
+again EEXIST
+link 0
+again EEXIST
+rename to its other name 0
+size 3
+rename to a directory EISDIR
+rmdir ENOTEMPTY
+unlink a directory EISDIR
+write a directory EISDIR
+read a directory EISDIR
+no parent ENOENT
+below a file ENOTDIR
+)");
+}
+
+TEST(PortableTest, Epoll) {
+  ExpectOnBothKernels("epoll", R"(modify unknown ENOENT
+add twice EEXIST
+empty EAGAIN
+edge 1
+no new edge 0
+level 1
+hangup 16
+closed 0
+zero EAGAIN
+short EINVAL
+counter 8
+)");
+}
+
+TEST(PortableTest, Sockets) {
+  ExpectOnBothKernels("sockets", R"(no connection EAGAIN
+same port EADDRINUSE
+unconnected ENOTCONN
+no data EAGAIN
+peek 1
+read 3
+end 0
+after shutdown EPIPE
+reply 1
+)");
+}
+
+TEST(PortableTest, Descriptors) {
+  ExpectOnBothKernels("descriptors", R"(accept EMFILE
+create EMFILE
+size ENOENT
+still queued 31
+)");
+}
+
+TEST(PortableTest, Fork) {
+  ExpectOnBothKernels("fork", R"(read 1048576
+exit 7
+running 0
+signal 9
+wait ECHILD
+)");
+}
+
+}  // namespace
+}  // namespace gossamer::guest
