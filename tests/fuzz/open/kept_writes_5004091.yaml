@@ -1,0 +1,61 @@
+version: 1
+name: fuzz_5004091
+about: 'kept_writes: a write is lost after a planned failover; node 0 acknowledged it for key:4 at 6.220 s, and node 3 lacked it at 18.476 s'
+seed: 5004091
+cluster:
+  shards: 3
+  replicas_per_shard: 2
+  zones: [a, b, c]
+  hosts: [host-0, host-1, host-2, host-3, host-4]
+  config: {cluster-node-timeout: 1s, cluster-require-full-coverage: false}
+network: {vanished_address: refuse}
+workload: {clients: 2, rate: 5, keys: 30, reads: 30%, persistence: aof-always, mixed: {clients: 3, rate: 10, tags: 1}}
+duration: 47s
+timeline:
+  - {at: 4s, procedure: ops, action: wait, target: {node: 0}, until: running, timeout: 20s}
+  - {at: 4s, procedure: ops, fault: shutdown, target: {node: 0}}
+  - {at: 4s, procedure: ops, action: wait, target: {node: 0}, until: stopped, timeout: 20s}
+  - {at: 4s, procedure: ops, action: copy-disk, target: {node: 0}}
+  - {at: 4s, during: ops, delay: 5ms, action: migrate-slots, target: {role: primary, shard: 0, one: true}, mode: atomic, to: {role: primary, shard: 2, one: true}, slots: 0}
+  - {at: 4s, procedure: ops, action: restart, target: {node: 0}}
+  - {at: 4s, procedure: ops, delay: 4s, action: wait, target: {node: [0, 3-4]}, until: cluster-ok, timeout: 20s}
+  - {at: 4s, procedure: ops, action: wait, target: {node: [0, 3-4]}, until: link-up, timeout: 20s}
+  - {at: 4s, procedure: ops, action: wait, target: {node: 0}, until: running, timeout: 20s}
+  - {at: 4s, procedure: ops, fault: shutdown, target: {node: 0}}
+  - {at: 4s, procedure: ops, action: wait, target: {node: 0}, until: stopped, timeout: 20s}
+  - {at: 4s, during: ops, delay: 266ms, for: 103ms, fault: host-loss, target: {node: 4}}
+  - {at: 4s, procedure: ops, action: restart, target: {node: 0}, restore: disk}
+  - {at: 4s, procedure: ops, action: wait, target: {node: [0, 3-4]}, until: link-up, timeout: 20s}
+  - {at: 4s, procedure: ops, action: failover, target: {node: 3}, until: primary, timeout: 20s}
+  - {at: 4s, procedure: ops, delay: 500ms, action: wait, target: {node: [0, 3-4]}, until: cluster-ok, timeout: 20s}
+  - {at: 4s, procedure: ops, action: wait, target: {node: [0, 3-4]}, until: link-up, timeout: 20s}
+  - {at: 4s, procedure: ops, action: command, target: {role: primary, shard: 0}, command: CLUSTER SYNC ENABLE, until: sync-ready, timeout: 20s}
+  - {at: 4s, procedure: ops, action: command, target: {role: primary, shard: 1}, command: CLUSTER SYNC ENABLE, until: sync-ready, timeout: 20s}
+  - {at: 4s, procedure: ops, action: command, target: {role: primary, shard: 2}, command: CLUSTER SYNC ENABLE, until: sync-ready, timeout: 20s}
+  - {at: 4s, procedure: ops, action: wait, target: {node: [0, 3-4]}, until: sync-ready, timeout: 20s}
+  - {at: 4s, procedure: ops, action: wait, target: {node: [1, 5-6]}, until: sync-ready, timeout: 20s}
+  - {at: 4s, procedure: ops, action: wait, target: {node: [2, 7-8]}, until: sync-ready, timeout: 20s}
+  - {at: 4s, procedure: ops, action: edit-config, target: {all: true}, server: {sync-replication: yes}}
+  - {at: 4s, procedure: ops, action: command, target: {node: 2}, command: CONFIG SET sync-replication yes, until: accepted, timeout: 20s}
+  - {at: 4s, procedure: ops, action: command, target: {node: 1}, command: CONFIG SET sync-replication yes, until: accepted, timeout: 20s}
+  - {at: 4s, procedure: ops, action: command, target: {node: 7}, command: CONFIG SET sync-replication yes, until: accepted, timeout: 20s}
+  - {at: 4s, procedure: ops, action: command, target: {node: 3}, command: CONFIG SET sync-replication yes, until: accepted, timeout: 20s}
+  - {at: 4s, procedure: ops, action: command, target: {node: 4}, command: CONFIG SET sync-replication yes, until: accepted, timeout: 20s}
+  - {at: 4s, procedure: ops, action: command, target: {node: 8}, command: CONFIG SET sync-replication yes, until: accepted, timeout: 20s}
+  - {at: 4s, procedure: ops, action: command, target: {node: 0}, command: CONFIG SET sync-replication yes, until: accepted, timeout: 20s}
+  - {at: 4s, procedure: ops, action: command, target: {node: 5}, command: CONFIG SET sync-replication yes, until: accepted, timeout: 20s}
+  - {at: 4s, procedure: ops, action: command, target: {node: 6}, command: CONFIG SET sync-replication yes, until: accepted, timeout: 20s}
+  - {at: 4s, procedure: ops, action: migrate-slots, target: {role: primary, shard: 1}, mode: atomic, to: {role: primary, shard: 0}, slots: 5461-10922}
+  - {at: 4s, procedure: ops, delay: 1s, action: wait, target: {node: 0-8}, until: cluster-ok, timeout: 20s}
+  - {at: 4s, procedure: ops, action: command, target: {node: [0-5, 7-8]}, to: {node: 6}, command: CLUSTER CANREMOVE, until: accepted, timeout: 20s}
+  - {at: 4s, procedure: ops, action: remove-node, target: {node: 6}, mode: atomic, reset_first: true}
+  - {at: 4s, procedure: ops, action: wait, target: {node: [0-5, 7-8]}, until: seats-moved, timeout: 20s}
+  - {at: 4s, procedure: ops, action: command, target: {node: [0-4, 7-8]}, to: {node: 5}, command: CLUSTER CANREMOVE, until: accepted, timeout: 20s}
+  - {at: 4s, procedure: ops, action: remove-node, target: {node: 5}, mode: atomic, reset_first: true}
+  - {at: 4s, procedure: ops, action: wait, target: {node: [0-4, 7-8]}, until: seats-moved, timeout: 20s}
+  - {at: 4s, procedure: ops, action: command, target: {node: [0, 2-4, 7-8]}, to: {node: 1}, command: CLUSTER CANREMOVE, until: accepted, timeout: 20s}
+  - {at: 4s, procedure: ops, action: remove-node, target: {node: 1}, mode: atomic}
+  - {at: 4s, procedure: ops, action: wait, target: {node: [0, 2-4, 7-8]}, until: seats-moved, timeout: 20s}
+  - {at: 4s, during: ops, delay: 10ms, for: 451ms, fault: kill, target: {role: primary, shard: 1, one: true}}
+expect:
+  - {invariant: kept_writes}
