@@ -42,8 +42,8 @@ constexpr StepWords kFaultWords[] = {
     {"disk corruption on @", "disk corruption on @"},
     {"clock skew on @", "clock skew on @"},
     {"a stalled thread on @", "thread stalled on @"},
-    {"disk errors on @", "disk errors on @"},
-    {"system call errors on @", "system call errors on @"},
+    {"a failing disk on @", "disk errors on @"},
+    {"system call failure on @", "system call errors on @"},
 };
 static_assert(std::size(kFaultWords) == static_cast<size_t>(FaultKind::kSyscallError) + 1);
 

@@ -128,8 +128,8 @@ TEST(MachineTest, AFullDiskRefusesWrites) {
   EXPECT_EQ(world.nodes[0].log, "write ENOSPC\n");
 }
 
-std::string ResultsWith(const sim::ErrorRates& errors, bool fills_disk = false, uint64_t seed = 1) {
-  TestWorld world(1, seed);
+std::string ResultsWith(const sim::ErrorRates& errors, bool fills_disk = false) {
+  TestWorld world(1);
   world.Start(0, TEST_GUEST, {"repeat-calls"});
   world.RunFor(Millis(500));
   world.errors = errors;
@@ -140,7 +140,8 @@ std::string ResultsWith(const sim::ErrorRates& errors, bool fills_disk = false, 
 
 TEST(MachineTest, DiskErrorsAffectOnlyTheirOperations) {
   EXPECT_EQ(ResultsWith({.read_ppm = 1'000'000}), "fsync 0\nread EIO\nsocket 0\nwrite 2\n");
-  EXPECT_EQ(ResultsWith({.write_ppm = 1'000'000}), "fsync 0\nread 1\nsocket 0\nwrite EIO\n");
+  EXPECT_EQ(ResultsWith({.write_ppm = 1'000'000}),
+            "fsync 0\nread 1\nsocket 0\nwrite 1\nwrite EIO\n");
   EXPECT_EQ(ResultsWith({.fsync_ppm = 500'000}), "fsync 0\nfsync EIO\nread 1\nsocket 0\nwrite 2\n");
 }
 
@@ -151,10 +152,8 @@ TEST(MachineTest, EachCallFailsInItsOwnWays) {
 }
 
 TEST(MachineTest, ADiskCanFillUpWithinAWrite) {
-  std::string results;
-  for (uint64_t seed = 1; seed <= 12; ++seed) results += ResultsWith({}, /*fills_disk=*/true, seed);
-  EXPECT_THAT(results,
-              AllOf(HasSubstr("write 1\nwrite ENOSPC"), testing::Not(HasSubstr("write 2"))));
+  EXPECT_THAT(ResultsWith({}, /*fills_disk=*/true),
+              testing::EndsWith("socket 0\nwrite 1\nwrite ENOSPC\n"));
 }
 
 // Node 0 accepts a connection of node 1.

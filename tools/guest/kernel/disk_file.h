@@ -2,7 +2,6 @@
 #ifndef GOSSAMER_TOOLS_GUEST_KERNEL_DISK_FILE_H_
 #define GOSSAMER_TOOLS_GUEST_KERNEL_DISK_FILE_H_
 
-#include <algorithm>
 #include <cstddef>
 #include <cstdint>
 #include <memory>
@@ -50,14 +49,19 @@ class DiskFile final : public File {
     if (!writable()) return -EBADF;
     if (at + bytes.size() > kLargestBytes) return -EFBIG;
     kernel_.environment.OnFileWrite(kernel_.node, path_, bytes);
-    if (kernel_.DiskFails(&sim::ErrorRates::write_ppm, path_)) return -EIO;
+    int error = 0;
+    bool writes_part = false;
     if (at + bytes.size() > inode_->bytes().size()) {
-      const bool fits = !kernel_.LacksRoomFor(path_);
-      const bool had_room = std::exchange(kernel_.last_write_fit, fits);
-      if (!fits)
-        bytes = bytes.substr(
-            0, had_room ? kernel_.errors.rng().Below(std::max<size_t>(bytes.size(), 1)) : 0);
-      if (!fits && bytes.empty()) return -ENOSPC;
+      if (kernel_.LacksRoomFor(path_)) error = ENOSPC;
+      writes_part = std::exchange(kernel_.last_write_fit, error == 0);
+    }
+    if (error == 0 && kernel_.DiskFails(&sim::ErrorRates::write_ppm, path_)) {
+      error = EIO;
+      writes_part = kernel_.errors.rng().Chance(1, 2);
+    }
+    if (error != 0) {
+      if (!writes_part || bytes.size() < 2) return -error;
+      bytes = bytes.substr(0, 1 + kernel_.errors.rng().Below(bytes.size() - 1));
     }
     inode_->Write(at, bytes);
     return std::ssize(bytes);
