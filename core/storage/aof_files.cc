@@ -115,7 +115,9 @@ absl::Status AofFiles::Replace(AofManifest next) {
   // An error may have come when the file had its name already. Then the next process reads it.
   const auto may_be_in_force = [&] {
     const absl::StatusOr<std::string> text = ReadWhole(&storage_, ManifestPath());
-    return text.ok() ? *text == next.Text() : !absl::IsNotFound(text.status());
+    if (text.ok()) return *text == next.Text();
+    // With Aborted, a storage says that it has not replaced the file.
+    return !absl::IsNotFound(text.status()) && !absl::IsAborted(written);
   };
   if (written.ok() || may_be_in_force()) {
     manifest_ = std::move(next);

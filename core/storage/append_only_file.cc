@@ -497,8 +497,12 @@ void AppendOnlyFile::OnRewritten(absl::Status status) {
                    "Background AOF rewrite failed: " + std::string(status.message()));
   facts_.scheduled = true;
   ++facts_.failures;
-  // Writes are refused until a damaged file is replaced, so there is no backoff.
-  rewrite_not_before_ = data_.now.mono + DelayAfter(damaged_ ? 1 : facts_.failures);
+  // The files lack the data until a rewrite succeeds, so there is no backoff.
+  rewrite_not_before_ = data_.now.mono + DelayAfter(anew_ ? 1 : facts_.failures);
+  if (!anew_ || damaged_ || options_.append_fsync != AppendFsync::kAlways) return;
+  // No reply may say that a write is safe.
+  damaged_ = true;
+  data_.aof.error = std::string(status.message());
 }
 
 void AppendOnlyFile::BeforeFlush() {

@@ -118,7 +118,8 @@ absl::Status SimulatedStorage::MakeDirectory(const std::string& /*path*/) {
 }
 
 absl::Status SimulatedStorage::WriteAtomically(const std::string& path, std::string_view text) {
-  if (absl::Status tried = Try(Operation::kGrow); !tried.ok()) return tried;
+  if (absl::Status tried = Try(Operation::kGrow); !tried.ok())
+    return absl::AbortedError(tried.message());
   // The counts tell checkers when the stored keys may have changed.
   if (!path.ends_with("sync.conf") && !path.ends_with(".mode")) ++counts_.replacements;
   files_[path] =

@@ -229,6 +229,33 @@ TEST(AppendOnlyReadErrorTest, AnUnreadableSnapshotIsNeverTakenForAbsent) {
   EXPECT_LT(failed_starts, 30);
 }
 
+TEST(AppendOnlyReadErrorTest, AManifestThatWasNotWrittenIsNotInForce) {
+  SimulatedStorage storage(1, [](SimulatedStorage::Operation /*any*/) { return false; });
+  const StorageOptions options;
+  AofFiles files(options, &storage);
+  storage.SetErrorRates([] { return ErrorRates{ErrorRates::kAlwaysPpm, ErrorRates::kAlwaysPpm}; });
+  EXPECT_FALSE(files.Replace({files.NextBase(true), {}, {}}).ok());
+  EXPECT_TRUE(files.empty());
+}
+
+TEST(AppendOnlyFullDiskTest, WithAlwaysAFailedFirstRewriteRefusesWrites) {
+  bool full = true;
+  SimulatedStorage storage(1, [&full](SimulatedStorage::Operation /*any*/) { return full; });
+  StorageOptions options;
+  options.append_fsync = AppendFsync::kAlways;
+  Process process(options, &storage, /*by_slot=*/false);
+  options.append_only = true;
+  process.aof.Configure();
+  for (int attempt = 0; attempt < 10; ++attempt) {
+    process.aof.Step();
+    process.run.data.now.mono = process.run.data.now.mono + Seconds(5);
+  }
+  EXPECT_NE(process.run.data.aof.error, "");
+  full = false;
+  while (process.aof.Step() || storage.has_jobs()) storage.RunJob();
+  EXPECT_EQ(process.run.data.aof.error, "");
+}
+
 class AppendOnlyCrashTest : public testing::TestWithParam<AppendFsync> {};
 
 TEST_P(AppendOnlyCrashTest, ThousandsOfCrashesLoseNothingThatThePolicyPromises) {

@@ -109,7 +109,9 @@ absl::Status FileStorage::MakeDirectory(const std::string& path) {
 }
 
 absl::Status FileStorage::WriteAtomically(const std::string& path, std::string_view text) {
-  return OkOrText(WriteFileAtomically(path, text, true));
+  bool renamed = false;
+  const std::string error = WriteFileAtomically(path, text, /*fsync=*/true, nullptr, &renamed);
+  return renamed ? OkOrText(error) : absl::AbortedError(error);
 }
 
 absl::Status FileStorage::Link(const std::string& from, const std::string& to) {

@@ -71,7 +71,7 @@ int OpenLocked(const std::string& path) {
 }
 
 std::string WriteFileAtomically(const std::string& path, std::string_view text, bool fsync,
-                                int* lock) {
+                                int* lock, bool* renamed) {
   const std::string next = path + ".tmp-" + std::to_string(::getpid());
   // A file that is replaced keeps its mode. The umask applies to a new one.
   struct stat old {};
@@ -97,6 +97,7 @@ std::string WriteFileAtomically(const std::string& path, std::string_view text, 
     ::unlink(next.c_str());
     return error;
   }
+  if (renamed != nullptr) *renamed = true;
   if (lock == nullptr) {
     ::close(descriptor);
   } else {

@@ -14,8 +14,9 @@ namespace gossamer::server {
 // directory. With `lock`, the file is locked before it gets its name, and *lock is its descriptor
 // from then on; the one before is closed. Returns nothing, or one line that says what failed:
 // `path` is then what it was, unless only the directory's sync failed.
+// Sets *renamed once the new file has the name, which can precede an error.
 std::string WriteFileAtomically(const std::string& path, std::string_view text, bool fsync,
-                                int* lock = nullptr);
+                                int* lock = nullptr, bool* renamed = nullptr);
 
 // Opens and locks a file, creating it if need be. Returns the descriptor, or -1 with errno set,
 // which is EWOULDBLOCK if another process has the lock.
