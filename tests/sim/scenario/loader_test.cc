@@ -246,7 +246,7 @@ constexpr Flow kItemsInWords[] = {
     {"fault: disk-stall, target: {node: 1}, for: 5s", "disk-stall node 1 for 5s"},
     {"fault: disk-full, target: {node: 1}", "disk-full node 1"},
     {"fault: disk-error, target: {node: 1}", "disk-error node 1"},
-    {"fault: syscall-error, target: {node: 1}, probability: 5%", "syscall-error node 1 5%"},
+    {"fault: syscall-error, target: {node: 1}, probability: 5%", "syscall-error node 1 (5%)"},
     {"fault: disk-corrupt, target: {node: 1}", "disk-corrupt node 1"},
     {"fault: clock-skew, target: {node: 1}, offset: -1h", "clock-skew node 1 (-1h)"},
     {"action: restart, target: {killed: true}, with_disk: false",
