@@ -290,7 +290,7 @@ TEST(DurabilityTest, WritesResumeSoonAfterALongDiskError) {
       36, "version: 1\nname: x\ncluster: {shards: 1, replicas_per_shard: 0}\n");
   EXPECT_THAT(run.found, testing::IsEmpty());
   EXPECT_GT(run.clients.durability->longest_write_gap, Seconds(20));
-  EXPECT_GT(run.clients.durability->last_acknowledged, Instant{} + Seconds(34));
+  EXPECT_GT(run.clients.acknowledged, 50U) << "about 20 precede the fault";
 }
 
 TEST(FitReplicaTest, AnInSyncReplicaIsNeverTooOld) {
