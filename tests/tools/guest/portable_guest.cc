@@ -130,7 +130,8 @@ void Epoll() {
   Print("edge", Events(epoll));
   Print("no new edge", Events(epoll));
   Watch(epoll, EPOLL_CTL_MOD, ends[0], EPOLLIN);
-  Print("level", Events(epoll) & Events(epoll));
+  Events(epoll);
+  Print("level", Events(epoll));
   Read(ends[0]);
   close(ends[1]);
   Print("hangup", Events(epoll));
