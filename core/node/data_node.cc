@@ -119,7 +119,7 @@ bool DataNode::HasExactStream(const std::optional<ShutdownMarker>& marker) const
 
 absl::Status DataNode::EndLoading() {
   if (const DumpLoader* snapshot = loader_->dump())
-    GoOnFromDump(*snapshot, env_.NewIdAfter(snapshot->position().id), &data_);
+    GoOnFromDump(*snapshot, IdAfterRestart(snapshot->position().id, env_.NewId()), &data_);
   const absl::StatusOr<std::optional<ShutdownMarker>> taken = TakeMarker(data_, config_, env_);
   if (!taken.ok()) return taken.status();
   const std::optional<ShutdownMarker>& marker = *taken;
@@ -133,9 +133,9 @@ absl::Status DataNode::EndLoading() {
       .asynchronous = marker && marker->owner && marker->asynchronous};
   if (files.position && HasExactStream(marker)) {
     ContinueStream(*files.position, loader_->stream_tail(), loader_->stream_database(),
-                   env_.NewIdAfter(files.position->id), &data_);
+                   IdAfterRestart(files.position->id, env_.NewId()), &data_);
   } else if (files.position) {
-    ContinueOffset(*files.position, env_.NewIdAfter(files.position->id), &data_);
+    ContinueOffset(*files.position, IdAfterRestart(files.position->id, env_.NewId()), &data_);
   }
   loaded_id_ = data_.log.id();
   // In a synchronous shard the record says which copy is complete.

@@ -1,5 +1,8 @@
 #include "core/replication/stored_position.h"
 
+#include <charconv>
+#include <utility>
+
 #include "core/base/check.h"
 #include "core/base/ids.h"
 #include "core/base/integer_text.h"
@@ -8,6 +11,7 @@ namespace gossamer {
 namespace {
 
 constexpr size_t kReplacedDigits = 8;
+constexpr size_t kCounterEnd = kReplacedDigits + 8;
 constexpr size_t kHistoryBegin = kNameLength - 8;
 // Offsets grow from a stored one, and must not overflow.
 constexpr int64_t kLargestStoredOffset = INT64_MAX / 2;
@@ -15,6 +19,13 @@ constexpr int64_t kLargestStoredOffset = INT64_MAX / 2;
 bool IsIdOrEmpty(std::string_view text) {
   return text.empty() || (text.size() == kNameLength &&
                           text.find_first_not_of("0123456789abcdef") == std::string_view::npos);
+}
+
+// REQUIRES: `id` has 40 characters.
+uint32_t RestartCounter(std::string_view id) {
+  uint32_t counter = 0;
+  std::from_chars(&id[kReplacedDigits], &id[kCounterEnd], counter, 16);
+  return counter;
 }
 
 }  // namespace
@@ -58,6 +69,22 @@ std::string IdInHistoryOf(std::string_view id, std::string random_id) {
 
 bool IsSameHistory(std::string_view id, std::string_view other_id) {
   return id.size() == kNameLength && other_id.ends_with(id.substr(kHistoryBegin));
+}
+
+std::string IdAfterRestart(std::string_view id, std::string random_id) {
+  if (id.size() != kNameLength) return random_id;
+  uint32_t counter = RestartCounter(id) + 1;
+  for (size_t digit = kCounterEnd; digit > kReplacedDigits; counter >>= 4)
+    random_id[--digit] = "0123456789abcdef"[counter & 15];
+  return IdInHistoryOf(id, std::move(random_id));
+}
+
+bool IsOfLaterRestart(const StoredPosition& stored, std::string_view id) {
+  // The counter of another primary is in this range once in four million times.
+  constexpr uint32_t kMostRestarts = 1024;
+  if (id.size() != kNameLength || !IsSameHistory(stored.id, id)) return false;
+  const uint32_t restarts = RestartCounter(id) - RestartCounter(stored.id);
+  return restarts > 0 && restarts <= kMostRestarts;
 }
 
 bool IsOnOlderStream(const StoredPosition& stored, std::string_view id) {

@@ -57,6 +57,12 @@ std::string IdAfterReplay(std::string_view id, std::string_view random_id);
 std::string IdInHistoryOf(std::string_view id, std::string random_id);
 bool IsSameHistory(std::string_view id, std::string_view other_id);
 
+// Like IdInHistoryOf, for data that were loaded from files. Eight more digits count the restarts
+// since the last promotion, beginning at a random number.
+std::string IdAfterRestart(std::string_view id, std::string random_id);
+// True when the primary that wrote `stored` began the stream of `id` after a later restart.
+bool IsOfLaterRestart(const StoredPosition& stored, std::string_view id);
+
 // True when a replica with that replication ID follows the stream that `stored` has diverged from.
 bool IsOnOlderStream(const StoredPosition& stored, std::string_view id);
 // True when a replica at that position has writes that `stored` lacks.

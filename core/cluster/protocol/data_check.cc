@@ -40,7 +40,9 @@ bool WasShutDown(const State& s) { return s.data.loaded == LoadedData::kShutDown
 // cannot take it beyond a clean shutdown, and a first snapshot has arrived within the start delay.
 bool HasReported(const State& s, const CheckedReplica& replica) {
   if (!replica.heard) return false;
-  return WasRequested(s, replica, false) || WasRequested(s, replica, true) ||
+  // Requests do not name their sender, so one from an older stream may be another replica's.
+  return WasRequested(s, replica, false) ||
+         (WasRequested(s, replica, true) && s.health.safe_to_join) ||
          (WasShutDown(s) && s.peers.repl_offset(replica.node) <= s.data.repl_offset) ||
          ((replica.status & status_bit::kUnsynced) != 0 && s.health.safe_to_join);
 }

@@ -119,12 +119,14 @@ bool DataCheckHost::RefuseSync(Call& call, bool saves, bool followed,
   const int64_t next = has_position ? ParseInteger(call.words[2]).value_or(0) : 0;
   SyncRequest request{std::max<int64_t>(next, 1) - 1};
   const std::optional<StoredPosition>& stored = data_.unchecked_position;
-  // After a clean shutdown, a higher offset may be that of a former primary. It shows that the
-  // files were restored only if the replica has it from this node.
-  const bool doubtful = loaded_ == LoadedData::kShutDown && !followed;
-  request.older_stream =
-      has_position && stored && (doubtful || IsOnOlderStream(*stored, call.words[1]));
-  if (has_position && stored) ReportOlderStreams(call.words[1], request.offset, left_ids);
+  if (has_position && stored) {
+    // After a clean shutdown, a higher offset may be that of a former primary. It shows that the
+    // files were restored only if the replica has it from this node.
+    const bool from_this_node = followed || IsOfLaterRestart(*stored, call.words[1]);
+    const bool doubtful = loaded_ == LoadedData::kShutDown && !from_this_node;
+    request.older_stream = doubtful || IsOnOlderStream(*stored, call.words[1]);
+    ReportOlderStreams(call.words[1], request.offset, left_ids);
+  }
   // A node that has lost nodes.conf, too, refuses only those replicas that have data to lose.
   const bool asks = !ended_ || has_position;
   if (asks && !env_.member->AcceptsReplica(request)) {

@@ -33,6 +33,20 @@ TEST(StoredPositionTest, AReplayedIdNamesItsStreamButIsAnotherId) {
   EXPECT_FALSE(IsOnOlderStream({1, IdOfDigit('b')}, replayed));
 }
 
+TEST(StoredPositionTest, RecognizesTheStreamsOfLaterRestarts) {
+  // The counter wraps around.
+  const StoredPosition copy{1, IdOfDigit('f')};
+  const std::string first = IdAfterRestart(copy.id, IdOfDigit('1'));
+  const std::string second = IdAfterRestart(first, IdOfDigit('2'));
+  EXPECT_TRUE(IsOfLaterRestart(copy, first));
+  EXPECT_TRUE(IsOfLaterRestart(copy, IdAfterReplay(second, IdOfDigit('3'))));
+  EXPECT_FALSE(IsOfLaterRestart(copy, copy.id));
+  EXPECT_FALSE(IsOfLaterRestart({1, second}, first));
+  EXPECT_FALSE(IsOfLaterRestart(copy, IdInHistoryOf(first, IdOfDigit('4'))));
+  EXPECT_FALSE(IsOfLaterRestart({}, first));
+  EXPECT_FALSE(IsOfLaterRestart(copy, "?"));
+}
+
 TEST(StoredPositionTest, ReadsWhatItWritesAndNothingElse) {
   const StoredPosition position{42, IdOfDigit('a'), IdOfDigit('b')};
   EXPECT_EQ(ParsePosition(PositionText(position)), position);
