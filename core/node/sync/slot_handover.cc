@@ -101,6 +101,10 @@ void SlotHandover::Release() {
   const sync_replication::Release release{ready->name, target->shard, ready->target_term,
                                           ready->slots};
   if (!participant_.Amend([&](Record* next) { next->release = release; })) return;
+  // From here on the record protects the slots. The pause only spares their clients a TRYAGAIN,
+  // which is not worth a long wait for the clients of all other slots.
+  constexpr Duration kLongestPause = Seconds(2);
+  ready->deadline = std::min(ready->deadline, data_.now.mono + kLongestPause);
   data_.migrations.Enter(ready, MigrationState::kGranted);
   if (data_.Has(Bug::kSyncKeepKeys)) DropKeysOfSlots(ready->slots, &data_);
   target_ = ready->target;
