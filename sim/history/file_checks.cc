@@ -109,12 +109,12 @@ std::string FileChecks::Inspect(uint32_t node, Promise promise, const DataState&
   DataSet data(keys_);
   for (uint32_t key = 0; key < keys_; ++key) data[key] = tracker_.values().Read(loaded.keys, key);
   const Expiry time = std::max(tracker_.latest_time(), Expiry{loaded.now.wall.ms()});
-  const std::string wrong = tracker_.disk(node).Check(tracker_.values(), data, promise, time);
+  std::string wrong = tracker_.disk(node).Check(tracker_.values(), data, promise, time);
   // Such a file has to hold the data of the replication stream at its position.
   const bool is_of_primary = promise == Promise::kSaved && unloaded_rdb_.contains(node) &&
                              unloaded_rdb_.at(node) == nodes_[node].rdb_version;
-  return wrong.empty() || is_of_primary ? tracker_.Compare(data, id, offset, time).value_or("")
-                                        : wrong;
+  if (!wrong.empty() && !is_of_primary) return wrong;
+  return tracker_.Compare(data, id, offset, time).value_or(wrong);
 }
 
 void FileChecks::OnLoaded(uint32_t node, const DataState& data) {

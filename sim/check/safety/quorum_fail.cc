@@ -147,6 +147,10 @@ void QuorumFail::OnRestart(Instant at, NodeIndex node, bool /*with_disk*/) {
   // FAIL and PFAIL stand in nodes.conf.
   const PeerTable* peers = probe().peers(node);
   if (peers == nullptr) return;
+  // Counted here, because a server may not have counted them yet.
+  const auto voters =
+      std::ranges::count_if(peers->order(), [peers](NodeKey key) { return peers->IsVoting(key); });
+  size_[node.value] = voters == 0 ? UINT32_MAX : static_cast<uint32_t>(voters);
   for (const NodeKey key : peers->order()) {
     if (peers->Has(key, flag::kPfail | flag::kFail)) Suspect(at, node, key);
   }
