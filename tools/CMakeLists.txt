@@ -5,6 +5,7 @@ gossamer_subdirectories(
   fidelity
   guest
   input_log
+  real_server
   real_cluster
   guest_cluster
   sweep

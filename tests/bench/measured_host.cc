@@ -22,8 +22,8 @@
 #include "core/cluster/cluster_node.h"
 #include "tools/gossamer_server/bus/bus_host.h"
 #include "tools/gossamer_server/bus/data_side.h"
-#include "tools/real_cluster/process.h"
 #include "tools/real_cluster/resp_client.h"
+#include "tools/real_server/process.h"
 
 namespace gossamer::bench {
 namespace {

@@ -9,17 +9,17 @@
 #include "core/cluster/cluster_node.h"
 #include "sim/clients/history.h"
 #include "sim/clients/map_replies.h"
-#include "tools/guest_cluster/crash_log.h"
-#include "tools/guest_cluster/log_events.h"
 #include "tools/guest_cluster/mirror.h"
+#include "tools/real_server/crash_log.h"
+#include "tools/real_server/log_events.h"
 
 extern "C" int LLVMFuzzerTestOneInput(const uint8_t* data, size_t size) {
   namespace guest = gossamer::guest;
   const std::string_view text(reinterpret_cast<const char*>(data), size);
-  guest::CrashLog log;
+  gossamer::real::CrashLog log;
   for (const std::string_view line : gossamer::SplitWords(text, "\n")) {
     log.OnLine(line);
-    guest::EventInLog(line);
+    gossamer::real::EventInLog(line);
   }
   for (const char c : log.Text(/*wait_status=*/256)) GOSSAMER_CHECK(c >= ' ' && c <= '~');
 

@@ -3,18 +3,16 @@ add_library(gossamer_guest_cluster STATIC programs.h)
 if(TARGET gossamer_guest)
   target_sources(gossamer_guest_cluster PRIVATE
     binary.cc binary.h
-    crash_log.cc crash_log.h
     debugger.cc debugger.h
     guest_clients.cc guest_clients.h
     guest_cluster.cc guest_cluster.h
-    log_events.cc log_events.h
     mirror.cc mirror.h
     node_watch.cc node_watch.h
     slot_probe.cc slot_probe.h
     start_files.cc start_files.h
     unsupported.cc unsupported.h
     programs.cc)
-  target_link_libraries(gossamer_guest_cluster PUBLIC gossamer_guest gossamer_real_cluster PRIVATE OpenSSL::Crypto)
+  target_link_libraries(gossamer_guest_cluster PUBLIC gossamer_guest gossamer_real_server PRIVATE OpenSSL::Crypto)
 else()
   target_sources(gossamer_guest_cluster PRIVATE no_programs.cc)
 endif()

@@ -11,7 +11,7 @@
 #include "absl/status/statusor.h"
 #include "sim/model/common/node_info.h"
 #include "tools/guest/host/executable.h"
-#include "tools/real_cluster/program.h"
+#include "tools/real_server/program.h"
 
 namespace gossamer::guest {
 

@@ -14,7 +14,7 @@
 #include "sim/model/host/hosts.h"
 #include "sim/model/timeline/node_actions.h"
 #include "sim/scenario/expect/run_length.h"
-#include "tools/real_cluster/log_line.h"
+#include "tools/real_server/log_line.h"
 
 namespace gossamer::guest {
 namespace {
@@ -350,7 +350,7 @@ void GuestCluster::OnLog(uint32_t node, std::string_view line) {
   const real::LogLine split = real::SplitLogLine(line).value_or(real::LogLine{{}, '#', line});
   Notify([at = now(), node, warning = split.level == '#', text = std::string(split.text)](
              sim::Observer* o) { o->OnServerLog(at, {node}, warning, text); });
-  if (const std::optional<DataEvent> event = DataEventInLog(split.text))
+  if (const std::optional<DataEvent> event = real::DataEventInLog(split.text))
     Notify([at = now(), node, event](sim::Observer* o) { o->OnDataEvent(at, {node}, *event); });
 }
 
@@ -424,7 +424,7 @@ void GuestCluster::Report(uint32_t node, const Failure& failure, std::string_vie
   if (failure.kind == Failure::Kind::kHost) return EndRun(node, absl::UnavailableError(what));
   if (failure.kind == Failure::Kind::kUnsupported)
     return EndRun(node, absl::UnimplementedError(what));
-  CrashLog log;
+  real::CrashLog log;
   for (const std::string_view line : SplitWords(failure.text, "\n")) log.OnLine(line);
   const bool hangs = failure.kind == Failure::Kind::kHang;
   Report({now(),

@@ -16,12 +16,12 @@
 #include "sim/model/host/guests.h"
 #include "tools/guest/host/core_binding.h"
 #include "tools/guest/machine.h"
-#include "tools/guest_cluster/crash_log.h"
 #include "tools/guest_cluster/debugger.h"
 #include "tools/guest_cluster/guest_clients.h"
 #include "tools/guest_cluster/node_watch.h"
 #include "tools/guest_cluster/programs.h"
 #include "tools/guest_cluster/start_files.h"
+#include "tools/real_server/crash_log.h"
 
 namespace gossamer::guest {
 
@@ -68,7 +68,7 @@ class GuestCluster final : public sim::Guests, private Environment {
     // These belong to its latest process.
     const Binary* binary = nullptr;
     std::optional<NodeWatch> watch;
-    CrashLog crash;
+    real::CrashLog crash;
     Instant started_at;
     bool started_on_full_disk = false;
     bool found_corrupt_file = false;

@@ -16,7 +16,7 @@
 #include "sim/model/host/hosts.h"
 #include "tools/guest/probe.h"
 #include "tools/guest_cluster/mirror.h"
-#include "tools/real_cluster/log_line.h"
+#include "tools/real_server/log_line.h"
 
 namespace gossamer::guest {
 namespace {
@@ -167,13 +167,13 @@ sim::Host& NodeWatch::host() const { return world_.hosts->host(node_); }
 void NodeWatch::OnLog(std::string_view line) {
   // gossamer-server saves on another thread, so only a probe shows its changes when they happen.
   if (binary_.program.ours()) Invalidate();
-  if (ReportsReady(line)) starting_ = false;
+  if (real::ReportsReady(line)) starting_ = false;
   // A replica without a primary repeats the same lines every second.
   const std::optional<real::LogLine> split = real::SplitLogLine(line);
   if (split && seen_lines_.insert(HashText(split->text)).second) {
     probe_due_at_ = std::min(probe_due_at_, probed_at_ + kLeastProbeInterval);
   }
-  const std::optional<LoggedEvent> logged = EventInLog(line);
+  const std::optional<real::LoggedEvent> logged = real::EventInLog(line);
   if (!logged) return;
   changed_ = true;
   if (logged->event.type == EventType::kStateChanged) {
@@ -406,7 +406,7 @@ void NodeWatch::Boot() {
 void NodeWatch::Publish() {
   State& s = state();
   std::vector<Event> events;
-  for (LoggedEvent& logged : std::exchange(logged_, {})) {
+  for (real::LoggedEvent& logged : std::exchange(logged_, {})) {
     if (Follow(logged.node ? s.peers.Find(*logged.node) : kNoKey, &logged.event))
       events.push_back(logged.event);
   }

@@ -20,8 +20,8 @@
 #include "sim/model/host/guests.h"
 #include "tools/guest/machine.h"
 #include "tools/guest_cluster/binary.h"
-#include "tools/guest_cluster/log_events.h"
 #include "tools/guest_cluster/slot_probe.h"
+#include "tools/real_server/log_events.h"
 
 namespace gossamer::guest {
 
@@ -119,7 +119,7 @@ class NodeWatch {
   std::optional<NodesConf> view_;
   bool ok_ = false;
   StateReason logged_reason_ = StateReason::kNone;
-  std::vector<LoggedEvent> logged_;
+  std::vector<real::LoggedEvent> logged_;
   bool changed_ = false;
   bool awaits_view_ = false;  // the log is ahead of it
   sim::Guests::SyncStatus sync_;

@@ -7,8 +7,8 @@
 #include "core/base/quoted_words.h"
 #include "sim/model/host/hosts.h"
 #include "sim/model/start/start.h"
-#include "tools/real_cluster/node_files.h"
-#include "tools/real_cluster/real_node.h"
+#include "tools/real_server/directives.h"
+#include "tools/real_server/node_files.h"
 
 namespace gossamer::guest {
 

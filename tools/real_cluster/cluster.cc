@@ -5,9 +5,10 @@
 
 #include "sim/model/start/start.h"
 #include "sim/scenario/load/loader.h"
-#include "tools/real_cluster/clocks.h"
-#include "tools/real_cluster/log_file.h"
-#include "tools/real_cluster/node_files.h"
+#include "tools/real_server/clocks.h"
+#include "tools/real_server/directives.h"
+#include "tools/real_server/log_file.h"
+#include "tools/real_server/node_files.h"
 
 namespace gossamer::real {
 namespace {

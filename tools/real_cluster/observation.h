@@ -21,7 +21,7 @@
 #include "sim/measure/failover_timeline.h"
 #include "sim/scenario/expect/expectations.h"
 #include "tools/real_cluster/journal.h"
-#include "tools/real_cluster/log_line.h"
+#include "tools/real_server/log_line.h"
 
 namespace gossamer::real {
 

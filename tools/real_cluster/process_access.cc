@@ -3,7 +3,7 @@
 #include <csignal>
 
 #include "absl/status/status.h"
-#include "tools/real_cluster/clocks.h"
+#include "tools/real_server/clocks.h"
 
 namespace gossamer::real {
 namespace {

@@ -11,7 +11,7 @@
 #include "core/slots/slot_set.h"
 #include "sim/clients/key_values.h"
 #include "sim/clients/request_pool.h"
-#include "tools/real_cluster/clocks.h"
+#include "tools/real_server/clocks.h"
 
 namespace gossamer::real {
 namespace {

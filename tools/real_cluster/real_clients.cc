@@ -12,8 +12,8 @@
 #include "core/slots/key_slot.h"
 #include "sim/clients/key_values.h"
 #include "sim/clients/request_pool.h"
-#include "tools/real_cluster/clocks.h"
 #include "tools/real_cluster/resp_client.h"
+#include "tools/real_server/clocks.h"
 
 namespace gossamer::real {
 namespace {

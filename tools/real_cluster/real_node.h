@@ -11,9 +11,9 @@
 #include <vector>
 
 #include "sim/model/world.h"
-#include "tools/real_cluster/process.h"
-#include "tools/real_cluster/program.h"
 #include "tools/real_cluster/resp_client.h"
+#include "tools/real_server/process.h"
+#include "tools/real_server/program.h"
 
 namespace gossamer::real {
 
@@ -40,9 +40,6 @@ struct RealNode {
   std::string OutputPath() const { return directory + "/output"; }
   std::string NodesConfPath() const { return directory + "/nodes.conf"; }
 };
-
-// Returns the directives that give a server the persistence and the limits of a workload.
-std::map<std::string, std::string> DirectivesOf(const sim::WorkloadSpec& workload);
 
 // Returns the command line of its program.
 std::vector<std::string> ArgumentsOf(const RealNode& node);

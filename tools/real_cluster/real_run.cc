@@ -9,12 +9,12 @@
 #include "sim/model/timeline/moments.h"
 #include "sim/scenario/load/loader.h"
 #include "sim/scenario/schema/schema_table.h"
-#include "tools/real_cluster/clocks.h"
 #include "tools/real_cluster/cluster.h"
-#include "tools/real_cluster/log_file.h"
 #include "tools/real_cluster/observation.h"
 #include "tools/real_cluster/real_clients.h"
 #include "tools/real_cluster/timeline.h"
+#include "tools/real_server/clocks.h"
+#include "tools/real_server/log_file.h"
 
 namespace gossamer::real {
 namespace {

@@ -11,7 +11,7 @@
 #include <cerrno>
 #include <utility>
 
-#include "tools/real_cluster/clocks.h"
+#include "tools/real_server/clocks.h"
 
 namespace gossamer::real {
 

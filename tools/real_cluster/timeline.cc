@@ -6,7 +6,7 @@
 
 #include "sim/model/timeline/moments.h"
 #include "sim/text/text_format.h"
-#include "tools/real_cluster/clocks.h"
+#include "tools/real_server/clocks.h"
 
 namespace gossamer::real {
 namespace {

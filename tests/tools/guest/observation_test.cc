@@ -15,10 +15,10 @@
 #include "core/cluster/text/event_text.h"
 #include "core/slots/key_slot.h"
 #include "tools/guest/kernel/file_system.h"
-#include "tools/guest_cluster/crash_log.h"
-#include "tools/guest_cluster/log_events.h"
 #include "tools/guest_cluster/mirror.h"
 #include "tools/guest_cluster/slot_probe.h"
+#include "tools/real_server/crash_log.h"
+#include "tools/real_server/log_events.h"
 
 namespace gossamer::guest {
 namespace {
@@ -74,7 +74,7 @@ TEST_F(MirrorTest, ACycleOfReplicasStaysAndCanBeReset) {
 
 TEST(LogEventsTest, ReadsNodesEpochsAndReasons) {
   const auto read = [](const std::string& text) {
-    return EventInLog("100:S 01 Jan 2026 00:00:01.000 * " + WithIds(text));
+    return real::EventInLog("100:S 01 Jan 2026 00:00:01.000 * " + WithIds(text));
   };
   EXPECT_EQ(read("Starting a failover election for epoch 7, node config epoch is 2")->event,
             (Event{.type = EventType::kElectionStarted, .epoch = {7}}));
@@ -109,16 +109,16 @@ TEST(LogEventsTest, ReadsBackTheEventsOfOurServer) {
     Event named = event;
     named.subject = NodeKey{1};
     const std::string text = EventText(named, [](NodeKey) { return WithIds("<A>"); });
-    const auto logged = EventInLog("100:S 01 Jan 2026 00:00:01.000 * " + text);
+    const auto logged = real::EventInLog("100:S 01 Jan 2026 00:00:01.000 * " + text);
     EXPECT_TRUE(logged && logged->event == event) << text;
   }
 }
 
 TEST(LogEventsTest, TheStepsWithinAFullSyncAreNoEvents) {
-  EXPECT_FALSE(DataEventInLog("Starting BGSAVE for SYNC with target: disk"));
+  EXPECT_FALSE(real::DataEventInLog("Starting BGSAVE for SYNC with target: disk"));
   EXPECT_FALSE(
-      DataEventInLog("Dual channel replication: PRIMARY <-> REPLICA sync: Primary accepted a "
-                     "Partial Resynchronization, RDB load in background."));
+      real::DataEventInLog("Dual channel replication: PRIMARY <-> REPLICA sync: Primary accepted a "
+                           "Partial Resynchronization, RDB load in background."));
 }
 
 TEST(SlotProbeTest, AsksForAllSlotsOnlyAfterAChange) {
@@ -150,7 +150,7 @@ TEST(SlotProbeTest, AsksForAllSlotsOnlyAfterAChange) {
 }
 
 TEST(CrashLogTest, KeepsTheFirstCauseAndTheFirstBacktrace) {
-  CrashLog log;
+  real::CrashLog log;
   for (const char* line :
        {"100:M 01 Jan 2026 00:00:01.000 # ==> a.c:7 'x\xff' is not true",
         "/proc/self/fd/4(+0x10)[0x7f01]", "/bin/valkey-server *:6379 [cluster](main+0x1) [0x5501]",

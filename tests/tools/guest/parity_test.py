@@ -2,7 +2,7 @@
 """Triggers and `served` mean the same on the model and on binaries.
 
 The binaries are Debian's redis-server, gossamer-server, and GOSSAMER_VALKEY if that is set. A trigger that fails only on
-gossamer-server means that a log line was reworded: add the new wording to tools/guest_cluster/log_events.cc.
+gossamer-server means that a log line was reworded: add the new wording to tools/real_server/log_events.cc.
 
 usage: parity_test.py <gossamer-sim> <gossamer-server>, from the root of the repository.
 """

@@ -1,4 +1,4 @@
-#include "tools/real_cluster/program.h"
+#include "tools/real_server/program.h"
 
 #include <string>
 

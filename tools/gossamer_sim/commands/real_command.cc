@@ -23,8 +23,8 @@
 #include "tools/real_cluster/check_scenario.h"
 #include "tools/real_cluster/comparison.h"
 #include "tools/real_cluster/machine.h"
-#include "tools/real_cluster/program.h"
 #include "tools/real_cluster/real_run.h"
+#include "tools/real_server/program.h"
 
 namespace gossamer::tool {
 namespace {

@@ -1,6 +1,6 @@
 // This file has the two clocks of this machine, and a way to wait.
-#ifndef GOSSAMER_TOOLS_REAL_CLUSTER_CLOCKS_H_
-#define GOSSAMER_TOOLS_REAL_CLUSTER_CLOCKS_H_
+#ifndef GOSSAMER_TOOLS_REAL_SERVER_CLOCKS_H_
+#define GOSSAMER_TOOLS_REAL_SERVER_CLOCKS_H_
 
 #include <chrono>
 #include <thread>
@@ -29,4 +29,4 @@ inline void SleepFor(Duration length) {
 
 }  // namespace gossamer::real
 
-#endif  // GOSSAMER_TOOLS_REAL_CLUSTER_CLOCKS_H_
+#endif  // GOSSAMER_TOOLS_REAL_SERVER_CLOCKS_H_

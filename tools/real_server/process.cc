@@ -1,4 +1,4 @@
-#include "tools/real_cluster/process.h"
+#include "tools/real_server/process.h"
 
 #include <fcntl.h>
 #include <sys/prctl.h>
@@ -12,8 +12,8 @@
 #include <string_view>
 
 #include "absl/status/status.h"
-#include "tools/real_cluster/clocks.h"
-#include "tools/real_cluster/log_file.h"
+#include "tools/real_server/clocks.h"
+#include "tools/real_server/log_file.h"
 
 namespace gossamer::real {
 namespace {

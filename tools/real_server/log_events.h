@@ -1,7 +1,7 @@
 // These functions translate the log lines of Redis, Valkey and gossamer-server to the events that
 // simulated nodes emit. Thread safety: pure functions.
-#ifndef GOSSAMER_TOOLS_GUEST_CLUSTER_LOG_EVENTS_H_
-#define GOSSAMER_TOOLS_GUEST_CLUSTER_LOG_EVENTS_H_
+#ifndef GOSSAMER_TOOLS_REAL_SERVER_LOG_EVENTS_H_
+#define GOSSAMER_TOOLS_REAL_SERVER_LOG_EVENTS_H_
 
 #include <optional>
 #include <string_view>
@@ -10,7 +10,7 @@
 #include "core/bus/types.h"
 #include "core/cluster/state/event.h"
 
-namespace gossamer::guest {
+namespace gossamer::real {
 
 struct LoggedEvent {
   Event event;                   // without its nodes
@@ -23,6 +23,6 @@ std::optional<DataEvent> DataEventInLog(std::string_view text);
 // Returns whether the line reports that the server has started and loaded its data.
 bool ReportsReady(std::string_view line);
 
-}  // namespace gossamer::guest
+}  // namespace gossamer::real
 
-#endif  // GOSSAMER_TOOLS_GUEST_CLUSTER_LOG_EVENTS_H_
+#endif  // GOSSAMER_TOOLS_REAL_SERVER_LOG_EVENTS_H_

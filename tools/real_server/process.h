@@ -3,8 +3,8 @@
 // It has a process group of its own, so that Ctrl-C reaches only this program, and is killed by the
 // kernel when this program dies. It runs in UTC and the C locale. Thread safety: none; it is
 // started on the main thread, as the kernel watches the starting thread.
-#ifndef GOSSAMER_TOOLS_REAL_CLUSTER_PROCESS_H_
-#define GOSSAMER_TOOLS_REAL_CLUSTER_PROCESS_H_
+#ifndef GOSSAMER_TOOLS_REAL_SERVER_PROCESS_H_
+#define GOSSAMER_TOOLS_REAL_SERVER_PROCESS_H_
 
 #include <sys/types.h>
 
@@ -52,4 +52,4 @@ absl::StatusOr<std::string> OutputOf(const std::string& path,
 
 }  // namespace gossamer::real
 
-#endif  // GOSSAMER_TOOLS_REAL_CLUSTER_PROCESS_H_
+#endif  // GOSSAMER_TOOLS_REAL_SERVER_PROCESS_H_

@@ -1,4 +1,4 @@
-#include "tools/guest_cluster/crash_log.h"
+#include "tools/real_server/crash_log.h"
 
 #include <sys/wait.h>
 
@@ -8,9 +8,9 @@
 #include <utility>
 
 #include "absl/strings/str_cat.h"
-#include "tools/real_cluster/log_line.h"
+#include "tools/real_server/log_line.h"
 
-namespace gossamer::guest {
+namespace gossamer::real {
 namespace {
 
 // Assertions and panics of Valkey and Redis, of the C library and of gossamer-server, and
@@ -54,7 +54,7 @@ void CrashLog::OnLine(std::string_view line) {
     return;
   }
   backtrace_ended_ = !backtrace_.empty();
-  if (const auto split = real::SplitLogLine(line)) line = split->text;
+  if (const auto split = SplitLogLine(line)) line = split->text;
   if (line.empty()) return;
   const auto has = [line](std::string_view part) {
     return line.find(part) != std::string_view::npos;
@@ -76,4 +76,4 @@ std::string CrashLog::Text(int wait_status) const {
                       last_lines_[0].empty() ? "" : "; before that: ", last_lines_[0]);
 }
 
-}  // namespace gossamer::guest
+}  // namespace gossamer::real

@@ -5,8 +5,8 @@
 // milliseconds of the local time; the cluster runs its servers in UTC. The bytes are untrusted:
 // every line is bounded, and what is not understood is nothing. Valkey puts a node's name in
 // parentheses behind its id. Thread safety: pure functions.
-#ifndef GOSSAMER_TOOLS_REAL_CLUSTER_LOG_LINE_H_
-#define GOSSAMER_TOOLS_REAL_CLUSTER_LOG_LINE_H_
+#ifndef GOSSAMER_TOOLS_REAL_SERVER_LOG_LINE_H_
+#define GOSSAMER_TOOLS_REAL_SERVER_LOG_LINE_H_
 
 #include <cstdint>
 #include <optional>
@@ -55,4 +55,4 @@ std::optional<LogEvent> ParseLogLine(std::string_view line);
 
 }  // namespace gossamer::real
 
-#endif  // GOSSAMER_TOOLS_REAL_CLUSTER_LOG_LINE_H_
+#endif  // GOSSAMER_TOOLS_REAL_SERVER_LOG_LINE_H_

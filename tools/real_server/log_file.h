@@ -1,12 +1,12 @@
 // ReadLogFile() finds the events of a server's log file. It reads line by line, so that the file's
 // size does not matter.
-#ifndef GOSSAMER_TOOLS_REAL_CLUSTER_LOG_FILE_H_
-#define GOSSAMER_TOOLS_REAL_CLUSTER_LOG_FILE_H_
+#ifndef GOSSAMER_TOOLS_REAL_SERVER_LOG_FILE_H_
+#define GOSSAMER_TOOLS_REAL_SERVER_LOG_FILE_H_
 
 #include <string>
 #include <vector>
 
-#include "tools/real_cluster/log_line.h"
+#include "tools/real_server/log_line.h"
 
 namespace gossamer::real {
 
@@ -18,4 +18,4 @@ std::string TailOfFile(const std::string& path, size_t most_bytes);
 
 }  // namespace gossamer::real
 
-#endif  // GOSSAMER_TOOLS_REAL_CLUSTER_LOG_FILE_H_
+#endif  // GOSSAMER_TOOLS_REAL_SERVER_LOG_FILE_H_

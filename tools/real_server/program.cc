@@ -1,4 +1,4 @@
-#include "tools/real_cluster/program.h"
+#include "tools/real_server/program.h"
 
 #include <unistd.h>
 
@@ -12,7 +12,7 @@
 #include "core/base/strings.h"
 #include "core/base/words.h"
 #include "sim/scenario/types/releases.h"
-#include "tools/real_cluster/process.h"
+#include "tools/real_server/process.h"
 
 namespace gossamer::real {
 namespace {

@@ -1,4 +1,4 @@
-#include "tools/real_cluster/log_file.h"
+#include "tools/real_server/log_file.h"
 
 #include <algorithm>
 #include <array>

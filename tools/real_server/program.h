@@ -1,8 +1,8 @@
 // A Program is a server program that a node of a real cluster runs, and what is known about it.
 //
 // Thread safety: values; FindPrograms runs each program once to ask for its version.
-#ifndef GOSSAMER_TOOLS_REAL_CLUSTER_PROGRAM_H_
-#define GOSSAMER_TOOLS_REAL_CLUSTER_PROGRAM_H_
+#ifndef GOSSAMER_TOOLS_REAL_SERVER_PROGRAM_H_
+#define GOSSAMER_TOOLS_REAL_SERVER_PROGRAM_H_
 
 #include <cstdint>
 #include <memory>
@@ -52,4 +52,4 @@ absl::StatusOr<std::vector<Program>> FindPrograms(std::string_view names);
 
 }  // namespace gossamer::real
 
-#endif  // GOSSAMER_TOOLS_REAL_CLUSTER_PROGRAM_H_
+#endif  // GOSSAMER_TOOLS_REAL_SERVER_PROGRAM_H_

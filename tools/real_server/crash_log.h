@@ -1,14 +1,14 @@
 // A CrashLog picks the cause of a crash and its backtrace out of what one process writes. Thread
 // safety: none.
-#ifndef GOSSAMER_TOOLS_GUEST_CLUSTER_CRASH_LOG_H_
-#define GOSSAMER_TOOLS_GUEST_CLUSTER_CRASH_LOG_H_
+#ifndef GOSSAMER_TOOLS_REAL_SERVER_CRASH_LOG_H_
+#define GOSSAMER_TOOLS_REAL_SERVER_CRASH_LOG_H_
 
 #include <optional>
 #include <string>
 #include <string_view>
 #include <vector>
 
-namespace gossamer::guest {
+namespace gossamer::real {
 
 // Returns "valkey-server(clusterCron+0x1a)" for a line of a backtrace, an empty text for a frame of
 // the shim, and nothing for other lines.
@@ -33,6 +33,6 @@ class CrashLog {
   std::string last_lines_[2];
 };
 
-}  // namespace gossamer::guest
+}  // namespace gossamer::real
 
-#endif  // GOSSAMER_TOOLS_GUEST_CLUSTER_CRASH_LOG_H_
+#endif  // GOSSAMER_TOOLS_REAL_SERVER_CRASH_LOG_H_

@@ -1,4 +1,4 @@
-#include "tools/real_cluster/log_line.h"
+#include "tools/real_server/log_line.h"
 
 #include <algorithm>
 #include <array>

@@ -1,4 +1,4 @@
-#include "tools/guest_cluster/log_events.h"
+#include "tools/real_server/log_events.h"
 
 #include <algorithm>
 #include <cstdint>
@@ -6,9 +6,9 @@
 #include "core/base/strings.h"
 #include "core/cluster/state/state.h"
 #include "core/cluster/text/event_text.h"
-#include "tools/real_cluster/log_line.h"
+#include "tools/real_server/log_line.h"
 
-namespace gossamer::guest {
+namespace gossamer::real {
 namespace {
 
 // A line that begins with `beginning` and contains `part`. The first match counts.
@@ -34,7 +34,7 @@ constexpr Phrase Manual(std::string_view beginning, ManualFailoverMode mode) {
   return {beginning, "", EventType::kManualFailoverStarted, ValueOf(mode)};
 }
 
-// real::ParseLogLine knows the other lines.
+// ParseLogLine knows the other lines.
 constexpr Phrase kPhrases[] = {
     Denial("not safe", VoteRefusal::kNotSafeToJoin),
     Denial("curEpoch", VoteRefusal::kOldEpoch),
@@ -86,8 +86,8 @@ constexpr DataPhrase kDataPhrases[] = {
     {"Sync replication: Dropping", DataEventType::kCopyDropped},
 };
 
-std::optional<Event> EventOf(real::LogEventKind kind) {
-  using enum real::LogEventKind;
+std::optional<Event> EventOf(LogEventKind kind) {
+  using enum LogEventKind;
   switch (kind) {
     case kPfail:
       return Event{EventType::kPfailSet};
@@ -137,7 +137,7 @@ void ReadDetails(std::string_view text, LoggedEvent* logged) {
 }  // namespace
 
 std::optional<LoggedEvent> EventInLog(std::string_view line) {
-  const std::optional<real::LogLine> split = real::SplitLogLine(line);
+  const std::optional<LogLine> split = SplitLogLine(line);
   if (!split) return std::nullopt;
   const std::string_view text = split->text;
   const auto* const phrase = std::ranges::find_if(kPhrases, [text](const Phrase& one) {
@@ -146,7 +146,7 @@ std::optional<LoggedEvent> EventInLog(std::string_view line) {
   std::optional<Event> event;
   if (phrase != std::end(kPhrases)) {
     event = {.type = phrase->type, .value = phrase->value};
-  } else if (const auto parsed = real::ParseLogLine(line)) {
+  } else if (const auto parsed = ParseLogLine(line)) {
     event = EventOf(parsed->kind);
   }
   if (!event) return std::nullopt;
@@ -166,4 +166,4 @@ bool ReportsReady(std::string_view line) {
   return line.find("Ready to accept connections") != std::string_view::npos;
 }
 
-}  // namespace gossamer::guest
+}  // namespace gossamer::real

@@ -2,8 +2,8 @@
 // running for long.
 //
 // Thread safety: pure functions.
-#ifndef GOSSAMER_TOOLS_REAL_CLUSTER_NODE_FILES_H_
-#define GOSSAMER_TOOLS_REAL_CLUSTER_NODE_FILES_H_
+#ifndef GOSSAMER_TOOLS_REAL_SERVER_NODE_FILES_H_
+#define GOSSAMER_TOOLS_REAL_SERVER_NODE_FILES_H_
 
 #include <cstdint>
 #include <vector>
@@ -26,4 +26,4 @@ NodesConf FileOf(NodesConf conf, NodeName name);
 
 }  // namespace gossamer::real
 
-#endif  // GOSSAMER_TOOLS_REAL_CLUSTER_NODE_FILES_H_
+#endif  // GOSSAMER_TOOLS_REAL_SERVER_NODE_FILES_H_

@@ -1,4 +1,4 @@
-#include "tools/real_cluster/node_files.h"
+#include "tools/real_server/node_files.h"
 
 #include <utility>
 
