@@ -225,7 +225,10 @@ void DescribeState(Archive& a, Self& s) {
   DescribeFencing(a, s.leases);
   a(s.absent_replicas, s.saves);
   DescribeTime(a, s.ring_since);
-  if (a.format() >= 10) a(s.forgotten_nodes, s.health.voter_accepted);
+  if (a.format() < 10) return;
+  a(s.forgotten_nodes, s.health.voter_accepted);
+  for (auto* time : {&s.clock_step.wall_origin, &s.clock_step.at, &s.clock_step.caught_up})
+    DescribeTime(a, *time);
 }
 
 // Fills the map of slots from the nodes' sets. False when two nodes have the same slot.

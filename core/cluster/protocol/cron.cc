@@ -342,6 +342,7 @@ void RunCron(Turn& t) {
   State& s = t.s;
   ++s.cron_iteration;
   s.peers.KeepTime(t.ms);
+  WatchWallClock(t);
   RetrySave(t);
   WatchSaves(t);
   // A node says nothing while its claim is not on disk, so it must not judge others by their

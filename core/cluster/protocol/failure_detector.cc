@@ -213,11 +213,29 @@ void MarkFail(Turn& t, NodeKey node, NodeKey told_by, uint32_t reports) {
   }
 }
 
+void WatchWallClock(Turn& t) {
+  // Anything less is rounding or drift.
+  constexpr int64_t kLeastStepMs = 50;
+  if (t.s.rules.monotonic_silence) return;
+  ClockStep& step = t.s.clock_step;
+  const MonoMs origin = t.MonoOfWallMs(0);
+  const int64_t back_ms = step.wall_origin == kLongAgo ? 0 : origin - step.wall_origin;
+  step.wall_origin = origin;
+  if (back_ms >= kLeastStepMs) {
+    step.at = t.ms;
+    step.caught_up = std::max(step.caught_up, t.ms) + back_ms;
+  } else if (back_ms <= -kLeastStepMs) {
+    step.caught_up = std::max(step.caught_up + back_ms, step.at);
+  }
+}
+
 void CheckSilence(Turn& t, NodeKey node) {
   State& s = t.s;
   if (!s.peers.PingPending(node) || s.peers.Has(node, flag::kPfail | flag::kFail)) return;
   const int64_t ping_age = t.ms - s.peers.ping_sent_ms(node);
-  const int64_t data_age = t.ms - s.peers.data_received_ms(node);
+  const MonoMs heard = s.peers.data_received_ms(node);
+  const ClockStep& step = s.clock_step;
+  const int64_t data_age = t.ms - heard - (heard < step.at ? step.caught_up - step.at : 0);
   const int64_t delay = std::min(ping_age, data_age);
   if (delay <= TimeoutOfMs(s, node)) return;
   s.peers.SetFlags(node, flag::kPfail);

@@ -23,6 +23,8 @@ bool IsSilent(const Turn& t, NodeKey node);
 // True while this process has not waited for the suspect itself. What it read in nodes.conf may be
 // hours old, and so may its belief that it votes. DEVIATION: the releases count it and pass it on.
 bool SuspectsFromFile(const Turn& t, NodeKey suspect);
+// Updates State::clock_step. The cron calls it.
+void WatchWallClock(Turn& t);
 // Suspects `node` if neither an answer nor anything else came from it for the node timeout. The
 // cron calls it.
 void CheckSilence(Turn& t, NodeKey node);

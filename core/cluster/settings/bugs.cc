@@ -352,6 +352,8 @@ constexpr std::array<BugInfo, kBugs> kTable = {{
      "a restarted member of a synchronous shard follows gossip into another shard", kRelease030},
     {"imports-not-saved", "the target of a finished migration forgets it in a restart",
      kRelease030},
+    {"silence-on-wall-clock", "after its clock has stepped back, a node suspects no silent peer",
+     "Redis and Valkey"},
 }};
 
 // A Switch is a rule that a bug turns into another one.
@@ -423,6 +425,7 @@ constexpr Switch kSwitches[] = {
     {Bug::kClaimsBeforeDisk, &Rules::claims_need_disk, false},
     {Bug::kEmptyClaimBelieved, &Rules::rings_heal, false},
     {Bug::kOldClaimsWin, &Rules::rings_heal, false},
+    {Bug::kSilenceOnWallClock, &Rules::monotonic_silence, false},
 };
 
 }  // namespace

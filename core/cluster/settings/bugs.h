@@ -213,6 +213,7 @@ enum class Bug : uint8_t {
   kForgottenNodeReturns,
   kRestartedMemberLeaves,
   kImportsNotSaved,
+  kSilenceOnWallClock,
   // Aliases: the names in 0.1.0. New bugs go above.
   kR2285 = kFailuresRarelyGossiped,
   kR7395 = kReplicaKeepsFail,
@@ -236,7 +237,7 @@ enum class Bug : uint8_t {
   kV2989 = kSoftResetKeepsShard,
   kV4533 = kPrimaryFailOutlivesFailure,
 };
-inline constexpr size_t kBugs = static_cast<size_t>(Bug::kImportsNotSaved) + 1;
+inline constexpr size_t kBugs = static_cast<size_t>(Bug::kSilenceOnWallClock) + 1;
 
 struct BugInfo {
   std::string_view name;

@@ -170,6 +170,7 @@ Rules Gossamer() {
   r.rings_heal = true;
   r.shutdown_keeps_voting = true;
   r.quorum_known_at_start = true;
+  r.monotonic_silence = true;
   r.saves_inline = false;
   r.max_epoch_lead = uint64_t{1} << 32;
   return r;

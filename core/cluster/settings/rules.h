@@ -158,6 +158,7 @@ struct Rules {
   bool quorum_known_at_start = false;    // otherwise a primary's is 1 during its restart delay
   // The server saves nodes.conf in its event loop, and exits if that fails. Hosts implement this.
   bool saves_inline = true;
+  bool monotonic_silence = false;  // otherwise a peer's silence is measured on the wall clock
 };
 
 std::optional<Rules> FindRules(std::string_view name);

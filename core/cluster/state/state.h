@@ -230,6 +230,13 @@ inline constexpr uint32_t kCountGrants = 512;
 inline constexpr uint32_t kAskForLease = 1024;
 }  // namespace todo
 
+// The last step back of the wall clock, for rules that measure silence on that clock.
+struct ClockStep {
+  MonoMs wall_origin = kLongAgo;  // the monotonic time of the Unix epoch, when last compared
+  MonoMs at = kLongAgo;
+  MonoMs caught_up = kLongAgo;  // when the clock shows the time before the step again
+};
+
 struct State {
   // `seed` and `label_index` name the node's random streams.
   State(const ClusterOptions& opts, const Rules& node_rules, HostTables* host_tables, uint64_t seed,
@@ -297,6 +304,7 @@ struct State {
   RarePathMarks rare_paths;
   // The nodes that an operator has removed and not added again, the oldest first. It is saved.
   std::vector<NodeName> forgotten_nodes;
+  ClockStep clock_step;
 
   NodeKey my_primary() const { return peers.facts(myself).replicaof; }
   bool i_am_primary() const { return peers.IsPrimary(myself); }
