@@ -2,6 +2,8 @@
 
 #include <algorithm>
 #include <cctype>
+#include <tuple>
+#include <utility>
 
 #include "sim/measure/run_recorder.h"
 #include "sim/scenario/expect/expectations.h"
@@ -25,7 +27,7 @@ bool CountsAsSymptom(const Scenario& scenario, std::string_view invariant) {
 }  // namespace
 
 std::string Symptom::Kind() const {
-  std::string out = rule + ": ";
+  std::string out = rule + (known_bug.empty() ? "" : " (" + known_bug + ")") + ": ";
   bool number = false;
   for (const char c : text.substr(0, text.find(';'))) {
     const bool digit = std::isdigit(static_cast<unsigned char>(c)) != 0;
@@ -40,33 +42,43 @@ std::string Symptom::Kind() const {
 
 bool HasSafetySymptom(const Scenario& scenario, const RunRecorder& recorder) {
   return std::ranges::any_of(recorder.checkers().all, [&](const auto& checker) {
-    return checker->kind() == Checker::Kind::kSafety && checker->violation_count() > 0 &&
+    return checker->kind() == Checker::Kind::kSafety &&
+           std::ranges::count(checker->violations(), "", &Breach::known_bug) > 0 &&
            CountsAsSymptom(scenario, checker->name());
   });
 }
 
-std::optional<Symptom> SymptomOf(const RunReport& report) {
-  const Violation* first = nullptr;
-  for (const Violation& violation : report.violations) {
-    if (!CountsAsSymptom(report.scenario, violation.invariant)) continue;
-    if (first == nullptr || (IsSafety(violation) && !IsSafety(*first)) ||
-        (IsSafety(violation) == IsSafety(*first) && violation.at < first->at)) {
-      first = &violation;
+std::vector<Symptom> SymptomsOf(const RunReport& report) {
+  std::vector<Violation> violations = report.violations;
+  std::ranges::stable_sort(violations, {}, [](const Violation& one) {
+    return std::tuple(!one.known_bug.empty(), !IsSafety(one), one.at);
+  });
+  std::vector<Symptom> symptoms;
+  for (const Violation& violation : violations) {
+    Symptom symptom{violation.invariant, violation.text, violation.known_bug};
+    if (CountsAsSymptom(report.scenario, violation.invariant) &&
+        std::ranges::count(symptoms, symptom.Kind(), &Symptom::Kind) == 0) {
+      symptoms.push_back(std::move(symptom));
     }
   }
-  if (first != nullptr) return Symptom{first->invariant, first->text};
+  if (!symptoms.empty()) return symptoms;
   if (report.result.codec_mismatches > 0) {
-    return Symptom{"codec", "a message changed on its way through the codec"};
+    return {Symptom{"codec", "a message changed on its way through the codec"}};
   }
   for (const ExpectationResult& result : report.expectations) {
     if (result.verdict != Verdict::kFail) continue;
     const std::string& rule = report.scenario.expect[result.index].name;
     // Outages are of one kind if they have one cause, whichever nodes it lists in parentheses.
     const std::string& cause = report.unserved_cause;
-    if (rule == "served" && !cause.empty()) return Symptom{rule, cause.substr(0, cause.find(" ("))};
-    return Symptom{rule, result.reason};
+    const bool has_cause = rule == "served" && !cause.empty();
+    return {Symptom{rule, has_cause ? cause.substr(0, cause.find(" (")) : result.reason}};
   }
-  return std::nullopt;
+  return {};
+}
+
+std::optional<Symptom> SymptomOf(const RunReport& report) {
+  std::vector<Symptom> symptoms = SymptomsOf(report);
+  return symptoms.empty() ? std::nullopt : std::optional(std::move(symptoms.front()));
 }
 
 }  // namespace gossamer::sim

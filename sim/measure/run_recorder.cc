@@ -240,7 +240,7 @@ RunFacts RunRecorder::Facts(const RunReport& report) const {
   for (const auto& checker : checkers_.all) {
     for (const Breach& breach : checker->violations()) {
       facts.violations.push_back(
-          {std::string(checker->name()), SinceStart(breach.at), breach.text});
+          {std::string(checker->name()), SinceStart(breach.at), breach.text, breach.known_bug});
     }
   }
   for (const InvariantCases& invariant : report.invariants) {
@@ -320,7 +320,7 @@ RunReport RunRecorder::Finish(const Scenario& scenario, const RunOptions& option
     report.violation_count += checker->violation_count();
     for (const Breach& breach : checker->violations()) {
       report.violations.push_back(
-          {std::string(checker->name()), SinceStart(breach.at), breach.text});
+          {std::string(checker->name()), SinceStart(breach.at), breach.text, breach.known_bug});
     }
   }
   NameNodes(&report);

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "core/cluster/state/state.h"
 #include "sim/judge/hazard_log.h"
 #include "sim/scenario/expect/expectations.h"
 
@@ -22,14 +23,31 @@ bool Checker::ExpectedByName() const {
          });
 }
 
-void Checker::Report(Instant at, NodeIndex node, std::string text) {
+void Checker::Report(Instant at, NodeIndex node, std::string text, std::string_view known_bug) {
   ++cases_.judged;
-  if (++count_ <= kKept) violations_.push_back({at, node, std::move(text)});
+  ++count_;
+  const State* const state =
+      known_bug.empty() || node == NodeIndex{} ? nullptr : probe().state(node);
+  if (state != nullptr && state->rules.name == "gossamer") known_bug = {};
+  const auto is_alike = [&](const Breach& one) {
+    return one.known_bug.empty() == known_bug.empty();
+  };
+  if (std::cmp_greater_equal(std::ranges::count_if(violations_, is_alike), kKept)) return;
+  if (!known_bug.empty()) text.append("; known bug ").append(known_bug);
+  violations_.push_back({at, node, std::move(text), std::string(known_bug)});
 }
 
-void Checker::ReportUnless(std::string_view exemption, Instant at, NodeIndex node,
-                           std::string text) {
-  exemption.empty() ? Report(at, node, std::move(text)) : Exempt(exemption);
+void Checker::ReportUnless(std::string_view exemption, Instant at, NodeIndex node, std::string text,
+                           std::string_view known_bug) {
+  exemption.empty() ? Report(at, node, std::move(text), known_bug) : Exempt(exemption);
+}
+
+std::string_view Checker::ClockStepBug(Instant at, NodeIndex node) const {
+  const State* const s = probe().state(node);
+  if (s == nullptr || s->rules.name == "gossamer") return {};
+  // After the clock has caught up, detection takes its usual time.
+  const bool affected = at.us / 1000 < s->clock_step.caught_up + s->timeout_ms() * 3;
+  return affected && s->clock_step.at < s->clock_step.caught_up ? "clock_steps_back" : "";
 }
 
 void Checker::Adopt(const HistoryVerdict& verdict) {

@@ -27,6 +27,7 @@ struct Breach {
   Instant at;
   NodeIndex node;
   std::string text;
+  std::string known_bug = {};  // see Checker::Report
 };
 
 // How often an invariant was checked, and how often it did not apply.
@@ -44,7 +45,8 @@ class Checker : public Observer {
   // counted, and the scenario's expectations judge them.
   enum class Kind : uint8_t { kSafety, kLiveness, kQuality };
 
-  // A rule can be broken millions of times by one mistake; this many breaches are kept in words.
+  // A rule can be broken millions of times by one mistake; this many breaches are kept in words,
+  // and as many of known bugs.
   static constexpr size_t kKept = 20;
 
   virtual std::string_view name() const = 0;
@@ -76,11 +78,14 @@ class Checker : public Observer {
 
   // Each of these four counts one case. The first two judge it: the rule holds, or is violated.
   void Pass() { ++cases_.judged; }
-  void Report(Instant at, NodeIndex node, std::string text);
+  // `known_bug` names the entry of tools/manual/evidence/bugs.md whose cause is present, if any. It
+  // is ignored if the node runs Gossamer, which has none of them.
+  void Report(Instant at, NodeIndex node, std::string text, std::string_view known_bug = {});
   // `reason` is a short phrase that is the same for all such cases: "corrupted message".
   void Exempt(std::string_view reason) { ++cases_.exemptions[std::string(reason)]; }
   // Calls Exempt, or Report if `exemption` is empty.
-  void ReportUnless(std::string_view exemption, Instant at, NodeIndex node, std::string text);
+  void ReportUnless(std::string_view exemption, Instant at, NodeIndex node, std::string text,
+                    std::string_view known_bug = {});
 
   // Takes back a Pass, so that a case that is watched over time can be counted again.
   void RetractPass() { --cases_.judged; }
@@ -89,6 +94,8 @@ class Checker : public Observer {
   void Adopt(const HistoryVerdict& verdict);
   // Returns an exemption if the node is not under test in a mixed cluster, or else an empty string.
   std::string_view OtherRules(NodeIndex node) const;
+  // Returns that known bug if a step back of its clock can keep the node from suspecting a peer.
+  std::string_view ClockStepBug(Instant at, NodeIndex node) const;
 
  private:
   std::shared_ptr<const ClusterProbe> probe_;

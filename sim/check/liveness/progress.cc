@@ -112,10 +112,16 @@ void ServiceProgress::Judge(Instant at) {
 
 void ServiceProgress::ReportOutage(Instant at, NodeIndex node, std::string_view kind,
                                    const std::string& detail, const Assessment& world) {
-  Report(at, node,
+  std::string_view known_bug;
+  for (const NodeIndex member : world.group) {
+    if (known_bug.empty()) known_bug = ClockStepBug(at, member);
+  }
+  // The cause may be on another node.
+  Report(at, known_bug.empty() ? node : NodeIndex{},
          absl::StrCat(std::string(kind), "; ", detail, "; ", NodeListText(world.owners),
                       " are a connected majority of the primaries, and nothing has changed since ",
-                      TimeText(world_.changed_at())));
+                      TimeText(world_.changed_at())),
+         known_bug);
 }
 
 }  // namespace gossamer::sim

@@ -11,7 +11,8 @@ void DurableVote::OnVoteSent(Instant at, NodeIndex from, NodeIndex to, const Mes
     Report(
         at, from,
         absl::StrCat(NodeText(from), " sent its vote in epoch ", epoch.value, " to ", NodeText(to),
-                     " while its disk held lastVoteEpoch ", durable.last_vote_epoch.value));
+                     " while its disk held lastVoteEpoch ", durable.last_vote_epoch.value),
+        durable.queued_behind_message ? "vote_before_save" : "");
   } else if (message.type == MessageType::kAuthRequest && durable.current_epoch < epoch) {
     // Valkey 9 saves the epoch one iteration of its event loop later. Only the votes have to be
     // durable for an epoch to have one winner.

@@ -4,6 +4,8 @@
 #include <string>
 
 #include "absl/strings/str_cat.h"
+#include "core/base/strings.h"
+#include "core/base/words.h"
 #include "sim/judge/hazard_log.h"
 
 namespace gossamer::sim {
@@ -30,6 +32,9 @@ void EpochsMonotonic::Look(Instant at, NodeIndex node) {
   if (peers == nullptr) return;
   const OwnEpochs own = probe().epochs(node);
   NoteEpoch(node, own.current);
+  // A node that has been reset knows no other.
+  if (pending_resets_.contains(node) && peers->size() == 1)
+    Reset(node, pending_resets_.at(node)->item->mode == "hard");
   Floor& floor = floor_[node.value];
   const auto hold = [&](const char* what, Epoch value, Epoch* least) {
     if (value < *least) {
@@ -102,10 +107,23 @@ void EpochsMonotonic::OnIncident(Instant /*at*/, const Incident& incident) {
   const TimelineItem& item = *incident.item;
   if (item.is_fault || item.action != ActionKind::kReset) return;
   for (const NodeIndex node : incident.victims) {
-    for (Floor* floor : {&floor_[node.value], &durable_[node.value]}) {
-      floor->config = {};
-      if (item.mode == "hard") *floor = {};
-    }
+    Reset(node, item.mode == "hard");
+    if (probe().runs_programs()) pending_resets_[node] = &incident;
+  }
+}
+
+void EpochsMonotonic::OnCommand(Instant /*at*/, NodeIndex node,
+                                std::span<const std::string> arguments) {
+  if (arguments.size() < 2 || !IsWord(arguments[0], "cluster") || !IsWord(arguments[1], "reset"))
+    return;
+  Reset(node, IsWord(arguments.back(), "hard"));
+  pending_resets_.erase(node);
+}
+
+void EpochsMonotonic::Reset(NodeIndex node, bool hard) {
+  for (Floor* floor : {&floor_[node.value], &durable_[node.value]}) {
+    floor->config = {};
+    if (hard) *floor = {};
   }
 }
 

@@ -11,6 +11,9 @@
 #ifndef GOSSAMER_SIM_CHECK_SAFETY_EPOCHS_MONOTONIC_H_
 #define GOSSAMER_SIM_CHECK_SAFETY_EPOCHS_MONOTONIC_H_
 
+#include <map>
+#include <span>
+#include <string>
 #include <string_view>
 #include <vector>
 
@@ -29,6 +32,7 @@ class EpochsMonotonic : public Checker {
   void OnVoteSent(Instant at, NodeIndex from, NodeIndex to, const Message& message,
                   const DurableEpochs& durable) override;
   void OnIncident(Instant at, const Incident& incident) override;
+  void OnCommand(Instant at, NodeIndex node, std::span<const std::string> arguments) override;
   void OnIntervention(Instant at, NodeIndex node, Intervention what) override;
   void OnRestart(Instant at, NodeIndex node, bool with_disk) override;
   void OnSecond(Instant at) override;
@@ -42,6 +46,7 @@ class EpochsMonotonic : public Checker {
     bool operator==(const Floor&) const = default;
   };
   void Begin() override;
+  void Reset(NodeIndex node, bool hard);
   void NoteEpoch(NodeIndex node, Epoch epoch);
   void Look(Instant at, NodeIndex node);
   void OnWithdrawal(Instant at, NodeIndex node, Epoch previous);
@@ -50,6 +55,8 @@ class EpochsMonotonic : public Checker {
   Epoch unchecked_;
   std::vector<Floor> floor_;    // by node
   std::vector<Floor> durable_;  // by node: what its disk is known to hold
+  // A real program runs CLUSTER RESET some time after the incident, and replies later still.
+  std::map<NodeIndex, const Incident*> pending_resets_;
 };
 
 }  // namespace gossamer::sim

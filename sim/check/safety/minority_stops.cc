@@ -139,11 +139,11 @@ void MinorityStops::OnSecond(Instant at) {
       Pass();
       continue;
     }
-    ReportUnless(HearsOfLost(i) ? "gossip vouches for an unreachable voter" : OtherRules(node), at,
-                 node,
-                 absl::StrCat(NodeText(node), " has served for ", (at - since_[i]).ms() / 1000,
-                              " s without reaching a majority of ", probe().size(node),
-                              " voting primaries"));
+    ReportUnless(
+        HearsOfLost(i) ? "gossip vouches for an unreachable voter" : OtherRules(node), at, node,
+        absl::StrCat(NodeText(node), " has served for ", (at - since_[i]).ms() / 1000,
+                     " s without reaching a majority of ", probe().size(node), " voting primaries"),
+        ClockStepBug(at, node));
     since_[i] = kNever;
   }
 }

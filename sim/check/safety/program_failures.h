@@ -3,6 +3,8 @@
 #ifndef GOSSAMER_SIM_CHECK_SAFETY_PROGRAM_FAILURES_H_
 #define GOSSAMER_SIM_CHECK_SAFETY_PROGRAM_FAILURES_H_
 
+#include <algorithm>
+#include <string>
 #include <string_view>
 
 #include "sim/check/common/checker.h"
@@ -21,8 +23,13 @@ class ProgramFailures : public Checker {
 
   void OnProgramFailure(const ProgramFailure& failure) override {
     if (failure.hangs != hangs_) return;
+    const bool looks_up_primary =
+        hangs_ && std::ranges::any_of(failure.backtrace, [](const std::string& frame) {
+          return frame.find("clusterNodeGetPrimary") != std::string::npos;
+        });
     ReportUnless(failure.exemption, failure.at, failure.node,
-                 NodeText(failure.node) + " " + failure.text);
+                 NodeText(failure.node) + " " + failure.text,
+                 looks_up_primary ? "endless_primary_lookup" : "");
   }
   void OnEnd(Instant /*at*/) override {
     while (probe().runs_programs() && cases().judged < probe().node_count()) Pass();

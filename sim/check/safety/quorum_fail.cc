@@ -102,6 +102,25 @@ std::string_view QuorumFail::ExemptionOf(Instant at, NodeIndex node, NodeKey sub
   return {};
 }
 
+std::string_view QuorumFail::KnownBugOf(Instant at, NodeIndex node, NodeKey subject,
+                                        size_t missing) const {
+  const State* const s = probe().state(node);
+  if (s == nullptr || !probe().runs_programs()) return {};
+  if (s->i_am_primary() && !s->health.safe_to_join) return "quorum_after_restart";
+  if (HasOnlyExpiredSuspicions(at, node) && --missing == 0) return "saved_suspicion";
+  const std::vector<Instant>& until = words_.at(subject.value);
+  for (uint32_t i = 0; i < until.size(); ++i) {
+    const NodeIndex reporter{i};
+    if (voted_[i] == kNever || until[i] == kNobody || reporter == node) continue;
+    if (HasReported(at, reporter, until[i]) && !SuspectedOnlyAsReplica(reporter, subject)) continue;
+    // Reports expire on the wall clock too.
+    std::string_view bug = ClockStepBug(at, node);
+    if (!votes_[i] && (until[i] == kNever || at - until[i] <= validity())) bug = "former_voter";
+    if (!bug.empty() && --missing == 0) return bug;
+  }
+  return {};
+}
+
 void QuorumFail::OnEvent(Instant at, NodeIndex node, const Event& event) {
   if (event.type == EventType::kPfailCleared || event.type == EventType::kFailCleared) {
     return Trust(at, node, event.subject);
@@ -137,7 +156,8 @@ void QuorumFail::OnEvent(Instant at, NodeIndex node, const Event& event) {
   if (words >= quorum) return Pass();
   ReportUnless(ExemptionOf(at, node, event.subject, quorum - words), at, node,
                absl::StrCat(NodeText(node), " declared ", NodeText(subject), " FAIL when ", words,
-                            " of ", size, " primaries had suspected it, not ", quorum));
+                            " of ", size, " primaries had suspected it, not ", quorum),
+               KnownBugOf(at, node, event.subject, quorum - words));
 }
 
 void QuorumFail::OnRestart(Instant at, NodeIndex node, bool /*with_disk*/) {

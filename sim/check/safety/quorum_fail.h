@@ -50,6 +50,8 @@ class QuorumFail : public Checker {
   bool SuspectedOnlyAsReplica(NodeIndex node, NodeKey subject) const;
   // Returns why `node` may have counted `missing` more reports than the checker, or nothing.
   std::string_view ExemptionOf(Instant at, NodeIndex node, NodeKey subject, size_t missing) const;
+  // Returns the bug of Valkey or Redis that explains so many missing reports, or nothing.
+  std::string_view KnownBugOf(Instant at, NodeIndex node, NodeKey subject, size_t missing) const;
 
   // These say, by subject and by node, until when the node suspected the subject: kNever while it
   // does.

@@ -13,11 +13,14 @@ void VoteOnce::OnVoteSent(Instant at, NodeIndex from, NodeIndex to, const Messag
   Votes& votes = votes_[from.value];
   const auto [vote, is_new] = votes.emplace(epoch, to);
   const Epoch newest = votes.rbegin()->first;
+  // A program's vote is seen when it is written, and may have waited for its link. There,
+  // epochs_monotonic checks the order in which the votes were saved.
+  const bool ordered = !message.header.Signals(signal_bit::kLeases) && !probe().runs_programs();
   if (!is_new) {
     Report(at, from,
            absl::StrCat(NodeText(from), " voted twice in epoch ", epoch.value, ": for ",
                         NodeText(vote->second), " and for ", NodeText(to)));
-  } else if (epoch < newest && !message.header.Signals(signal_bit::kLeases)) {
+  } else if (epoch < newest && ordered) {
     Report(at, from,
            absl::StrCat(NodeText(from), " voted for ", NodeText(to), " in epoch ", epoch.value,
                         " after it had voted in epoch ", newest.value));

@@ -65,6 +65,8 @@ struct DurableEpochs {
   Epoch current_epoch;
   Epoch last_vote_epoch;
   Epoch config_epoch;
+  // Of a real program: it has written the vote together with an earlier message for that link.
+  bool queued_behind_message = false;
 };
 
 // LostWrites are what clients had written to a primary that had acknowledged it, and that is gone

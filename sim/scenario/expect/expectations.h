@@ -63,6 +63,7 @@ struct Violation {
   std::string invariant;  // the checker's name
   Duration at;
   std::string text;
+  std::string known_bug = {};  // its name in the catalog, if the checker has recognized the cause
 };
 
 // A MetricNote explains the value of a metric.
