@@ -4,7 +4,8 @@ if(NOT CMAKE_SYSTEM_PROCESSOR MATCHES "^(x86_64|AMD64)$")
 endif()
 
 # The shim runs inside other programs before their libraries are ready, so it gets no sanitizer and no C++ runtime.
-add_library(gossamer_shim MODULE EXCLUDE_FROM_ALL shim/channel.h shim/shim.cc)
+add_library(gossamer_shim MODULE EXCLUDE_FROM_ALL
+  shim/batch.cc shim/batch.h shim/channel.h shim/direct_calls.cc shim/shim.cc shim/shim.h shim/spin_check.h)
 target_include_directories(gossamer_shim PRIVATE "${PROJECT_SOURCE_DIR}")
 target_compile_features(gossamer_shim PRIVATE cxx_std_20)
 target_compile_options(gossamer_shim PRIVATE -O2 -Wall -Wextra -fno-exceptions -fno-sanitize=all -fvisibility=hidden
@@ -19,6 +20,7 @@ add_library(gossamer_guest STATIC EXCLUDE_FROM_ALL
   calls/file_calls.cc
   calls/injected_errors.cc calls/injected_errors.h
   calls/process_calls.cc
+  calls/ready_sockets.cc calls/ready_sockets.h
   calls/socket_calls.cc
   calls/system_info_calls.cc
   host/core_binding.cc host/core_binding.h

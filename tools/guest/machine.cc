@@ -4,6 +4,8 @@
 #include <unistd.h>
 
 #include <algorithm>
+#include <fstream>
+#include <iterator>
 #include <utility>
 
 #include "absl/strings/str_cat.h"
@@ -11,6 +13,7 @@
 #include "core/base/hash.h"
 #include "tools/guest/calls/call.h"
 #include "tools/guest/calls/injected_errors.h"
+#include "tools/guest/calls/ready_sockets.h"
 #include "tools/guest/kernel/devices.h"
 
 namespace gossamer::guest {
@@ -84,6 +87,12 @@ std::optional<Instant> Machine::SleepsUntil() const {
   return until;
 }
 
+std::string Machine::MemoryMap() const {
+  if (!running() || kernel_.processes.front().host == nullptr) return {};
+  std::ifstream file(absl::StrCat("/proc/", host_pid(), "/maps"));
+  return {std::istreambuf_iterator<char>(file), {}};
+}
+
 Instant Machine::BlockedUntil() const {
   const Thread& first = kernel_.threads.front();
   return first.wait ? first.wait->deadline : kernel_.now();
@@ -133,7 +142,7 @@ void Machine::RunThreads() {
 }
 
 bool Machine::Run(Thread* thread, int64_t most_calls) {
-  for (int64_t calls = 0; calls < most_calls; ++calls) {
+  for (const int64_t limit = calls_ + most_calls; calls_ < limit;) {
     if (thread->ended() || (failure_ && !takes_backtrace_) || !Attempt(thread)) return true;
     HostProcess::Resume(thread->channel);
     Await(thread);
@@ -141,13 +150,12 @@ bool Machine::Run(Thread* thread, int64_t most_calls) {
   return thread->ended() || failure_.has_value();
 }
 
-bool Machine::Attempt(Thread* thread) {
-  Channel& channel = *thread->channel;
-  // A signal handler can block between a clone call and the creation of its thread.
-  if (channel.turn != Channel::kSimulatorRuns) return false;
+std::optional<int64_t> Machine::Execute(Thread* thread) {
+  const Channel& channel = *thread->channel;
   const SystemCall* const known = FindSystemCall(channel.number);
-  thread->has_event_loop |= WaitsForEvents(*thread);
   Call call(&kernel_, thread);
+  // An I/O thread may poll on behalf of the event loop.
+  thread->has_event_loop |= WaitsForEvents(*thread) && call.Int(3) != 0;
   Result result = InjectError(call);
   if (known == nullptr) {
     call.Fail({Failure::Kind::kUnsupported,
@@ -157,13 +165,39 @@ bool Machine::Attempt(Thread* thread) {
   }
   if (call.failure() && !failure_) failure_ = call.failure();
   if (call.faulted()) result = -EFAULT;
-  if (!result || thread->ended() || call.failure()) return false;
+  if (!result || thread->ended() || call.failure()) return std::nullopt;
 
   const uint64_t hash = CombineHash(
       CombineHash(call.hash(), static_cast<uint64_t>(*result)),
       CombineHash(static_cast<uint64_t>(channel.number), static_cast<uint64_t>(kernel_.now().us)));
   // Where a hang is interrupted depends on real time.
   if (!takes_backtrace_) kernel_.environment.OnCall(options_.node, {channel.number, hash});
+  ++calls_;
+  return result;
+}
+
+void Machine::ExecuteBatch(Thread* thread) {
+  Batch& batch = thread->process->host->batch();
+  Channel& channel = *thread->channel;
+  const size_t count = std::min<size_t>(std::exchange(batch.call_count, 0), std::size(batch.calls));
+  for (Batch::Call call : std::span(batch.calls, count)) {
+    std::swap(channel.number, call.request.number);
+    std::swap(channel.arguments, call.request.arguments);
+    if (Execute(thread) != call.result) {
+      failure_ = {Failure::Kind::kHost, "a queued system call had an unexpected result"};
+      return;
+    }
+    std::swap(channel.number, call.request.number);
+    std::swap(channel.arguments, call.request.arguments);
+  }
+}
+
+bool Machine::Attempt(Thread* thread) {
+  Channel& channel = *thread->channel;
+  // A signal handler can block between a clone call and the creation of its thread.
+  if (channel.turn != Channel::kSimulatorRuns) return false;
+  const Result result = Execute(thread);
+  if (!result) return false;
   has_run_ = true;
   const Now now = last_clocks_ = kernel_.environment.servers().NowOf(options_.node);
   channel.result = *result;
@@ -175,15 +209,28 @@ bool Machine::Attempt(Thread* thread) {
   channel.signal = signal == thread->signals.end() ? 0 : *signal;
   if (channel.signal != 0) thread->signals.erase(signal);
   thread->wait.reset();
+  DescribeReadySockets(kernel_, *thread, &thread->process->host->batch());
   return true;
+}
+
+bool Machine::OthersCanRun(const Thread& thread) const {
+  return std::ranges::any_of(kernel_.threads, [&](const Thread& other) {
+    if (&other == &thread || other.ended() || other.process != thread.process) return false;
+    if (!other.wait || other.yields()) return true;
+    if (other.channel->number == SYS_futex) return other.wait->futex == 0;
+    if (!WaitsForEvents(other)) return false;
+    const FilePtr poll = other.process->FileOf(other.epoll_fd);
+    const bool only_polls = static_cast<int>(other.channel->arguments[3]) == 0;
+    return only_polls || (poll != nullptr && poll->Ready() != 0);
+  });
 }
 
 void Machine::Await(Thread* thread) {
   HostProcess& host = *thread->process->host;
-  switch (host.Await(thread->channel, options_.cpu_limit)) {
+  switch (host.Await(thread->channel, options_.cpu_limit, OthersCanRun(*thread))) {
     case HostProcess::Stop::kCall:
       thread->process->ignored_signals = thread->channel->ignored_signals;
-      return;
+      return ExecuteBatch(thread);
     case HostProcess::Stop::kEnded:
       return kernel_.End(thread->process, host.wait_status());
     case HostProcess::Stop::kWatchesClock:
@@ -197,14 +244,10 @@ void Machine::Await(Thread* thread) {
   }
 }
 
-// No thread is preempted, so a loop that waits for another thread is no fault of the guest.
+// Only the plainest busy waits are recognized, so this loop may still wait for another thread.
 void Machine::ReportHang(Thread* thread, std::string_view how, bool in_call) {
   constexpr int64_t kBacktraceCalls = 1000;
-  const bool others_wait = std::ranges::all_of(kernel_.threads, [&](const Thread& other) {
-    if (&other == thread || other.ended() || other.process != thread->process) return true;
-    const bool woken = other.channel->number == SYS_futex && other.wait && other.wait->futex == 0;
-    return other.wait && !woken;
-  });
+  const bool others_wait = !OthersCanRun(*thread);
   failure_ = {
       others_wait ? Failure::Kind::kHang : Failure::Kind::kUnsupported,
       absl::StrCat("a thread ", std::string(how),

@@ -43,6 +43,8 @@ class Machine {
   const Options& options() const { return options_; }
   // Returns the clocks that the program has read last.
   Now last_clocks() const { return last_clocks_; }
+  // Returns the program's /proc/PID/maps, or nothing if it has ended. OnLog may call it.
+  std::string MemoryMap() const;
   // REQUIRES for these four: it runs.
   pid_t host_pid() const { return kernel_.processes.front().host->pid(); }
   // Returns when the first timer of its event loops expires, or nothing if none waits for events.
@@ -76,6 +78,11 @@ class Machine {
   bool Run(Thread* thread, int64_t most_calls);
   // Returns whether the thread's call has a result, which the channel then has.
   bool Attempt(Thread* thread);
+  // Returns the result of the call in the thread's channel, or nothing if it has none yet.
+  std::optional<int64_t> Execute(Thread* thread);
+  // Executes the calls that the shim has answered by itself.
+  void ExecuteBatch(Thread* thread);
+  bool OthersCanRun(const Thread& thread) const;
   void Await(Thread* thread);
   void ReportHang(Thread* thread, std::string_view how, bool in_call);
 
@@ -85,6 +92,7 @@ class Machine {
   bool wake_pending_ = false;
   bool hangs_ = false;
   bool has_run_ = false;  // since the last OnBlocked
+  int64_t calls_ = 0;
   Now last_clocks_;
   std::optional<Failure> failure_;
   bool takes_backtrace_ = false;

@@ -13,16 +13,26 @@
 namespace gossamer::guest {
 namespace {
 
-// A world with one machine, whose clocks are stopped.
-class StoppedWorld final : public Environment, private sim::Servers {
+// A world with one machine.
+class LoneWorld final : public Environment, private sim::Servers {
  public:
-  StoppedWorld(Now clocks, ProbeResult* result) : clocks_(clocks), result_(*result) {}
+  // With `clocks`, the machine's clocks stand still at that time.
+  LoneWorld(std::optional<Now> clocks, ProbeResult* result) : clocks_(clocks), result_(*result) {}
 
   sim::Scheduler& scheduler() override { return scheduler_; }
   sim::ByteStreams& streams() override { return streams_; }
 
-  // A thread that yields or polls waits for less than any timeout does.
-  void RunBriefWaits(absl::FunctionRef<bool()> done) { scheduler_.RunAfterEnd(Millis(1), done); }
+  void Send(uint16_t port, const std::vector<std::vector<std::string_view>>& commands) {
+    client_.emplace(streams_.Connect(sim::kNoServer, 0, {.own = 1, .peer = port}), &scheduler_);
+    for (const std::vector<std::string_view>& command : commands) {
+      client_->Send(command, [this](const resp::Reply* reply) {
+        if (reply != nullptr) result_.replies.push_back(*reply);
+      });
+    }
+  }
+  void AwaitReplies(Duration limit) {
+    scheduler_.RunAfterEnd(limit, [this] { return client_ && client_->unanswered() == 0; });
+  }
 
  private:
   const Servers& servers() const override { return *this; }
@@ -42,9 +52,12 @@ class StoppedWorld final : public Environment, private sim::Servers {
   const ClusterNode* node(uint32_t /*node*/) const override { return nullptr; }
   bool host_up(uint32_t /*node*/) const override { return true; }
   Instant ReadyAt(uint32_t /*node*/) const override { return {}; }
-  Now NowOf(uint32_t /*node*/) const override { return clocks_; }
+  Now NowOf(uint32_t /*node*/) const override {
+    constexpr int64_t kSomeDateUs = 1'800'000'000'000'000;
+    return clocks_.value_or(Now{scheduler_.now(), {kSomeDateUs + scheduler_.now().us}});
+  }
   bool disk_full(uint32_t /*node*/) const override { return false; }
-  Instant SyncedAt(uint32_t /*node*/) const override { return kNever; }
+  Instant SyncedAt(uint32_t /*node*/) const override { return clocks_ ? kNever : scheduler_.now(); }
   uint32_t IndexOf(NodeKey /*key*/) const override { return sim::kNoServer; }
   uint32_t NodeAt(std::string_view /*address*/) const override { return sim::kNoServer; }
   uint32_t SourceOf(uint32_t /*node*/) const override { return sim::kNoServer; }
@@ -53,12 +66,13 @@ class StoppedWorld final : public Environment, private sim::Servers {
     return {};
   }
 
-  const Now clocks_;
+  const std::optional<Now> clocks_;
   ProbeResult& result_;
   std::string output_;
   sim::EventQueue queue_{1};
   sim::Scheduler scheduler_{&queue_, /*kind=*/1};
   sim::ByteStreams streams_{/*seed=*/1, this, &scheduler_};
+  std::optional<sim::RespClient> client_;
 };
 
 }  // namespace
@@ -66,25 +80,33 @@ class StoppedWorld final : public Environment, private sim::Servers {
 ProbeResult Probe(const Machine& machine, uint16_t port,
                   const std::vector<std::vector<std::string_view>>& commands) {
   ProbeResult result;
-  StoppedWorld world(machine.last_clocks(), &result);
+  LoneWorld world(machine.last_clocks(), &result);
   Machine::Options options = machine.options();
   options.node = 0;
   Machine copy(options, &world);
-  std::optional<sim::RespClient> client;
   world.scheduler().Instantly([&] {
     if (!copy.StartCopyOf(machine)) {
       result.failure = {Failure::Kind::kHost, "cannot create a process"};
       return;
     }
-    client.emplace(world.streams().Connect(sim::kNoServer, 0, {.own = 1, .peer = port}),
-                   &world.scheduler());
-    for (const std::vector<std::string_view>& command : commands) {
-      client->Send(command, [&result](const resp::Reply* reply) {
-        if (reply != nullptr) result.replies.push_back(*reply);
-      });
-    }
+    world.Send(port, commands);
   });
-  world.RunBriefWaits([&] { return !client || client->unanswered() == 0; });
+  // A thread that yields or polls waits for less than any timeout does.
+  world.AwaitReplies(Millis(5));
+  return result;
+}
+
+ProbeResult ProbeNewServer(const Executable& executable, const std::string& config, uint16_t port,
+                           const std::vector<std::vector<std::string_view>>& commands) {
+  ProbeResult result;
+  LoneWorld world(std::nullopt, &result);
+  Machine machine({}, &world);
+  const std::string arguments[] = {"/data/server.conf"};
+  machine.disk().Install(arguments[0], config);
+  if (const absl::Status started = machine.Start(executable, arguments); !started.ok())
+    return {{}, Failure{Failure::Kind::kHost, std::string(started.message())}};
+  world.scheduler().At(Instant{} + Millis(500), [&] { world.Send(port, commands); });
+  world.AwaitReplies(Millis(900));
   return result;
 }
 

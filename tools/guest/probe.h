@@ -7,6 +7,7 @@
 
 #include <cstdint>
 #include <optional>
+#include <string>
 #include <string_view>
 #include <vector>
 
@@ -24,6 +25,10 @@ struct ProbeResult {
 // REQUIRES: the machine runs, and the call does not come from one of its system calls.
 ProbeResult Probe(const Machine& machine, uint16_t port,
                   const std::vector<std::vector<std::string_view>>& commands);
+
+// Starts the server alone, with a configuration file of that text, and sends it the commands.
+ProbeResult ProbeNewServer(const Executable& executable, const std::string& config, uint16_t port,
+                           const std::vector<std::vector<std::string_view>>& commands);
 
 }  // namespace gossamer::guest
 

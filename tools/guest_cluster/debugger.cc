@@ -34,6 +34,7 @@ std::vector<std::string> GdbArguments(pid_t process, const Binary& binary) {
   // System calls are signals, and probes are forks.
   std::vector<std::string> arguments = {"gdb",  "-q",
                                         "-iex", "handle SIGSYS nostop noprint pass",
+                                        "-iex", "handle SIG63 nostop noprint nopass",
                                         "-iex", "set print inferior-events off",
                                         "-p",   std::to_string(process)};
   if (binary.file == binary.executable.path) return arguments;

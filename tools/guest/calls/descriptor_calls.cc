@@ -140,14 +140,16 @@ Result ControlEventPoll(Call& call) {
   if (call.FileAt(0) == nullptr || file == nullptr) return -EBADF;
   if (poll == nullptr) return -EINVAL;
   const bool removes = call.Int(1) == EPOLL_CTL_DEL;
-  return poll->Control(call.Int(1), file.get(),
+  return poll->Control(call.Int(1), call.Int(2), file.get(),
                        removes ? epoll_event{} : call.Load<epoll_event>(call.Word(3)));
 }
 
 Result AwaitEvents(Call& call) {
   const auto poll = call.FileAt<EventPoll>(0);
   if (poll == nullptr || call.Int(2) <= 0) return call.FileAt(0) == nullptr ? -EBADF : -EINVAL;
-  const std::vector<epoll_event> events = poll->TakeEvents(static_cast<size_t>(call.Int(2)));
+  call.thread.epoll_fd = call.Int(0);
+  const std::vector<epoll_event> events =
+      poll->TakeEvents(static_cast<size_t>(call.Int(2)), &call.thread.ready_fds);
   if (events.empty()) return call.Block(TimeoutOf(call.Int(3)));
   call.Store<epoll_event>(call.Word(1), events);
   return std::ssize(events);

@@ -201,7 +201,8 @@ Result ListDirectory(Call& call) {
 Result StoreStatus(Call& call, mode_t type, const Inode* inode, uint64_t address) {
   constexpr blksize_t kBlockBytes = 4096;
   struct stat status = {};
-  status.st_mode = type | (type == S_IFDIR ? 0755 : 0644);
+  const bool is_library = inode != nullptr && inode->bytes().starts_with(ELFMAG);
+  status.st_mode = type | (type == S_IFDIR || is_library ? 0755 : 0644);
   status.st_nlink = 1;
   status.st_blksize = kBlockBytes;
   if (inode != nullptr) {

@@ -185,6 +185,7 @@ Result SignalThread(Call& call) {
 constexpr SystemCall kProcessCalls[] = {
     {kHello, "start", Always<0>},
     {kClockLoop, "clock loop", [](Call& c) { return c.BlockUntil(c.kernel.now() + Millis(1)); }},
+    {kBusyWait, "busy wait", [](Call& c) { return c.BlockUntil(c.kernel.now() + Micros(200)); }},
     {kSignalsUnblocked, "rt_sigprocmask", Always<0>},
     {kCloneFailed, "clone", OnCloneFailed},
     {SYS_nanosleep, "nanosleep", SleepFor},

@@ -99,8 +99,10 @@ std::optional<Executable> FollowScript(const std::string& path) {
   }
   if (executed.size() < 2 || executed.back().path == executed.front().path) return std::nullopt;
   Executable& last = executed.back();
-  if (last.arguments.size() < 2 || last.arguments.back() != kVersionOption) return std::nullopt;
-  last.arguments.pop_back();
+  const auto ours = std::ranges::find(last.arguments, kVersionOption);
+  if (ours == last.arguments.begin() || ours == last.arguments.end()) return std::nullopt;
+  last.last_arguments.assign(ours + 1, last.arguments.end());
+  last.arguments.erase(ours, last.arguments.end());
   return last;
 }
 

@@ -14,6 +14,7 @@ struct Executable {
   std::string path;                      // absolute, of an ELF file
   std::vector<std::string> arguments;    // that precede the caller's, beginning with argv[0]
   std::vector<std::string> environment;  // NAME=value
+  std::vector<std::string> last_arguments = {};  // that follow the caller's
 };
 
 // `path` is a dynamically linked x86-64 program, or a script that passes its arguments to one with

@@ -23,7 +23,7 @@
 namespace gossamer::guest {
 namespace {
 
-constexpr size_t kChannelsBytes = sizeof(Channel) * kChannels;
+constexpr size_t kChannelsBytes = sizeof(SharedMemory);
 // The dynamic loader takes much less.
 constexpr std::chrono::seconds kLoadCpuLimit{10};
 
@@ -39,10 +39,18 @@ std::chrono::nanoseconds CpuTimeOf(pid_t pid) {
 // The channels of a launched process and its descendants.
 class HostProcess::SharedChannels {
  public:
-  explicit SharedChannels(void* memory) : all_(static_cast<Channel*>(memory)) {
+  explicit SharedChannels(void* memory) : memory_(static_cast<SharedMemory*>(memory)) {
     for (size_t i = kChannels; i-- > 0;) free_.push_back(all_ + i);
   }
-  ~SharedChannels() { munmap(all_, kChannelsBytes); }
+  ~SharedChannels() { munmap(memory_, kChannelsBytes); }
+
+  Batch& batch() const { return memory_->batch; }
+  // Returns null unless this range of the guest's addresses is shared.
+  char* Find(uint64_t address, size_t bytes) const {
+    const uint64_t offset = address - memory_->address_in_guest;
+    const bool shared = offset < kChannelsBytes && bytes <= kChannelsBytes - offset;
+    return shared ? reinterpret_cast<char*>(memory_) + offset : nullptr;
+  }
 
   Channel* Take() {
     if (free_.empty()) return nullptr;
@@ -55,7 +63,8 @@ class HostProcess::SharedChannels {
   int32_t NumberOf(const Channel* channel) const { return static_cast<int32_t>(channel - all_); }
 
  private:
-  Channel* const all_;
+  SharedMemory* const memory_;
+  Channel* const all_ = memory_->channels;
   std::vector<Channel*> free_;
 };
 
@@ -135,6 +144,8 @@ Channel* HostProcess::NewChannel(Channel* parent) {
   return channel;
 }
 
+Batch& HostProcess::batch() const { return shared_->batch(); }
+
 void HostProcess::Resume(Channel* channel) {
   channel->turn = Channel::kGuestRuns;
   syscall(SYS_futex, &channel->turn, FUTEX_WAKE, 1);
@@ -146,14 +157,17 @@ bool HostProcess::HasEnded() {
   return wait_status_.has_value();
 }
 
-HostProcess::Stop HostProcess::Await(Channel* channel, std::chrono::milliseconds cpu_limit) {
-  constexpr timespec kPatience = {.tv_sec = 0, .tv_nsec = 20'000'000};
+HostProcess::Stop HostProcess::Await(Channel* channel, std::chrono::milliseconds cpu_limit,
+                                     bool others_can_run) {
+  constexpr std::chrono::microseconds kLeastSpin{200};
+  const timespec patience = {.tv_sec = 0, .tv_nsec = others_can_run ? 500'000 : 20'000'000};
   constexpr uint32_t kFewClockReads = 100;
   std::optional<std::chrono::nanoseconds> began;
+  std::chrono::nanoseconds checked{};  // since `began`
   uint32_t first_reads = 0;
   while (channel->turn != Channel::kSimulatorRuns) {
     const bool late =
-        syscall(SYS_futex, &channel->turn, FUTEX_WAIT, Channel::kGuestRuns, &kPatience) != 0 &&
+        syscall(SYS_futex, &channel->turn, FUTEX_WAIT, Channel::kGuestRuns, &patience) != 0 &&
         errno == ETIMEDOUT;
     if (!late) continue;
     if (HasEnded()) return Stop::kEnded;
@@ -165,6 +179,10 @@ HostProcess::Stop HostProcess::Await(Channel* channel, std::chrono::milliseconds
     if (used - *began > cpu_limit / 6 && channel->clock_reads > first_reads + kFewClockReads)
       return Stop::kWatchesClock;
     if (used - *began > cpu_limit) return Stop::kSpins;
+    if (others_can_run && used - *began > checked * 2 + kLeastSpin) {
+      checked = used - *began;
+      syscall(SYS_tgkill, pid(), channel->host_tid, kSpinCheckSignal);
+    }
   }
   return Stop::kCall;
 }
@@ -183,12 +201,20 @@ void HostProcess::RequestBacktrace(const Channel& channel) const {
 }
 
 bool HostProcess::Read(uint64_t address, std::span<char> to) const {
+  if (const char* shared = shared_->Find(address, to.size())) {
+    std::copy_n(shared, to.size(), to.data());
+    return true;
+  }
   const iovec local = {to.data(), to.size()};
   const iovec remote = {reinterpret_cast<void*>(address), to.size()};
   return to.empty() || process_vm_readv(pid(), &local, 1, &remote, 1, 0) == std::ssize(to);
 }
 
 bool HostProcess::Write(uint64_t address, std::string_view bytes) const {
+  if (char* shared = shared_->Find(address, bytes.size())) {
+    bytes.copy(shared, bytes.size());
+    return true;
+  }
   const iovec local = {const_cast<char*>(bytes.data()), bytes.size()};
   const iovec remote = {reinterpret_cast<void*>(address), bytes.size()};
   return bytes.empty() || process_vm_writev(pid(), &local, 1, &remote, 1, 0) == std::ssize(bytes);

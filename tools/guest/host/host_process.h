@@ -47,12 +47,14 @@ class HostProcess {
   pid_t pid() const { return pid_ != 0 ? pid_ : first_channel()->host_pid; }
   const std::vector<Channel*>& channels() const { return channels_; }
   Channel* first_channel() const { return channels_.front(); }
+  Batch& batch() const;
   // Returns the channel of a new thread, or null if there are too many. `parent` gets its number.
   Channel* NewChannel(Channel* parent);
 
   static void Resume(Channel* channel);
-  // Real time is used only to notice that no request will come.
-  Stop Await(Channel* channel, std::chrono::milliseconds cpu_limit);
+  // Real time is used only to notice that no request will come. With `others_can_run`, a thread
+  // that busy-waits makes a request for it.
+  Stop Await(Channel* channel, std::chrono::milliseconds cpu_limit, bool others_can_run = false);
   // Lets a thread end that has asked for it. REQUIRES: the process has another one.
   void EndThread(Channel* channel);
   void RequestBacktrace(const Channel& channel) const;

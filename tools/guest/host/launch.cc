@@ -133,6 +133,8 @@ absl::StatusOr<pid_t> LaunchWithShim(const Executable& executable,
                                      uint64_t seed) {
   std::vector<std::string> all_arguments = executable.arguments;
   all_arguments.insert(all_arguments.end(), arguments.begin(), arguments.end());
+  all_arguments.insert(all_arguments.end(), executable.last_arguments.begin(),
+                       executable.last_arguments.end());
   // Restartable sequences would show the guest on which core it runs.
   std::vector<std::string> variables = executable.environment;
   variables.insert(variables.end(), {absl::StrCat("LD_PRELOAD=/proc/self/fd/", kShimFd), "TZ=UTC0",

@@ -11,7 +11,7 @@ EventPoll::~EventPoll() {
   for (const auto& [file, interest] : interests_) file->Unwatch(this);
 }
 
-int64_t EventPoll::Control(int operation, File* file, const epoll_event& event) {
+int64_t EventPoll::Control(int operation, int fd, File* file, const epoll_event& event) {
   if (file == this) return -EINVAL;
   if (file->type() == S_IFREG || file->type() == S_IFDIR || file->type() == S_IFCHR) return -EPERM;
   const bool known = interests_.contains(file);
@@ -24,6 +24,7 @@ int64_t EventPoll::Control(int operation, File* file, const epoll_event& event) 
   if (!known) file->Watch(this);
   Interest& interest = interests_[file];
   interest.event = event;
+  interest.fd = fd;
   interest.armed = true;
   OnChanged(file);
   return 0;
@@ -39,7 +40,8 @@ uint32_t EventPoll::Ready() const {
   return std::ranges::any_of(queue_, is_ready) ? uint32_t{EPOLLIN} : 0;
 }
 
-std::vector<epoll_event> EventPoll::TakeEvents(size_t most) {
+std::vector<epoll_event> EventPoll::TakeEvents(size_t most, std::vector<int>* fds) {
+  fds->clear();
   std::vector<epoll_event> events;
   std::vector<File*> level_triggered;
   auto next = queue_.begin();
@@ -51,6 +53,7 @@ std::vector<epoll_event> EventPoll::TakeEvents(size_t most) {
     if (ready == 0) continue;
     interest.armed = (interest.event.events & EPOLLONESHOT) == 0;
     events.push_back({ready, interest.event.data});
+    fds->push_back(interest.fd);
   }
   queue_.erase(queue_.begin(), next);
   queue_.insert(queue_.end(), level_triggered.begin(), level_triggered.end());

@@ -20,14 +20,17 @@ class EventPoll final : public File, private File::Watcher {
   ~EventPoll() override;
 
   // Does what epoll_ctl does.
-  int64_t Control(int operation, File* file, const epoll_event& event);
-  std::vector<epoll_event> TakeEvents(size_t most);
+  int64_t Control(int operation, int fd, File* file, const epoll_event& event);
+  // Sets *fds to the descriptors under which the files were added.
+  std::vector<epoll_event> TakeEvents(size_t most, std::vector<int>* fds);
+  bool Watches(File* file) const { return interests_.contains(file); }
   uint32_t Ready() const override;
   FilePtr Copy(FileCopies* copies) const override;
 
  private:
   struct Interest {
     epoll_event event;
+    int fd = -1;
     bool queued = false;
     bool armed = true;  // see EPOLLONESHOT
   };

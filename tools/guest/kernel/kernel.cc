@@ -61,8 +61,7 @@ bool Kernel::AddCopyOf(const Kernel& original) {
         thread.channel->number == SYS_fsync || thread.channel->number == SYS_fdatasync;
     if (syncs) (*channel)->number = SYS_pause;
     threads.push_back({&copy, *channel++, thread.exit_futex, thread.wait});
-    if (thread.wait)
-      threads.back().wait->deadline = thread.channel->number == SYS_sched_yield ? now() : kNever;
+    if (thread.wait) threads.back().wait->deadline = thread.yields() ? now() : kNever;
   }
   tickets = original.tickets;
   return true;

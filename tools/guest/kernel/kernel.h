@@ -4,6 +4,7 @@
 #define GOSSAMER_TOOLS_GUEST_KERNEL_KERNEL_H_
 
 #include <sys/resource.h>
+#include <sys/syscall.h>
 
 #include <cstddef>
 #include <cstdint>
@@ -55,6 +56,11 @@ struct Thread {
   };
 
   bool ended() const { return channel == nullptr; }
+  // Says whether it has only paused a loop, to let other threads run.
+  bool yields() const {
+    return channel->number == SYS_sched_yield || channel->number == kBusyWait ||
+           channel->number == kClockLoop;
+  }
   bool Blocks(int signal) const { return (channel->blocked_signals & BitOf(signal)) != 0; }
 
   Process* process = nullptr;
@@ -63,7 +69,10 @@ struct Thread {
   std::optional<Wait> wait = {};
   std::deque<int> signals = {};
   Instant alarm = kNever;       // when the scheduler wakes the machine for this thread
-  bool has_event_loop = false;  // it has called epoll_wait
+  bool has_event_loop = false;  // it has waited in epoll_wait
+  // The argument and the result of its last epoll_wait.
+  int epoll_fd = -1;
+  std::vector<int> ready_fds = {};
 };
 
 class Kernel {

@@ -5,6 +5,7 @@
 
 #include <netinet/in.h>
 
+#include <algorithm>
 #include <cstddef>
 #include <cstdint>
 #include <deque>
@@ -64,6 +65,15 @@ class TcpSocket final : public File,
   int TakeError();
   bool connecting() const { return state() == State::kConnecting; }
   bool connected() const { return state() == State::kOpen; }
+  // Says whether it is connected, and open in both directions. REQUIRES for the next two: it is.
+  bool duplex() const {
+    return connected() && !input_ended_ && !output_ended_ && !socket_->ended();
+  }
+  std::string_view input() const { return socket_->input(); }
+  // Returns how much Write is certain to take.
+  size_t writable_bytes() const {
+    return options_.most_unsent_bytes - std::min(unsent_.size(), options_.most_unsent_bytes);
+  }
   sockaddr_in own_address() const;
   sockaddr_in peer_address() const { return peer_; }
   const Options& options() const { return options_; }

@@ -3,6 +3,9 @@
 #ifndef GOSSAMER_TOOLS_GUEST_SHIM_CHANNEL_H_
 #define GOSSAMER_TOOLS_GUEST_SHIM_CHANNEL_H_
 
+#include <netinet/in.h>
+#include <sys/epoll.h>
+
 #include <atomic>
 #include <cstddef>
 #include <cstdint>
@@ -16,12 +19,15 @@ inline constexpr int kShimFd = 4;
 inline constexpr size_t kChannels = 512;
 // Makes a thread write its backtrace to standard error and block forever.
 inline constexpr int kBacktraceSignal = 64;
+// Makes a thread check whether it is in a loop that only another thread can end.
+inline constexpr int kSpinCheckSignal = 63;
 
 // Requests that are no system calls.
 inline constexpr int64_t kHello = 1000;        // the first one of each thread
 inline constexpr int64_t kClockLoop = 1001;    // the thread reads the clock until it changes
 inline constexpr int64_t kCloneFailed = 1002;  // the host has no room for a thread; errno
 inline constexpr int64_t kSignalsUnblocked = 1003;
+inline constexpr int64_t kBusyWait = 1004;  // the thread polls memory that another one writes
 
 constexpr uint64_t BitOf(int signal) { return uint64_t{1} << (signal - 1); }
 
@@ -56,6 +62,46 @@ struct alignas(64) Channel {
   void* context[5];
   int64_t stack;
   void* tls;
+
+  epoll_event events[256];  // for the arguments and results of epoll calls
+};
+
+struct Request {
+  int64_t number;
+  int64_t arguments[6] = {};
+};
+
+// Most calls follow an epoll_wait, concern the sockets that it has returned, and have a result that
+// is already certain. With each reply, the simulator describes these sockets. The shim answers such
+// calls from that and queues them, and the simulator executes them before the next request.
+struct Batch {
+  // It is connected, does not block, and is watched by `epoll_fd`.
+  struct Socket {
+    int32_t fd;
+    uint32_t input_at;  // in `bytes`
+    uint32_t input_bytes;
+    uint32_t writable_bytes;
+    sockaddr_in peer;
+  };
+  struct Call {
+    Request request;  // its pointers lead into `bytes`
+    int64_t result;
+  };
+
+  int32_t epoll_fd;
+  uint32_t socket_count;
+  uint32_t call_count;
+  uint32_t used_bytes;
+  Socket sockets[32];
+  Call calls[128];
+  char bytes[128 << 10];
+};
+
+// One thread of a program and its child processes runs at a time, so they share one batch.
+struct SharedMemory {
+  uint64_t address_in_guest;
+  Channel channels[kChannels];
+  Batch batch;
 };
 
 }  // namespace gossamer::guest

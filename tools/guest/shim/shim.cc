@@ -3,6 +3,8 @@
 // simulator cannot do from outside: signals, new threads, and clocks, which must be fast.
 //
 // It runs before the constructors of the C library, so only a backtrace calls into that.
+#include "tools/guest/shim/shim.h"
+
 #include <asm/prctl.h>
 #include <execinfo.h>
 #include <linux/audit.h>
@@ -15,6 +17,7 @@
 #include <sys/syscall.h>
 #include <sys/time.h>
 
+#include <algorithm>
 #include <cerrno>
 #include <csignal>
 #include <cstddef>
@@ -24,7 +27,9 @@
 #include <iterator>
 #include <utility>
 
+#include "tools/guest/shim/batch.h"
 #include "tools/guest/shim/channel.h"
+#include "tools/guest/shim/spin_check.h"
 
 #pragma GCC visibility push(hidden)
 extern "C" {
@@ -81,13 +86,16 @@ namespace {
 constexpr int64_t kNanosPerSecond = 1'000'000'000;
 // Code takes no virtual time, so a loop that waits for the clock has to sleep at some point.
 constexpr uint32_t kClockReadsPerInstant = 5000;
+// A worker thread that has done so once is polling for work, and sleeps sooner from then on.
+constexpr uint32_t kClockReadsPerPoll = 100;
 constexpr uint64_t kRestorerFlag = 0x04000000;  // SA_RESTORER
 
 // The shim writes a backtrace for these, and then calls the guest's handler.
 constexpr uint64_t kCrashSignals =
     BitOf(SIGILL) | BitOf(SIGABRT) | BitOf(SIGBUS) | BitOf(SIGFPE) | BitOf(SIGSEGV);
 // A guest cannot block these.
-constexpr uint64_t kOwnSignals = BitOf(SIGSYS) | BitOf(kBacktraceSignal) | kCrashSignals;
+constexpr uint64_t kOwnSignals = BitOf(SIGSYS) | BitOf(SIGTRAP) | BitOf(kSpinCheckSignal) |
+                                 BitOf(kBacktraceSignal) | kCrashSignals;
 constexpr uint64_t kIgnoredByDefault =
     BitOf(SIGCHLD) | BitOf(SIGCONT) | BitOf(SIGURG) | BitOf(SIGWINCH);
 
@@ -101,26 +109,15 @@ struct Action {
   uint64_t mask;
 };
 
-struct Request {
-  int64_t number;
-  int64_t arguments[6] = {};
-};
-
 Channel* channels;
+Batch* batch;
 int32_t simulator_pid;
 Action guest_crash_actions[SIGSEGV + 1];  // by signal
 uint64_t ignored_signals = kIgnoredByDefault;
 [[gnu::tls_model("initial-exec")]] thread_local Channel* own;
-
-template <class T>
-int64_t AddressOf(T* pointer) {
-  return reinterpret_cast<int64_t>(pointer);
-}
-
-template <class T>
-T* PointerTo(int64_t address) {
-  return reinterpret_cast<T*>(address);
-}
+[[gnu::tls_model("initial-exec")]] thread_local SpinCheck spin_check;
+[[gnu::tls_model("initial-exec")]] thread_local bool polls_clock;
+[[gnu::tls_model("initial-exec")]] thread_local uint32_t reads_since_request;
 
 // ---- The simulator ----
 
@@ -197,6 +194,7 @@ bool Restarts(const Request& request, int signal) {
 int64_t Ask(const Request& request) {
   for (;;) {
     const int64_t before_ns = own->monotonic_ns;
+    reads_since_request = 0;
     own->number = request.number;
     own->ignored_signals = ignored_signals;
     for (size_t i = 0; i < std::size(own->arguments); ++i) own->arguments[i] = request.arguments[i];
@@ -214,7 +212,15 @@ int64_t Ask(const Request& request) {
 // ---- Clocks ----
 
 int64_t ReadClockNs(clockid_t clock) {
-  if (++own->clock_reads > kClockReadsPerInstant) Ask({kClockLoop});
+  if (polls_clock) {
+    if (++reads_since_request > kClockReadsPerPoll) Ask({kBusyWait});
+  } else if (++own->clock_reads > kClockReadsPerInstant) {
+    polls_clock =
+        own->host_tid != own->host_pid && reads_since_request >= kClockReadsPerInstant / 2;
+    Ask({polls_clock ? kBusyWait : kClockLoop});
+  } else {
+    ++reads_since_request;
+  }
   if (clock == CLOCK_REALTIME || clock == CLOCK_REALTIME_COARSE) return own->wall_ns;
   const bool cpu_time =
       clock < 0 || clock == CLOCK_PROCESS_CPUTIME_ID || clock == CLOCK_THREAD_CPUTIME_ID;
@@ -304,6 +310,15 @@ void OnCrash(int signal, siginfo_t* info, void* context) {
   if (action.handler > 1) return reinterpret_cast<Handler>(action.handler)(signal, info, context);
   Handle(signal, nullptr);
   Raise(signal);
+}
+
+void OnSpinCheckSignal(int /*signal*/, siginfo_t* /*info*/, void* context) {
+  if (own->turn == Channel::kGuestRuns) spin_check.Begin(static_cast<ucontext_t*>(context));
+}
+
+void OnStep(int signal, siginfo_t* info, void* context) {
+  if (!SpinCheck::IsStep(*static_cast<ucontext_t*>(context))) return OnCrash(signal, info, context);
+  if (spin_check.Step(static_cast<ucontext_t*>(context))) Ask({kBusyWait});
 }
 
 void OnSegv(int signal, siginfo_t* info, void* context) {
@@ -397,7 +412,7 @@ int64_t Execute(const Request& request, ucontext_t* context) {
       Ask(request);
       return HostCall(SYS_exit, first);
     default:
-      return Ask(request);
+      return SimulatedCall(request);
   }
 }
 
@@ -445,14 +460,19 @@ bool InstallFilter() {
 }
 
 [[gnu::constructor]] void Start() {
-  channels = PointerTo<Channel>(HostCall(SYS_mmap, 0, sizeof(Channel) * kChannels,
-                                         PROT_READ | PROT_WRITE, MAP_SHARED, kChannelsFd));
+  auto* const shared = PointerTo<SharedMemory>(
+      HostCall(SYS_mmap, 0, sizeof(SharedMemory), PROT_READ | PROT_WRITE, MAP_SHARED, kChannelsFd));
+  shared->address_in_guest = static_cast<uint64_t>(AddressOf(shared));
+  channels = shared->channels;
+  batch = &shared->batch;
   simulator_pid = channels[0].simulator_pid;
   HostCall(SYS_close, kChannelsFd);
   HostCall(SYS_close, kShimFd);
   Handle(SIGSYS, OnTrap);
   Handle(SIGSEGV, OnSegv);
   for (const int signal : {SIGILL, SIGABRT, SIGBUS, SIGFPE}) Handle(signal, OnCrash);
+  Handle(SIGTRAP, OnStep);
+  Handle(kSpinCheckSignal, OnSpinCheckSignal);
   Handle(kBacktraceSignal, OnBacktraceSignal);
   if (HostCall(SYS_prctl, PR_SET_TSC, PR_TSC_SIGSEGV) != 0 || !InstallFilter()) {
     HostCall(SYS_exit_group, 1);
@@ -461,6 +481,23 @@ bool InstallFilter() {
 }
 
 }  // namespace
+
+std::optional<int64_t> QueueCall(const Request& request) { return AddToBatch(request, batch); }
+
+int64_t SimulatedCall(Request request) {
+  if (const std::optional<int64_t> result = QueueCall(request)) return *result;
+  // The simulator reaches shared memory without a system call.
+  int64_t* const a = request.arguments;
+  if (request.number == SYS_epoll_ctl && a[3] != 0 && static_cast<int>(a[1]) != EPOLL_CTL_DEL)
+    CopyBytes(AddressOf(own->events), std::exchange(a[3], AddressOf(own->events)),
+              sizeof(epoll_event));
+  if (request.number != SYS_epoll_wait || a[1] == 0) return Ask(request);
+  const int64_t events = std::exchange(a[1], AddressOf(own->events));
+  a[2] = std::min<int64_t>(static_cast<int>(a[2]), std::ssize(own->events));
+  const int64_t count = Ask(request);
+  if (count > 0) CopyBytes(events, a[1], static_cast<size_t>(count) * sizeof(epoll_event));
+  return count;
+}
 
 extern "C" void Attach(int64_t channel) {
   Bind(channel);
