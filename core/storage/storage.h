@@ -65,7 +65,7 @@ class Storage {
   // Succeeds if the directory already exists.
   virtual absl::Status MakeDirectory(const std::string& path) = 0;
   // After an error or a crash the file has the old text or the new one. After an Aborted error it
-  // has the new text, which a power loss may still undo.
+  // is known to have the old one.
   virtual absl::Status WriteAtomically(const std::string& path, std::string_view text) = 0;
   // Gives a file a second name, and syncs it.
   virtual absl::Status Link(const std::string& from, const std::string& to) = 0;

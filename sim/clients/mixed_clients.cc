@@ -15,6 +15,20 @@ constexpr Duration kLongTimeout = Seconds(10);
 // A scan of the whole keyspace takes about so many calls.
 constexpr int64_t kScanCalls = 8;
 
+// Returns an EVAL that calls the command, or nothing if scripts cannot call it.
+Arguments AsScript(const Arguments& command) {
+  constexpr std::string_view kOnlyDirect[] = {"ASKING", "CLIENT",   "EVAL", "EXEC",
+                                              "MULTI",  "READONLY", "SCAN", "WATCH"};
+  if (std::ranges::count(kOnlyDirect, command[0]) > 0) return {};
+  Arguments script = {"EVAL", "return redis.call(unpack(ARGV))", ""};
+  for (const std::string& argument : command) {
+    if (argument.starts_with('{')) script.push_back(argument);
+  }
+  script[2] = std::to_string(script.size() - 3);
+  script.insert(script.end(), command.begin(), command.end());
+  return script;
+}
+
 }  // namespace
 
 MixedClients::MixedClients(const WorkloadSpec& spec, uint64_t seed, ByteStreams* streams,
@@ -96,8 +110,10 @@ void MixedClients::Send(Client* client, Connection* connection, Arguments argume
     client->deadline = scheduler_.now() + (patient ? kLongTimeout : kTimeout);
     scheduler_.At(client->deadline, [this, client] { OnTimeout(client); });
   }
-  const std::vector<std::string_view> views(operation->arguments.begin(),
-                                            operation->arguments.end());
+  const Arguments script =
+      uses_scripts_ && rng_.Chance(1, 4) ? AsScript(operation->arguments) : Arguments();
+  const Arguments& sent = script.empty() ? operation->arguments : script;
+  const std::vector<std::string_view> views(sent.begin(), sent.end());
   connection->resp->Send(views, [this, client, connection, operation](const resp::Reply* reply) {
     if (reply != nullptr) {
       operation->reply = *reply;

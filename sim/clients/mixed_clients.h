@@ -42,6 +42,9 @@ class MixedClients {
   MixedClients(const MixedClients&) = delete;
   MixedClients& operator=(const MixedClients&) = delete;
 
+  // Has some commands be called from a script. The history has them as if they were sent directly,
+  // although a script does not block and converts replies.
+  void UseScripts() { uses_scripts_ = true; }
   // No further pipeline begins.
   void Stop() { stopped_ = true; }
 
@@ -85,6 +88,7 @@ class MixedClients {
   const int64_t scan_count_;
   std::vector<Client> clients_;
   std::map<uint32_t, std::vector<uint32_t>> owners_;  // by tag: every owner a client has seen
+  bool uses_scripts_ = false;
   bool stopped_ = false;
 };
 

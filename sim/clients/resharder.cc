@@ -72,7 +72,9 @@ void Resharder::MoveSomeKeys() {
     }
     std::vector<std::string> command = {"MIGRATE", job_.to.ip, std::to_string(job_.to.port),
                                         "",        "0",        kMigrateTimeoutMs};
-    if (!target_->password().empty()) command.insert(command.end(), {"AUTH", target_->password()});
+    const std::vector<std::string>& login = target_->login();
+    if (!login.empty()) command.emplace_back(login.size() == 1 ? "AUTH" : "AUTH2");
+    command.insert(command.end(), login.begin(), login.end());
     command.emplace_back("KEYS");
     for (const resp::Reply& key : keys.items) command.push_back(key.text);
     Call(Side::kSource, std::move(command), [this](const resp::Reply& /*ok*/) { MoveSomeKeys(); });

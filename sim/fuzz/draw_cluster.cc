@@ -6,6 +6,7 @@
 #include <utility>
 #include <vector>
 
+#include "core/base/integer_text.h"
 #include "core/base/rng.h"
 #include "core/cluster/settings/config_options.h"
 #include "core/cluster/settings/rules.h"
@@ -55,6 +56,7 @@ class ClusterDraw {
   Scenario Draw() {
     DrawSize();
     DrawOptions();
+    for (const auto& [name, value] : wishes_.fixed_options) s_.config[name] = value;
     // These take long, or hide the data plane behind the known faults of a release.
     if (profile_ == Profile::kProtocol) {
       DrawStart();
@@ -72,6 +74,7 @@ class ClusterDraw {
     DrawData();
     DrawHosts();
     if (Has(Feature::kProcedures)) PrepareForProcedures();
+    if (!wishes_.settings.empty()) DrawProgramSettings();
     return std::move(s_);
   }
 
@@ -100,6 +103,27 @@ class ClusterDraw {
     data.migrate_bytes_per_s = 50'000'000;
     data.backlog_bytes = OneOf<uint64_t>(&rng_, {16'384, data.backlog_bytes});
     if (rng_.Chance(1, 3)) data.hard_limit_bytes = 100'000;
+  }
+
+  void DrawProgramSettings() {
+    const auto set = [this](const std::string& name, const std::string& value) {
+      (s_.workload && FindOption(name) == nullptr ? s_.workload->server : s_.config)
+          .emplace(name, value);
+    };
+    // Most of the extreme directives excuse a replica that does not get in sync.
+    if (profile_ == Profile::kData && rng_.Chance(1, 2)) s_.workload->server.clear();
+    // The defaults need 11 s of warm-up.
+    if (rng_.Chance(7, 8)) {
+      set("repl-diskless-sync-delay", "0");
+      set("repl-ping-replica-period", "1");
+    }
+    if (rng_.Chance(1, 4)) return;
+    const auto one_in = OneOf<uint64_t>(&rng_, {3, 8});
+    for (const auto& [name, values] : wishes_.settings) {
+      // Numbers are many, and seldom select other code.
+      const bool is_number = gossamer::ParseInteger(values.front()).has_value();
+      if (rng_.Chance(1, is_number ? one_in * 4 : one_in)) set(name, OneOf(&rng_, values));
+    }
   }
 
   // These runs are long, and most of them should get through their steps.

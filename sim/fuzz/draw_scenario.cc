@@ -24,7 +24,7 @@ namespace gossamer::sim {
 namespace {
 
 // Valkey and Redis are known to break these, which would hide the rest of a campaign for their
-// rules (tools/manual/evidence/bugs.md). Nothing is known about a real program.
+// rules (tools/manual/evidence/bugs.md). On a real program, checkers recognize those bugs.
 constexpr std::string_view kBrokenByReleases[] = {"kept_writes",   "quorum_fail",    "quorum_win",
                                                   "shard_settles", "forgotten_stay", "one_primary"};
 
@@ -143,7 +143,8 @@ bool IsExpected(std::string_view invariant, const Scenario& s, const FuzzWishes&
   if (invariant == "progress") {
     // It triples the cost of a data run.
     return profile == Profile::kProtocol ||
-           (profile == Profile::kData && !HasProcedure(s) && Rng(s.seed, "fuzz-tail").Chance(1, 4));
+           (profile == Profile::kData && !HasProcedure(s) && !wishes.for_programs &&
+            Rng(s.seed, "fuzz-tail").Chance(1, 4));
   }
   if (invariant == "one_primary" && FollowsRelease(s)) return false;
   if (invariant == "convergence" || invariant == "one_primary") {
@@ -167,7 +168,18 @@ void ExpectForComparison(bool beyond, Scenario* s) {
   if (beyond) s->expect.erase(s->expect.begin());
 }
 
-Scenario WithExpectations(Scenario s, const FuzzWishes& wishes) {
+void MigrateKeyByKey(Scenario* s) {
+  constexpr size_t kMostSlots = 10;
+  for (TimelineItem& item : s->timeline) {
+    if (!item.Is(ActionKind::kMigrateSlots) || item.mode != "atomic") continue;
+    item.mode = TimelineItem().mode;
+    item.slots.resize(std::min(item.slots.size(), kMostSlots));
+    item.text = Describe(item);
+  }
+}
+
+Scenario Completed(Scenario s, const FuzzWishes& wishes) {
+  if (!wishes.atomic_migration) MigrateKeyByKey(&s);
   s.expect.clear();
   for (const NameInfo& info : InvariantNames()) {
     if (!IsExpected(info.name, s, wishes)) continue;
@@ -219,7 +231,7 @@ Scenario DrawScenario(uint64_t seed, const FuzzWishes& wishes) {
   const ClassSet on = DrawClasses(seed, wishes);
   Scenario s = DrawCluster(seed, on, wishes);
   TimelineDraw(seed, on, wishes.beyond, &s, wishes.for_programs).Fill();
-  return WithExpectations(std::move(s), wishes);
+  return Completed(std::move(s), wishes);
 }
 
 Scenario VaryScenario(const Scenario& parent, uint64_t seed, const FuzzWishes& wishes) {
@@ -227,7 +239,7 @@ Scenario VaryScenario(const Scenario& parent, uint64_t seed, const FuzzWishes& w
   s.seed = seed;
   s.name = "fuzz_" + std::to_string(seed);
   TimelineDraw(seed, ClassSet().set(), wishes.beyond, &s, wishes.for_programs).Vary();
-  return WithExpectations(std::move(s), wishes);
+  return Completed(std::move(s), wishes);
 }
 
 }  // namespace gossamer::sim

@@ -9,6 +9,7 @@
 #define GOSSAMER_SIM_FUZZ_DRAW_SCENARIO_H_
 
 #include <cstdint>
+#include <map>
 #include <string>
 #include <vector>
 
@@ -32,10 +33,15 @@ struct FuzzWishes {
   bool for_programs = false;     // the runs are for real programs, which follow `rules`
   bool procedures_only = false;  // every run follows procedures of the server's manual
   bool errors_only = false;      // every run has disk errors or failing system calls
+  // These describe real programs: other values for their settings, the cluster options that their
+  // user has fixed, and whether they have CLUSTER MIGRATESLOTS.
+  std::map<std::string, std::vector<std::string>> settings = {};
+  std::map<std::string, std::string> fixed_options = {};
+  bool atomic_migration = true;
 };
 
 // Changes when seeds get other scenarios. Campaigns store it.
-inline constexpr int kGeneratorVersion = 6;
+inline constexpr int kGeneratorVersion = 7;
 
 // In version 1, only seeds from this one on had hosts, pods, a data size or scaling.
 inline constexpr uint64_t kFirstOperationsSeed = 1'000'000'000;

@@ -300,7 +300,10 @@ void TimelineDraw::Fill() {
   if (b.profile() == Profile::kSync && b.Chance(1, 3)) AddClockDrift(&b);
   // Some runs do not wait until the cluster is ready.
   const bool early = b.Chance(1, s_.start == StartKind::kFormed ? 16 : 3);
-  b.MoveTo(early ? b.Length() : SettledAt(s_) + Micros(b.rng().Between(0, b.timeout().us)));
+  // Real programs have settled in their warm-up.
+  const bool warm = for_programs_ && s_.start == StartKind::kFormed;
+  const Duration ready = warm ? Seconds(has_keys ? 2 : 1) : SettledAt(s_);
+  b.MoveTo(early ? b.Length() : ready + Micros(b.rng().Between(0, b.timeout().us)));
   const bool can_fail_over = s_.shards > 2 && s_.replicas_per_shard > 0;
   // Only with a long timeout does a lease outlast a restart.
   const uint64_t one_in = b.timeout() >= Seconds(10) ? 4 : 32;

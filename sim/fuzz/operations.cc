@@ -5,6 +5,8 @@
 #include <utility>
 #include <vector>
 
+#include "core/slots/key_slot.h"
+#include "sim/clients/key_values.h"
 #include "sim/fuzz/classes.h"
 #include "sim/fuzz/draw_cluster.h"
 #include "sim/fuzz/draw_workload.h"
@@ -284,13 +286,17 @@ void Configure(Builder* b) {
 // Slots with keys of the mixed clients, or some at the beginning of a shard.
 std::vector<int64_t> DrawSlots(Builder* b) {
   const Scenario& s = b->scenario();
+  // On a binary, only the keys of the plain clients are read back.
+  if (b->for_programs() && s.workload && b->Chance(2, 3))
+    return {KeySlot(KeyText(static_cast<uint32_t>(b->rng().Between(0, s.workload->keys - 1))))};
   if (b->profile() != Profile::kProtocol) {
     return {MixedSpec::SlotOfTag(b->rng().Between(0, s.workload->mixed->tags - 1))};
   }
   const int64_t shard = b->Chance(1, 2) ? b->Shard() : b->rng().Between(0, s.shards - 1);
   const auto [first, last] = SlotsOfShard(shard, s.shards);
   // Each slot is moved by itself, so that a whole shard takes as long as ten other runs.
-  const int64_t count = b->Chance(1, 12) ? kSlots : b->Pick<int64_t>({1, 1, 10, 100});
+  int64_t count = b->Chance(1, 12) ? kSlots : b->Pick<int64_t>({1, 1, 10, 100});
+  if (b->for_programs()) count = std::min<int64_t>(count, 10);
   std::vector<int64_t> slots;
   for (int64_t slot = first; slot <= last && slot < first + count; ++slot) slots.push_back(slot);
   return slots;
@@ -462,8 +468,8 @@ constexpr Operation kOperations[] = {
     {ClassOf(kReset), {3, 1, 1}, needs::kBeyond, Reset},
     {ClassOf(kReplicate), {4, 2, 1}, needs::kBeyond, Replicate},
     {ClassOf(kConfigSet), {3, 1, 1}, 0, Configure},
-    {ClassOf(kMigrateSlots), {9, 10, 5}, needs::kTwoShards | needs::kOwnRules, Migrate},
-    {ClassOf(kAddNode), {1, 1, 1}, needs::kOwnRules, AddNode},
+    {ClassOf(kMigrateSlots), {9, 10, 5}, needs::kTwoShards | needs::kOwnRulesOrPrograms, Migrate},
+    {ClassOf(kAddNode), {1, 1, 1}, needs::kOwnRulesOrPrograms, AddNode},
     {ClassOf(kRebalance), {1, 0, 0}, needs::kOwnRules, ScaleOut},
     {ClassOf(kRemoveNode), {1, 0, 0}, needs::kTwoShards | needs::kOwnRules, RemoveNodes},
     {ClassOf(kCommand), {2, 14, 2}, needs::kWorkload, SendCommand},
@@ -501,6 +507,7 @@ uint32_t PreconditionsMet(TimelineBuilder* b) {
       {needs::kBeyond, b->beyond()},
       {needs::kBeyondOrSync, b->beyond() || IsSync(*b)},
       {needs::kOwnRules, b->beyond() || !FollowsRelease(s)},
+      {needs::kOwnRulesOrPrograms, b->beyond() || !FollowsRelease(s) || b->for_programs()},
       {needs::kConfirmedReads, s.workload && s.workload->server.contains("sync-reads")},
       {needs::kFormedStart, s.start == StartKind::kFormed}};
   uint32_t met = 0;

@@ -30,6 +30,8 @@ inline constexpr uint32_t kConfirmedReads = 1 << 7;
 inline constexpr uint32_t kFormedStart = 1 << 8;
 inline constexpr uint32_t kThreeNodes = 1 << 9;
 inline constexpr uint32_t kPrograms = 1 << 10;
+// Like kOwnRules, but the known bugs of a real program are told from new ones.
+inline constexpr uint32_t kOwnRulesOrPrograms = 1 << 11;
 }  // namespace needs
 
 struct Operation {

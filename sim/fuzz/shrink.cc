@@ -157,6 +157,7 @@ class Shrinker {
     }
     FewerNodes();
     FewerItems();
+    FewerSettings();
     FewerCommands();
     PlainerWorld();
     PlainerItems();
@@ -235,6 +236,32 @@ class Shrinker {
     }
   }
 
+  // A run of a binary can have dozens of settings, so they are first removed by halves.
+  void FewerSettings() {
+    std::vector<std::string> names;
+    for (const auto& [name, value] : s_.workload ? s_.workload->server : s_.config) {
+      if (!IsEssential(name)) names.push_back(name);
+    }
+    constexpr size_t kFew = 3;
+    for (size_t part = names.size(); part >= kFew && names.size() > kFew; part = (part + 1) / 2) {
+      for (size_t begin = 0; begin < names.size(); begin += part) {
+        Add([&](Scenario* s) {
+          for (size_t i = begin; i < std::min(begin + part, names.size()); ++i)
+            (s->workload ? s->workload->server : s->config).erase(names[i]);
+          return true;
+        });
+      }
+    }
+  }
+
+  // Without these a sound cluster loses writes or answers stale reads, or a run takes much longer.
+  bool IsEssential(const std::string& setting) const {
+    constexpr std::string_view kNames[] = {"sync-replication", "requirepass", "primaryauth",
+                                           "cluster-node-timeout"};
+    const bool skews_clocks = std::ranges::count(s_.timeline, "monotonic", &TimelineItem::mode) > 0;
+    return std::ranges::count(kNames, setting) > 0 || (setting == "sync-reads" && skews_clocks);
+  }
+
   void AddWorkloadChange(const std::function<bool(WorkloadSpec*)>& change) {
     Add([&](Scenario* s) { return change(&*s->workload); });
   }
@@ -249,12 +276,8 @@ class Shrinker {
         return std::exchange(w->*field, kUsual.*field) != kUsual.*field;
       });
     }
-    const bool skews_clocks = std::ranges::count(s_.timeline, "monotonic", &TimelineItem::mode) > 0;
     for (const auto& directive : s_.workload->server) {
-      // Without these a sound cluster loses writes, or answers stale reads.
-      if (directive.first == "sync-replication") continue;
-      if (directive.first == "requirepass" || directive.first == "primaryauth") continue;
-      if (directive.first == "sync-reads" && skews_clocks) continue;
+      if (IsEssential(directive.first)) continue;
       AddWorkloadChange([&](WorkloadSpec* w) { return w->server.erase(directive.first) > 0; });
     }
     AddWorkloadChange([](WorkloadSpec* w) {
@@ -333,7 +356,7 @@ class Shrinker {
       });
     }
     for (const auto& entry : s_.config) {
-      if (entry.first == "cluster-node-timeout") continue;
+      if (IsEssential(entry.first)) continue;
       Add([name = entry.first](Scenario* s) { return s->config.erase(name) > 0; });
     }
   }
@@ -508,14 +531,17 @@ Scenario UnderRules(const Scenario& scenario, const std::string& rules) {
 }
 
 void EndSoonAfter(Instant end, Scenario* scenario) {
-  // Other seeds may need a little longer.
-  constexpr int64_t kMarginSeconds = 2;
+  // Other seeds may need a little longer, but the final read of a workload has to stay in place.
+  const int64_t margin_s = scenario->workload ? 0 : 2;
   Duration last = end - Instant{};
-  for (const TimelineItem& item : scenario->timeline) last = std::max(last, EndOf(item, *scenario));
+  for (const TimelineItem& item : scenario->timeline) {
+    if (!scenario->workload) last = std::max(last, EndOf(item, *scenario));
+  }
   for (const Expectation& e : scenario->expect) {
     if (e.kind != ExpectKind::kInvariant) return;
   }
-  scenario->duration = std::min(scenario->duration, Seconds(last.us / 1'000'000 + kMarginSeconds));
+  scenario->duration =
+      std::min(scenario->duration, margin_s == 0 ? last : Seconds(last.us / 1'000'000 + margin_s));
 }
 
 void ExpectOnly(const Symptom& symptom, Scenario* scenario) {

@@ -25,7 +25,7 @@ constexpr std::string_view kLimitingDirectives[] = {
     "min-sync-replicas", "rename-command",    "proto-max-bulk-len"};
 
 // Returns the server's directives and the commands of the timeline, in lower case and without those
-// that only repeat a default.
+// that set no limit.
 std::string SettingsText(const Scenario& scenario) {
   std::string text;
   for (const auto& [name, value] : scenario.workload->server)
@@ -38,6 +38,7 @@ std::string SettingsText(const Scenario& scenario) {
   return absl::StrReplaceAll(Lower(text), {{"min-sync-replicas 0\n", "\n"},
                                            {"sync-witnesses 5\n", "\n"},
                                            {"sync-eligible yes\n", "\n"},
+                                           {"repl-diskless-sync-delay 0\n", "\n"},
                                            {"maxmemory 0\n", "\n"}});
 }
 

@@ -162,6 +162,9 @@ class ByteStreams {
   void SetPorts(uint32_t node, uint16_t client, uint16_t bus) { ports_[node] = {client, bus}; }
   // How many bytes a connection holds in each direction.
   void set_buffer_bytes(size_t bytes) { buffer_bytes_ = bytes; }
+  // The ACL user without a password as which clients log in. Empty: the default user.
+  const std::string& user() const { return user_; }
+  void set_user(std::string user) { user_ = std::move(user); }
   // Without an acceptor, connections to the node are refused.
   void Listen(uint32_t node, Acceptor acceptor, uint16_t port = 0) {
     acceptors_[node][port] = std::move(acceptor);
@@ -223,6 +226,7 @@ class ByteStreams {
   Rng rng_;
   size_t buffer_bytes_ = kDefaultBufferBytes;
   std::vector<std::map<uint16_t, Acceptor>> acceptors_;  // by node and port
+  std::string user_;
   std::vector<NodePorts> ports_;
   std::deque<Stream> streams_;
   std::vector<Stream*> free_;

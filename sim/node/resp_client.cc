@@ -11,9 +11,14 @@ RespClient::RespClient(SocketPtr socket, const Scheduler* scheduler)
 
 RespClient::RespClient(SocketPtr socket, const ByteStreams* streams)
     : RespClient(std::move(socket), &streams->scheduler()) {
+  if (!streams->user().empty()) {
+    login_ = {streams->user(), "any"};
+    Send({"AUTH", login_[0], login_[1]}, nullptr);
+    return;
+  }
   for (const std::string& password : streams->servers().passwords()) {
     Send({"AUTH", password}, [this, password](const resp::Reply* reply) {
-      if (reply != nullptr && reply->kind != resp::Reply::Kind::kError) password_ = password;
+      if (reply != nullptr && reply->kind != resp::Reply::Kind::kError) login_ = {password};
     });
   }
 }

@@ -9,6 +9,7 @@
 #include <string>
 #include <string_view>
 #include <utility>
+#include <vector>
 
 #include "core/resp/client_session.h"
 #include "sim/node/byte_streams.h"
@@ -23,7 +24,8 @@ class RespClient final : private Socket::Owner {
 
   // The scheduler outlives the client. `socket` may still be connecting. REQUIRES: it is not null.
   RespClient(SocketPtr socket, const Scheduler* scheduler);
-  // The same for a client of the cluster, which first tries each of Servers::passwords.
+  // The same for a client of the cluster, which first logs in as ByteStreams::user, or tries each
+  // of Servers::passwords.
   RespClient(SocketPtr socket, const ByteStreams* streams);
   RespClient(const RespClient&) = delete;
   RespClient& operator=(const RespClient&) = delete;
@@ -38,8 +40,8 @@ class RespClient final : private Socket::Owner {
 
   bool closed() const { return socket_ == nullptr; }
   size_t unanswered() const { return session_.unanswered(); }
-  // Returns the password that the server has accepted, or an empty string.
-  const std::string& password() const { return password_; }
+  // Returns the arguments of the AUTH that the server has accepted, if any.
+  const std::vector<std::string>& login() const { return login_; }
   // Says what the server has sent that is no reply to a command; empty: nothing.
   const std::string& protocol_error() const { return session_.error(); }
 
@@ -51,7 +53,7 @@ class RespClient final : private Socket::Owner {
   SocketPtr socket_;
   const Scheduler& scheduler_;
   resp::ClientSession session_;
-  std::string password_;
+  std::vector<std::string> login_;
 };
 
 }  // namespace gossamer::sim

@@ -3,19 +3,21 @@ add_library(gossamer_guest_cluster STATIC programs.h)
 if(TARGET gossamer_guest)
   target_sources(gossamer_guest_cluster PRIVATE
     binary.cc binary.h
+    bus_tap.cc bus_tap.h
     debugger.cc debugger.h
     guest_clients.cc guest_clients.h
     guest_cluster.cc guest_cluster.h
     mirror.cc mirror.h
     node_watch.cc node_watch.h
+    settings.cc settings.h
     slot_probe.cc slot_probe.h
     start_files.cc start_files.h
     unsupported.cc unsupported.h
     programs.cc)
-  target_link_libraries(gossamer_guest_cluster PUBLIC gossamer_guest gossamer_real_server PRIVATE OpenSSL::Crypto)
+  target_link_libraries(gossamer_guest_cluster PUBLIC gossamer_guest PRIVATE OpenSSL::Crypto)
 else()
   target_sources(gossamer_guest_cluster PRIVATE no_programs.cc)
 endif()
-target_link_libraries(gossamer_guest_cluster PUBLIC gossamer::sim PRIVATE gossamer_flags absl::strings)
+target_link_libraries(gossamer_guest_cluster PUBLIC gossamer_real_server PRIVATE gossamer_flags absl::strings)
 gossamer_reuse_pch(gossamer_guest_cluster)
 gossamer_cold(gossamer_guest_cluster)

@@ -12,6 +12,7 @@
 #include "absl/strings/escaping.h"
 #include "core/base/strings.h"
 #include "core/base/words.h"
+#include "core/config/directives.h"
 #include "sim/scenario/types/releases.h"
 
 namespace gossamer::guest {
@@ -22,6 +23,19 @@ std::string Sha256(const std::string& bytes) {
   SHA256(reinterpret_cast<const unsigned char*>(bytes.data()), bytes.size(),
          reinterpret_cast<unsigned char*>(hash.data()));
   return absl::BytesToHexString(hash);
+}
+
+// A linker may store a string as the end of a longer one.
+std::string ConstantsIn(std::string_view bytes) {
+  std::string constants;
+  size_t length = 0;
+  for (size_t i = 0; i < bytes.size(); ++i) {
+    const char c = bytes[i];
+    if (c == '\0' && length > 1) constants.append(bytes.substr(i - length, length + 1));
+    const bool of_name = (c >= 'a' && c <= 'z') || (c >= '0' && c <= '9') || c == '-' || c == '_';
+    length = of_name ? length + 1 : 0;
+  }
+  return constants;
 }
 
 absl::StatusOr<Binary> LoadBinary(const real::Program& program) {
@@ -37,13 +51,22 @@ absl::StatusOr<Binary> LoadBinary(const real::Program& program) {
   if (!(bytes << std::ifstream(file, std::ios::binary).rdbuf())) {
     return absl::InvalidArgumentError("cannot read " + file);
   }
-  return Binary{program, *executable, file, bytes.str(), Sha256(bytes.str())};
+  return Binary{program, *executable, file, ConstantsIn(bytes.str()), Sha256(bytes.str())};
 }
 
 }  // namespace
 
 bool Binary::Knows(std::string_view constant) const {
-  return program.ours() || bytes.find(std::string(constant) + '\0') != std::string::npos;
+  return program.ours() || constants.find(std::string(constant) + '\0') != std::string::npos;
+}
+
+std::optional<std::string> Binary::NameOf(const std::string& directive) const {
+  // The directives of a module begin with its name and a dot.
+  if (directive.find('.') != std::string::npos || Knows(directive)) return directive;
+  for (const server::DirectiveAlias& other : server::DirectiveAliases()) {
+    if (other.name == directive && Knows(other.alias)) return std::string(other.alias);
+  }
+  return std::nullopt;
 }
 
 std::string Binary::NearestRules() const {

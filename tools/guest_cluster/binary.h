@@ -4,6 +4,7 @@
 #define GOSSAMER_TOOLS_GUEST_CLUSTER_BINARY_H_
 
 #include <map>
+#include <optional>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -16,15 +17,17 @@
 namespace gossamer::guest {
 
 struct Binary {
-  // Says whether the program contains this string constant, as it does for its directives.
+  // Says whether the program contains this lower-case name, as it does for its directives.
   bool Knows(std::string_view constant) const;
+  // Returns the name under which it has this directive, or nothing if it certainly lacks it.
+  std::optional<std::string> NameOf(const std::string& directive) const;
   std::string NearestRules() const;
   std::string Text() const;
 
   real::Program program;
   Executable executable;
-  std::string file;  // of the server itself, behind a script and a loader
-  std::string bytes;
+  std::string file;       // of the server itself, behind a script and a loader
+  std::string constants;  // its short strings, each with its terminator
   std::string sha256;
 };
 

@@ -87,6 +87,7 @@ void GuestClients::StartMixedClients() {
   };
   mixed_.emplace(spec_, world_.run.seed, &streams_, std::bind_front(&GuestClients::RecentMap, this),
                  &history_.commands, std::move(listener));
+  mixed_->UseScripts();
 }
 
 std::vector<std::string> GuestClients::ComparedKeys() const {

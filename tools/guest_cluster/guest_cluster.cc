@@ -15,6 +15,7 @@
 #include "sim/model/timeline/node_actions.h"
 #include "sim/scenario/expect/run_length.h"
 #include "tools/real_server/log_line.h"
+#include "tools/real_server/source_lines.h"
 
 namespace gossamer::guest {
 namespace {
@@ -33,16 +34,23 @@ bool IsNodesConf(const std::string& path) { return path.find("nodes.conf") != st
 }  // namespace
 
 GuestCluster::GuestCluster(const sim::GuestWorld& world, const BinarySet& binaries,
-                           std::optional<Breakpoint> breakpoint)
+                           const ProgramOptions& options)
     : world_(world),
       binaries_(binaries),
-      breakpoint_(breakpoint),
+      config_(options.config),
+      breakpoint_(options.breakpoint),
       scheduler_(world.run.queue, sim::workload_kind::kDataTask),
       streams_(world.run.seed, world.servers, &scheduler_),
       operators_(&streams_, {.on_command = std::bind_front(&GuestCluster::NoteCommand, this)}),
       directives_(DirectivesOfNodes(world)) {
   if (const auto& workload = world.scenario->workload)
     streams_.set_buffer_bytes(static_cast<size_t>(workload->socket_buffer_bytes));
+  // Clients know only the passwords in a scenario's workload.
+  const bool has_users = std::ranges::any_of(directives_, [&world](const Directives& one) {
+    return one.contains("user") || (one.contains("requirepass") && !world.scenario->workload);
+  });
+  if (has_users || config_.Sets("user") || config_.Sets("requirepass"))
+    streams_.set_user(kSimulatorUser);
   for (uint32_t i = 0; i < world.nodes->size(); ++i) {
     nodes_.emplace_back(Machine::Options{i, world.run.seed}, static_cast<Environment*>(this));
     streams_.SetPorts(i, (*world.nodes)[i].port, host(i).options.cport);
@@ -58,8 +66,7 @@ sim::Host& GuestCluster::host(uint32_t node) const { return world_.hosts->host(n
 
 // ---- The run ----
 
-// A formed cluster needs time for repl-diskless-sync-delay, a full sync and the first replication
-// ping. The random parts spread the phases of crons and pings.
+// The random parts spread the phases of crons and pings.
 void GuestCluster::WarmUp() {
   const sim::Scenario& scenario = *world_.scenario;
   const bool formed =
@@ -69,7 +76,8 @@ void GuestCluster::WarmUp() {
   Rng rng(world_.run.seed, "warm-up");
   Duration length = spread + Millis(1);
   if (formed) {
-    length += Seconds(11) + std::min((LongestWay(scenario) + scenario.fsync) * 20, Seconds(600));
+    length += FirstSyncTime(config_, directives_) +
+              std::min((LongestWay(scenario) + scenario.fsync) * 20, Seconds(600));
     // gossamer-server waits for such a replica before it serves.
     if (std::ranges::any_of(directives_, NeverSyncs) &&
         std::ranges::any_of(binaries_.all(), [](const Binary& one) { return one.program.ours(); }))
@@ -188,8 +196,10 @@ void GuestCluster::OnRestart(uint32_t node, bool with_disk) {
   if (std::exchange(h.saves_no_data, false)) disk.ClearHome({kNodesConfPath, kSyncConfPath});
   if (std::exchange(h.loses_sync_conf, false)) disk.Remove(kSyncConfPath, /*is_directory=*/false);
   if (n.found_corrupt_file) disk.Install(kNodesConfPath, "damaged\n");
-  disk.Install(kConfigPath, ConfigText(*n.binary, (*world_.nodes)[node], directives_[node]));
+  disk.Install(kConfigPath,
+               ConfigText(*n.binary, (*world_.nodes)[node], config_, directives_[node]));
   n.crash = {};
+  n.memory_map.clear();
   n.started_at = now();
   n.started_on_full_disk = h.disk.full();
   n.console.reset();
@@ -256,6 +266,7 @@ void GuestCluster::Send(uint32_t node, const std::vector<std::string>& arguments
                           [=, this] { Send(node, arguments, refusals, on_reply); });
     }
     console.emplace(std::move(socket), &scheduler_);
+    console->Send(LoginCommand(), nullptr);
   }
   const std::vector<std::string_view> views(arguments.begin(), arguments.end());
   console->Send(views, [=, this](const resp::Reply* reply) {
@@ -290,7 +301,8 @@ std::string GuestCluster::Command(uint32_t node, std::vector<std::string> argume
 void GuestCluster::Configure(uint32_t node, const Directives& directives) {
   for (const auto& [name, value] : directives) {
     directives_[node][name] = value;
-    if (world_.hosts->running(node)) Send(node, {"CONFIG", "SET", name, value}, refusals_);
+    if (world_.hosts->running(node))
+      Send(node, {"CONFIG", "SET", BinaryOf(node).NameOf(name).value_or(name), value}, refusals_);
   }
 }
 
@@ -345,8 +357,10 @@ void GuestCluster::OnFileWrite(uint32_t node, const std::string& path, std::stri
 }
 
 void GuestCluster::OnLog(uint32_t node, std::string_view line) {
-  nodes_[node].crash.OnLine(line);
-  nodes_[node].watch->OnLog(line);
+  Node& n = nodes_[node];
+  n.crash.OnLine(line);
+  if (n.crash.has_crashed() && n.memory_map.empty()) n.memory_map = n.machine.MemoryMap();
+  n.watch->OnLog(line);
   const real::LogLine split = real::SplitLogLine(line).value_or(real::LogLine{{}, '#', line});
   Notify([at = now(), node, warning = split.level == '#', text = std::string(split.text)](
              sim::Observer* o) { o->OnServerLog(at, {node}, warning, text); });
@@ -394,7 +408,12 @@ void GuestCluster::OnExit(uint32_t node, int wait_status) {
   if (!had_errors && (n.crash.rejects_configuration() || (!begun_ && !n.crash.has_crashed()))) {
     return EndRun(node, absl::InvalidArgumentError(n.binary->program.Text() + " " + text));
   }
-  Report({now(), {node}, /*hangs=*/false, text, n.crash.backtrace(), excuse});
+  Report({now(),
+          {node},
+          /*hangs=*/false,
+          text,
+          real::WithSourceLines(n.crash.backtrace(), excuse.empty() ? n.memory_map : ""),
+          excuse});
 }
 
 std::string GuestCluster::WhyMayExit(uint32_t node, const std::string& text) const {
@@ -431,7 +450,7 @@ void GuestCluster::Report(uint32_t node, const Failure& failure, std::string_vie
           {node},
           hangs,
           absl::StrCat(hangs ? "hangs" : "crashes", std::string(when), ": ", what),
-          log.backtrace()});
+          real::WithSourceLines(log.backtrace(), nodes_[node].machine.MemoryMap())});
 }
 
 void GuestCluster::Report(const sim::ProgramFailure& failure) {

@@ -27,9 +27,9 @@ namespace gossamer::guest {
 
 class GuestCluster final : public sim::Guests, private Environment {
  public:
-  // `binaries` outlive it.
+  // `binaries` and `options` outlive it.
   GuestCluster(const sim::GuestWorld& world, const BinarySet& binaries,
-               std::optional<Breakpoint> breakpoint);
+               const ProgramOptions& options);
   ~GuestCluster() override;
 
   void WarmUp() override;
@@ -69,6 +69,7 @@ class GuestCluster final : public sim::Guests, private Environment {
     const Binary* binary = nullptr;
     std::optional<NodeWatch> watch;
     real::CrashLog crash;
+    std::string memory_map;  // from the beginning of a crash
     Instant started_at;
     bool started_on_full_disk = false;
     bool found_corrupt_file = false;
@@ -119,6 +120,7 @@ class GuestCluster final : public sim::Guests, private Environment {
 
   const sim::GuestWorld world_;
   const BinarySet& binaries_;
+  const real::ConfigFile& config_;
   const std::optional<Breakpoint> breakpoint_;
   CoreBinding core_;
   Debugger debugger_;

@@ -8,7 +8,7 @@
 namespace gossamer::guest {
 
 absl::StatusOr<std::shared_ptr<const sim::GuestPrograms>> LoadPrograms(
-    const std::string& /*argument*/, std::optional<Breakpoint> /*breakpoint*/) {
+    const std::string& /*argument*/, const ProgramOptions& /*options*/) {
   return absl::UnimplementedError("binaries can be simulated only on x86-64");
 }
 

@@ -5,26 +5,25 @@
 #include <utility>
 
 #include "absl/strings/str_cat.h"
-#include "core/base/bytes.h"
 #include "core/base/hash.h"
 #include "core/base/integer_text.h"
 #include "core/base/strings.h"
 #include "core/base/words.h"
-#include "core/bus/codec.h"
-#include "core/bus/layout.h"
+#include "core/cluster/protocol/failure_detector.h"
 #include "core/commands/dispatch/call.h"
 #include "sim/model/host/hosts.h"
-#include "tools/guest/probe.h"
 #include "tools/guest_cluster/mirror.h"
+#include "tools/guest_cluster/start_files.h"
 #include "tools/real_server/log_line.h"
 
 namespace gossamer::guest {
 namespace {
 
-// A primary reports the cluster as down for so long after its start.
-constexpr Duration kStartDelay = Seconds(2);
+// A primary reports the cluster as down for so long after its start, including two crons.
+constexpr Duration kStartDelay = Millis(2200);
 constexpr Duration kProbeInterval = Seconds(15);
 constexpr Duration kLeastProbeInterval = Seconds(1);
+constexpr Duration kRetryInterval = Millis(100);
 // Timeouts of epoll_wait are whole milliseconds, and expire a little late.
 constexpr Duration kTimerSlack = Micros(200);
 constexpr Duration kTimerPrecision = Millis(1) + kTimerSlack;
@@ -67,66 +66,18 @@ SlotSet OwnSlotsIn(const NodesConf& view) {
 
 // ---- The cluster bus ----
 
-class NodeWatch::BusTap final : public StreamTap {
- public:
-  BusTap(NodeWatch* watch, uint32_t peer) : watch_(*watch), peer_(peer) {}
-
-  void OnWritten(std::string_view bytes) override {
-    ByteSpan frame;
-    for (ByteSpan rest = BytesOf(bytes); Next(&written_, &rest, &frame);) {
-      if (const MessageRef message = DecodeIfNeeded(frame)) watch_.OnSent(peer_, *message);
-    }
-  }
-
-  void OnRead(std::string_view bytes) override {
-    ByteSpan frame;
-    for (ByteSpan rest = BytesOf(bytes); Next(&read_, &rest, &frame);) {
-      watch_.heard_ms_[peer_] = watch_.wall_ms();
-      if (watch_.now() >= Instant{}) Count(frame);
-      if (const MessageRef message = DecodeIfNeeded(frame)) watch_.OnReceived(*message);
-    }
-  }
-
- private:
-  bool Next(FrameReader* reader, ByteSpan* rest, ByteSpan* frame) const {
-    return !rest->empty() && reader->Read(rest, frame) == FrameError::kNone && !frame->empty();
-  }
-
-  MessageRef DecodeIfNeeded(ByteSpan frame) const {
-    const auto type = static_cast<MessageType>(PeekType(frame));
-    MessageRef message;
-    if (type == MessageType::kAuthRequest || type == MessageType::kAuthAck ||
-        type == MessageType::kFail) {
-      Decode(frame, &watch_.world_.run.tables->pool, &message);
-    }
-    return message;
-  }
-
-  void Count(ByteSpan frame) const {
-    sim::TrafficTotals& traffic = *watch_.world_.run.traffic;
-    const size_t type = std::min<size_t>(PeekType(frame), kMessageTypes);
-    ++traffic.messages[type];
-    traffic.bytes[type] += frame.size();
-    if (type > static_cast<size_t>(MessageType::kMeet)) return;
-    traffic.entries[type] += frame[layout::kCount] * 256U + frame[layout::kCount + 1];
-  }
-
-  NodeWatch& watch_;
-  const uint32_t peer_;
-  FrameReader written_;
-  FrameReader read_;
-};
-
 std::unique_ptr<StreamTap> NodeWatch::NewBusTap(uint32_t peer) {
-  return std::make_unique<BusTap>(this, peer);
+  return std::make_unique<BusTap>(world_, peer, static_cast<Listener*>(this));
 }
 
-void NodeWatch::OnSent(uint32_t peer, const Message& message) {
+void NodeWatch::OnSent(uint32_t peer, const Message& message, bool behind_other) {
   if (message.type == MessageType::kFail) return;
   const Epoch epoch = message.header.current_epoch;
   if (message.type == MessageType::kAuthAck) {
     Emit(
         {.type = EventType::kVoteGranted, .subject = world_.hosts->host(peer).key, .epoch = epoch});
+  } else if (message.header.replicaof.valid() && epoch > requested_epoch_) {
+    BeginElection(message.header);
   }
   sim::DurableEpochs durable;
   if (const auto file = ParseView(machine_.disk().DurableBytes(kNodesConfPath))) {
@@ -134,20 +85,48 @@ void NodeWatch::OnSent(uint32_t peer, const Message& message) {
     durable = {file->current_epoch, file->last_vote_epoch,
                own.replicaof ? Epoch{} : own.config_epoch};
   }
+  durable.queued_behind_message = behind_other;
   for (sim::Observer* o : *world_.run.observers)
     o->OnVoteSent(now(), {node_}, {peer}, message, durable);
 }
 
-void NodeWatch::OnReceived(const Message& message) {
-  const Header& header = message.header;
-  if (const auto* fail = std::get_if<Fail>(&message.body))
+void NodeWatch::BeginElection(const Header& request) {
+  if (!awaits_view_ && std::exchange(changed_, false)) Publish();
+  Election& election = state().election = {};
+  election.request = Election::Request();
+  election.epoch = requested_epoch_ = request.current_epoch;
+  Emit({.type = EventType::kElectionStarted,
+        .subject = request.replicaof,
+        .epoch = election.epoch,
+        .value = (request.mflags[0] & mflag::kForceAck) != 0 ? 1 : 0});
+}
+
+bool NodeWatch::HasWonElection() const {
+  const NodesConfNode& own = view_->nodes[view_->myself()];
+  return state().i_am_replica() && (own.flags & flag::kPrimary) != 0 &&
+         requested_epoch_ != Epoch{} && own.config_epoch == requested_epoch_;
+}
+
+void NodeWatch::OnHeartbeatSent(bool state_ok) {
+  // The heartbeat may have been queued before the last change.
+  if (state_ok != ok_) probe_due_at_ = std::min(probe_due_at_, probed_at_ + kRetryInterval);
+}
+
+void NodeWatch::OnReceived(uint32_t peer, const Message* message) {
+  heard_ms_[peer] = wall_ms();
+  if (message == nullptr) return;
+  const Header& header = message->header;
+  if (const auto* fail = std::get_if<Fail>(&message->body))
     fail_senders_.emplace(fail->node.value, header.sender);
   Election& election = state().election;
-  if (message.type != MessageType::kAuthAck || header.current_epoch < election.epoch) return;
+  if (message->type != MessageType::kAuthAck || header.current_epoch < requested_epoch_) return;
   Emit({.type = EventType::kVoteReceived,
         .subject = header.sender,
         .epoch = header.current_epoch,
         .value = ++election.votes});
+  // Valkey may save its promotion only in the next iteration of its event loop.
+  if (state().i_am_replica() && std::cmp_equal(election.votes, state().quorum()))
+    awaits_view_ = true;
 }
 
 // ---- The log and nodes.conf ----
@@ -181,8 +160,6 @@ void NodeWatch::OnLog(std::string_view line) {
     logged_reason_ = logged->event.reason;
   } else if (logged->event.type != EventType::kPfailSet) {
     logged_.push_back(*logged);
-    // Valkey may save its promotion only in the next iteration of its event loop.
-    if (logged->event.type == EventType::kElectionWon) awaits_view_ = true;
   } else if (view_) {
     const auto peer = std::ranges::find(view_->nodes, logged->node, &NodesConfNode::name);
     if (peer != view_->nodes.end()) peer->flags |= flag::kPfail;
@@ -221,21 +198,34 @@ void NodeWatch::SetView(NodesConf view) {
 
 // ---- Probes ----
 
+ProbeResult NodeWatch::Ask(SlotProbe::Commands commands) const {
+  commands.insert(commands.begin(), LoginCommand());
+  ProbeResult result = Probe(machine_, (*world_.nodes)[node_].port, commands);
+  if (!result.replies.empty()) result.replies.erase(result.replies.begin());
+  return result;
+}
+
 std::optional<Failure> NodeWatch::Update() {
   if (host().node == nullptr) return std::nullopt;
   state().options = host().options;
+  Turn turn(state(), world_.servers->NowOf(node_), nullptr);
+  WatchWallClock(turn);
   // After a step back of the clock, later pings have earlier times.
   viewed_ms_ = std::min(viewed_ms_, wall_ms());
   if ((awaits_view_ || (now() >= timer_due_at_ && MaySuspectPeer())) && answers_probes_)
     Invalidate();
   std::optional<Failure> failure;
   if (const std::optional<Instant> wakes = machine_.SleepsUntil()) {
+    if (!loop_began_ms_ || starting_) loop_began_ms_ = wall_ms();
     timer_due_at_ = *wakes - kTimerPrecision;
     // With a timer due, the copy would get ahead of the process.
     const bool can_probe = *wakes > now() + kTimerSlack && !probes_hang_;
     if (can_probe && now() >= std::max(probe_due_at_, Instant{})) failure = ProbeView();
   }
   if (!awaits_view_ && std::exchange(changed_, false)) Publish();
+  // What the node has just decided still belongs to its start delay.
+  if (loop_began_ms_ && machine_.SleepsUntil() && wall_ms() > *loop_began_ms_ + kStartDelay.ms())
+    state().health.safe_to_join = true;
   return failure;
 }
 
@@ -261,9 +251,9 @@ std::optional<Failure> NodeWatch::ProbeView() {
       {"PING"},
       {"CONFIG", "GET", "min-replicas-to-write"},
       {"CONFIG", "GET", "min-sync-replicas"}};
-  const ProbeResult probe = Probe(machine_, (*world_.nodes)[node_].port, commands);
+  const ProbeResult probe = Ask(commands);
   probed_at_ = now();
-  probe_due_at_ = now() + Millis(100);
+  probe_due_at_ = now() + kRetryInterval;
   answers_probes_ = false;
   probes_hang_ = probe.failure.has_value();
   if (probe.replies.size() < commands.size()) return probe.failure;
@@ -305,7 +295,7 @@ std::optional<Failure> NodeWatch::ProbeSlots(const std::string& info) {
   for (const auto& [slot, target] : view_->nodes[view_->myself()].migrating) suspects.set(slot);
   std::optional<Failure> failure;
   const auto send = [&](const SlotProbe::Commands& commands) {
-    ProbeResult probe = Probe(machine_, (*world_.nodes)[node_].port, commands);
+    ProbeResult probe = Ask(commands);
     failure = std::move(probe.failure);
     return std::move(probe.replies);
   };
@@ -346,11 +336,10 @@ std::optional<sim::judge::Sample> NodeWatch::Sample(const std::vector<std::strin
                                                 "stats", "sync",        "keyspace"};
   std::vector<std::string_view> digest = {"DEBUG", "DIGEST-VALUE"};
   digest.insert(digest.end(), keys.begin(), keys.end());
-  const auto port = (*world_.nodes)[node_].port;
-  ProbeResult probe = Probe(machine_, port, {status, digest, status});
+  ProbeResult probe = Ask({status, digest, status});
   // The copy has no files, so with appendfsync always it exits when it evicts a key.
   if (probe.replies.size() < 3)
-    probe = Probe(machine_, port, {status, {"CONFIG", "SET", "appendfsync", "no"}, status});
+    probe = Ask({status, {"CONFIG", "SET", "appendfsync", "no"}, status});
   if (probe.replies.size() < 3) return std::nullopt;
   const std::string& info = probe.replies[0].text;
   const auto is = [&info](const char* name, const char* value) {
@@ -410,12 +399,19 @@ void NodeWatch::Publish() {
     if (Follow(logged.node ? s.peers.Find(*logged.node) : kNoKey, &logged.event))
       events.push_back(logged.event);
   }
+  if (view_ && HasWonElection()) {
+    events.push_back({.type = EventType::kElectionWon,
+                      .subject = s.my_primary(),
+                      .epoch = requested_epoch_,
+                      .value = s.election.votes});
+  }
   if (view_) Mirror(*view_, now().us / 1000, &s, &events);
+  // CLUSTER RESET HARD
+  if (s.current_epoch == Epoch{}) requested_epoch_ = {};
   world_.hosts->UpdateName(node_);
   for (Event& event : events) {
     if (event.type == EventType::kFailSet) {
       event.other = fail_senders_[event.subject.value];
-
     } else if (event.type == EventType::kFailCleared) {
       fail_senders_.erase(event.subject.value);
     } else if (event.type == EventType::kPromoted || event.type == EventType::kBecameReplica) {
@@ -439,12 +435,9 @@ bool NodeWatch::Follow(NodeKey named, Event* event) {
       *event = {.type = EventType::kPfailSet, .subject = named, .value = s.timeout_ms()};
       return named.valid() && !s.peers.Has(named, flag::kPfail);
     case EventType::kElectionStarted:
-      s.election = {};
-      s.election.request = Election::Request();
-      s.election.epoch = event->epoch;
-      event->value = s.manual_failover.active() ? 1 : 0;
-      return true;
     case EventType::kElectionWon:
+      // Checkers depend on these, so they are taken from the bus and the view.
+      return false;
     case EventType::kElectionExpired:
       event->epoch = s.election.epoch;
       event->value = s.election.votes;
@@ -476,13 +469,18 @@ void NodeWatch::UpdateHealth(std::vector<Event>* events) {
   State& s = state();
   Health& health = s.health;
   if (ok_ || s.i_am_replica()) s.data_check.reset();
-  health.safe_to_join = ok_ || health.safe_to_join || now() > started_at_ + kStartDelay;
+  health.safe_to_join = ok_ || health.safe_to_join;
+  const bool uncovered =
+      s.options.require_full_coverage && (health.failed_owner || s.slots.assigned() < kSlots);
+  // An isolated node sends no heartbeat, and its log may not be understood.
+  if (ok_ && (uncovered || health.reachable < s.quorum()))
+    probe_due_at_ =
+        std::min(probe_due_at_, std::max(now() + Millis(1), probed_at_ + kLeastProbeInterval / 2));
   if (ok_) {
     health.reason = StateReason::kNone;
   } else if (health.reachable < s.quorum()) {
     health.reason = StateReason::kMinority;
-  } else if (s.options.require_full_coverage &&
-             (health.failed_owner || s.slots.assigned() < kSlots)) {
+  } else if (uncovered) {
     health.reason = StateReason::kNotFullCoverage;
   } else if (logged_reason_ != StateReason::kNone) {
     health.reason = logged_reason_;

@@ -19,7 +19,9 @@
 #include "sim/judge/run_log.h"
 #include "sim/model/host/guests.h"
 #include "tools/guest/machine.h"
+#include "tools/guest/probe.h"
 #include "tools/guest_cluster/binary.h"
+#include "tools/guest_cluster/bus_tap.h"
 #include "tools/guest_cluster/slot_probe.h"
 #include "tools/real_server/log_events.h"
 
@@ -56,7 +58,7 @@ inline constexpr EventType kObservedEvents[] = {EventType::kPfailSet,
                                                 EventType::kManualFailoverTimedOut,
                                                 EventType::kReplicaMigrated};
 
-class NodeWatch {
+class NodeWatch final : private BusTap::Listener {
  public:
   // To be made before the process runs. The references outlive it, and it outlives the process.
   NodeWatch(uint32_t node, const sim::GuestWorld& world, const Binary& binary, Machine* machine);
@@ -87,16 +89,20 @@ class NodeWatch {
   SlotRefusals Refusals(const SlotSet& own) const;
 
  private:
-  class BusTap;
-
   Instant now() const { return world_.run.queue->now(); }
   sim::Host& host() const;
   State& state() const { return host().node->mutable_state(); }
   int64_t wall_ms() const { return world_.servers->NowOf(node_).wall.ms(); }
 
-  void OnSent(uint32_t peer, const Message& message);
-  void OnReceived(const Message& message);
+  void OnSent(uint32_t peer, const Message& message, bool behind_other) override;
+  void OnHeartbeatSent(bool state_ok) override;
+  void OnReceived(uint32_t peer, const Message* message) override;
+  void BeginElection(const Header& request);
+  // Says whether the view shows the node as a primary in the epoch of its election.
+  bool HasWonElection() const;
 
+  // Logs in first.
+  ProbeResult Ask(SlotProbe::Commands commands) const;
   void SetView(NodesConf view);
   bool MaySuspectPeer() const;
   std::optional<Failure> ProbeView();
@@ -113,7 +119,6 @@ class NodeWatch {
   const sim::GuestWorld& world_;
   const Binary& binary_;
   Machine& machine_;
-  const Instant started_at_ = now();
 
   // What has been observed. Publish passes it on if it has `changed_`.
   std::optional<NodesConf> view_;
@@ -121,7 +126,7 @@ class NodeWatch {
   StateReason logged_reason_ = StateReason::kNone;
   std::vector<real::LoggedEvent> logged_;
   bool changed_ = false;
-  bool awaits_view_ = false;  // the log is ahead of it
+  bool awaits_view_ = false;  // the node may have been promoted since
   sim::Guests::SyncStatus sync_;
   std::string replication_id_;
   std::string write_error_;
@@ -129,12 +134,14 @@ class NodeWatch {
   // CLUSTER NODES lacks these two.
   std::map<NodeName, ShardId> saved_shards_;
   Epoch last_vote_epoch_;
+  Epoch requested_epoch_;                     // of its last request for votes
   std::map<uint16_t, NodeKey> fail_senders_;  // by failed node
 
   // In the node's wall time, by which Valkey measures timeouts.
   int64_t viewed_ms_ = 0;
-  int64_t pause_end_ms_ = 0;       // of CLIENT PAUSE
-  std::vector<int64_t> heard_ms_;  // by peer
+  std::optional<int64_t> loop_began_ms_;  // when its event loop first waited
+  int64_t pause_end_ms_ = 0;              // of CLIENT PAUSE
+  std::vector<int64_t> heard_ms_;         // by peer
 
   std::set<uint64_t> seen_lines_;  // hashes, since its role or its replication link changed
   Instant probed_at_{kLongAgo};

@@ -1,12 +1,16 @@
 #include "tools/guest_cluster/programs.h"
 
+#include <algorithm>
 #include <string_view>
 #include <utility>
 #include <vector>
 
+#include "absl/strings/str_cat.h"
+#include "core/base/hash.h"
 #include "core/base/words.h"
 #include "tools/guest/calls/call.h"
 #include "tools/guest_cluster/guest_cluster.h"
+#include "tools/guest_cluster/settings.h"
 #include "tools/guest_cluster/unsupported.h"
 
 namespace gossamer::guest {
@@ -14,12 +18,31 @@ namespace {
 
 class Programs final : public sim::GuestPrograms {
  public:
-  Programs(std::string argument, BinarySet binaries, std::optional<Breakpoint> breakpoint)
-      : argument_(std::move(argument)), binaries_(std::move(binaries)), breakpoint_(breakpoint) {}
+  Programs(std::string argument, BinarySet binaries, ProgramOptions options)
+      : argument_(std::move(argument)),
+        binaries_(std::move(binaries)),
+        options_(std::move(options)) {
+    if (!options_.is_base) return;
+    std::erase_if(options_.config.lines, [this](const real::ConfigLine& line) {
+      return std::ranges::any_of(binaries_.all(),
+                                 [&](const Binary& one) { return !one.NameOf(line[0]); });
+    });
+  }
 
   std::string Argument() const override { return argument_; }
+  std::string ConfigPath() const override { return options_.config.path; }
   std::string Text() const override {
-    return JoinedOf(binaries_.all(), [](const Binary& one) { return one.Text(); });
+    std::string text = JoinedOf(binaries_.all(), [](const Binary& one) { return one.Text(); });
+    if (options_.config.path.empty()) return text;
+    const auto hash = static_cast<uint16_t>(HashText(options_.config.Text()));
+    return absl::StrCat(text, " with configuration ", absl::Hex(hash, absl::kZeroPad4));
+  }
+  bool HaveCommand(std::string_view name) const override { return binaries_.AllKnow(name); }
+  Settings DiscoverSettings() const override {
+    return guest::DiscoverSettings(binaries_, options_.config);
+  }
+  void ApplyConfig(bool overrides, sim::Scenario* scenario) const override {
+    options_.config.ApplyTo(overrides, scenario);
   }
   std::string NearestRules() const override { return binaries_.all().front().NearestRules(); }
   std::string_view NameOfCall(uint32_t number) const override {
@@ -36,22 +59,22 @@ class Programs final : public sim::GuestPrograms {
     return unused;
   }
   std::unique_ptr<sim::Guests> NewGuests(const sim::GuestWorld& world) const override {
-    return std::make_unique<GuestCluster>(world, binaries_, breakpoint_);
+    return std::make_unique<GuestCluster>(world, binaries_, options_);
   }
 
  private:
   const std::string argument_;
   const BinarySet binaries_;
-  const std::optional<Breakpoint> breakpoint_;
+  ProgramOptions options_;
 };
 
 }  // namespace
 
 absl::StatusOr<std::shared_ptr<const sim::GuestPrograms>> LoadPrograms(
-    const std::string& argument, std::optional<Breakpoint> breakpoint) {
+    const std::string& argument, const ProgramOptions& options) {
   absl::StatusOr<BinarySet> binaries = BinarySet::Load(argument);
   if (!binaries.ok()) return binaries.status();
-  return std::make_shared<const Programs>(argument, *std::move(binaries), breakpoint);
+  return std::make_shared<const Programs>(argument, *std::move(binaries), options);
 }
 
 }  // namespace gossamer::guest

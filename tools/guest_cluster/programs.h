@@ -11,6 +11,7 @@
 #include "absl/status/statusor.h"
 #include "core/base/time.h"
 #include "sim/model/common/guest_programs.h"
+#include "tools/real_server/config_file.h"
 
 namespace gossamer::guest {
 
@@ -20,9 +21,16 @@ struct Breakpoint {
   Instant at;
 };
 
+struct ProgramOptions {
+  real::ConfigFile config = {};
+  // The programs may be older than that file, and leave out the directives that they lack.
+  bool is_base = false;
+  std::optional<Breakpoint> breakpoint = std::nullopt;
+};
+
 // Runs each program once, with --version. The error says why one cannot be a guest.
 absl::StatusOr<std::shared_ptr<const sim::GuestPrograms>> LoadPrograms(
-    const std::string& argument, std::optional<Breakpoint> breakpoint = std::nullopt);
+    const std::string& argument, const ProgramOptions& options = {});
 
 }  // namespace gossamer::guest
 

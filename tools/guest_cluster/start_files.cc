@@ -1,9 +1,11 @@
 #include "tools/guest_cluster/start_files.h"
 
+#include <algorithm>
 #include <cstddef>
 #include <utility>
 
 #include "absl/strings/str_cat.h"
+#include "core/base/integer_text.h"
 #include "core/base/quoted_words.h"
 #include "sim/model/host/hosts.h"
 #include "sim/model/start/start.h"
@@ -19,7 +21,7 @@ constexpr char kWrongPassword[] = "never-synced";
 }  // namespace
 
 bool NeverSyncs(const Directives& directives) {
-  return directives.contains("masterauth") && directives.at("masterauth") == kWrongPassword;
+  return directives.contains("primaryauth") && directives.at("primaryauth") == kWrongPassword;
 }
 
 std::vector<Directives> DirectivesOfNodes(const sim::GuestWorld& world) {
@@ -31,13 +33,14 @@ std::vector<Directives> DirectivesOfNodes(const sim::GuestWorld& world) {
     const sim::NodeOverride& entry = scenario.overrides[k];
     for (const sim::NodeIndex node : OverriddenNodes(scenario, k, world.run.seed, *world.nodes)) {
       for (const auto& [name, value] : entry.config) all[node.value][name] = value;
-      if (entry.link_down_for) all[node.value]["masterauth"] = kWrongPassword;
+      if (entry.link_down_for) all[node.value]["primaryauth"] = kWrongPassword;
     }
   }
   return all;
 }
 
-std::string ConfigText(const Binary& binary, const sim::NodeInfo& node, Directives directives) {
+std::string ConfigText(const Binary& binary, const sim::NodeInfo& node,
+                       const real::ConfigFile& config, Directives directives) {
   // The memory test of a crash report needs /proc.
   directives.insert({{"bind", "0.0.0.0"},
                      {"port", std::to_string(node.port)},
@@ -49,10 +52,38 @@ std::string ConfigText(const Binary& binary, const sim::NodeInfo& node, Directiv
     directives.emplace("cluster-port", std::to_string(node.cport));
   if (!node.zone.empty() && binary.Knows("availability-zone"))
     directives.emplace("availability-zone", node.zone);
+  // Code takes no time, so a server would never find itself busy enough for its I/O threads.
+  constexpr char kAlwaysActive[] = "io-threads-always-active";
+  if (!binary.program.ours() && binary.Knows(kAlwaysActive) && !config.Sets(kAlwaysActive))
+    directives.emplace(kAlwaysActive, "yes");
   std::string text;
-  for (const auto& [name, value] : directives)
-    absl::StrAppend(&text, name, " ", QuoteWord(value), "\n");
-  return text;
+  for (const real::ConfigLine& line : config.lines) {
+    // Save points would add up.
+    if (line[0] != "save" || !directives.contains("save")) text += real::TextOf(line);
+  }
+  for (const auto& [name, value] : directives) {
+    real::ConfigLine line;
+    const bool has_arguments = name == "loadmodule" || name == "user";
+    if (!has_arguments || !SplitQuotedWords(value, &line)) line = {value};
+    line.insert(line.begin(), binary.NameOf(name).value_or(name));
+    text += real::TextOf(std::move(line));
+  }
+  return absl::StrCat(text, "user ", kSimulatorUser, " on nopass ~* &* +@all\n");
+}
+
+Duration FirstSyncTime(const real::ConfigFile& config, const std::vector<Directives>& nodes) {
+  const auto is_quick = [](const Directives& directives) {
+    const Directives quick = {{"repl-diskless-sync-delay", "0"}, {"repl-ping-replica-period", "1"}};
+    return std::ranges::includes(directives, quick);
+  };
+  // A primary also serves only after 2 s.
+  if (std::ranges::all_of(nodes, is_quick)) return Seconds(3);
+  int64_t delay_s = 10;
+  for (const real::ConfigLine& line : config.lines) {
+    if (line[0] == "repl-diskless-sync-delay")
+      delay_s = std::clamp<int64_t>(ParseInteger(line.back()).value_or(0), 8, 600) + 2;
+  }
+  return Seconds(delay_s + 1);
 }
 
 std::optional<NodesConf> FirstNodesConf(const sim::GuestWorld& world, const sim::NodeInfo& node) {

@@ -5,22 +5,31 @@
 #include <map>
 #include <optional>
 #include <string>
+#include <string_view>
 #include <vector>
 
 #include "core/cluster/text/nodes_conf.h"
 #include "sim/model/host/guests.h"
 #include "tools/guest_cluster/binary.h"
+#include "tools/real_server/config_file.h"
 
 namespace gossamer::guest {
 
 using Directives = std::map<std::string, std::string>;
 
+// Every guest has this ACL user, so that no configuration locks the simulator out.
+inline constexpr char kSimulatorUser[] = "gossamer-sim";
+inline std::vector<std::string_view> LoginCommand() { return {"AUTH", kSimulatorUser, "any"}; }
+
 // Returns the directives that the scenario sets, by node.
 std::vector<Directives> DirectivesOfNodes(const sim::GuestWorld& world);
 // Says whether they are those of a replica with `never_synced`.
 bool NeverSyncs(const Directives& directives);
-// Returns a configuration file with them, and with what every guest needs.
-std::string ConfigText(const Binary& binary, const sim::NodeInfo& node, Directives directives);
+// Returns a configuration file: the user's, then these directives, and what every guest needs.
+std::string ConfigText(const Binary& binary, const sim::NodeInfo& node,
+                       const real::ConfigFile& config, Directives directives);
+// Returns how long the replicas of a new cluster need for a full sync and a first replication ping.
+Duration FirstSyncTime(const real::ConfigFile& config, const std::vector<Directives>& nodes);
 // Returns nothing if the node starts without a nodes.conf.
 std::optional<NodesConf> FirstNodesConf(const sim::GuestWorld& world, const sim::NodeInfo& node);
 

@@ -16,10 +16,12 @@
 #include "sim/scenario/expect/durable_promise.h"
 #include "sim/scenario/generate/scenario_text.h"
 #include "sim/scenario/layout/layout.h"
+#include "sim/scenario/load/load_directives.h"
 #include "sim/scenario/schema/describe.h"
 #include "sim/scenario/schema/schema_table.h"
 #include "sim/scenario/types/triggers.h"
 #include "tools/guest_cluster/node_watch.h"
+#include "tools/real_server/directives.h"
 
 namespace gossamer::guest {
 namespace {
@@ -29,9 +31,6 @@ constexpr int64_t kMostGuests = 300;
 constexpr char kNoCpuTime[] = "the code of a binary takes no virtual time";
 constexpr char kUseWorkload[] = "a binary needs real keys; use a workload";
 
-constexpr std::string_view kFixedOptions[] = {
-    "cluster-announce-bus-port", "cluster-announce-ip", "cluster-announce-port",
-    "cluster-announce-tls-port", "cluster-config-file", "cluster-enabled"};
 constexpr std::string_view kModelMetrics[] = {"failovers-excused", "failovers-judged", "lost-bytes",
                                               "lost-writes"};
 
@@ -94,7 +93,6 @@ class Remover {
 
   void CheckWorkload(sim::WorkloadSpec* workload) {
     CheckDirectives(&workload->server);
-    RefuseIf(workload->server.erase("requirepass") > 0, "'requirepass'", kOnlySimulated);
     if (RefuseDeletionIf(workload->server.contains("maxmemory-policy")))
       workload->server.erase("maxmemory-policy");
   }
@@ -112,12 +110,16 @@ class Remover {
       for (const Binary& binary : binaries_.all()) {
         if (only != nullptr && only != &binary) continue;
         const bool known =
-            binary.Knows(name) && (name != "repl-diskless-load" || binary.Knows(value));
+            binary.NameOf(name) && (name != "repl-diskless-load" || binary.Knows(value));
         if (RefuseIf(!known, what, binary.program.Text() + " does not have this setting"))
           return true;
       }
-      return RefuseIf(std::ranges::count(kFixedOptions, name) > 0, what,
-                      "the simulator assigns addresses and files");
+      const bool hidden_from_judge = s_.workload && directives != &s_.workload->server &&
+                                     (sim::IsSimulatedDirective(name) || name == "requirepass");
+      return RefuseIf(real::IsSetBySimulator(name), what,
+                      "the simulator assigns addresses and files") ||
+             RefuseIf(hidden_from_judge, what + " in 'config'",
+                      "set it under workload.server, or with `action: command`");
     });
   }
 

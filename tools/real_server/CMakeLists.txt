@@ -1,6 +1,7 @@
 # What --real and --binary know about Valkey, Redis and gossamer-server as external programs: versions, configuration, files and logs.
 add_library(gossamer_real_server STATIC
   clocks.h
+  config_file.cc config_file.h
   crash_log.cc crash_log.h
   directives.cc directives.h
   log_events.cc log_events.h
@@ -8,7 +9,8 @@ add_library(gossamer_real_server STATIC
   log_line.cc log_line.h
   node_files.cc node_files.h
   process.cc process.h
-  program.cc program.h)
+  program.cc program.h
+  source_lines.cc source_lines.h)
 target_include_directories(gossamer_real_server PUBLIC "${PROJECT_SOURCE_DIR}")
 target_link_libraries(gossamer_real_server PUBLIC gossamer::sim gossamer::resp PRIVATE gossamer_flags absl::strings)
 gossamer_reuse_pch(gossamer_real_server)

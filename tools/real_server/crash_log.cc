@@ -3,6 +3,7 @@
 #include <sys/wait.h>
 
 #include <algorithm>
+#include <charconv>
 #include <cstddef>
 #include <cstring>
 #include <utility>
@@ -27,6 +28,14 @@ std::string Printable(std::string_view line) {
   return text;
 }
 
+// Returns the hexadecimal number that follows "0x" at `at`, or 0.
+uint64_t AddressAt(std::string_view line, size_t at) {
+  uint64_t address = 0;
+  if (at != std::string_view::npos)
+    std::from_chars(line.data() + at + 2, line.data() + line.size(), address, 16);
+  return address;
+}
+
 }  // namespace
 
 std::optional<std::string> FrameIn(std::string_view line) {
@@ -44,15 +53,31 @@ std::optional<std::string> FrameIn(std::string_view line) {
          Printable(line.substr(symbol));
 }
 
+bool CrashLog::AddFrame(std::string_view line) {
+  constexpr size_t kMostFrames = 200;
+  if (backtrace_.size() >= kMostFrames) return false;
+  // "    #0 0x5555555551d2  (/usr/bin/valkey-server+0x11d2)"
+  if (line.starts_with("    #") && line.find(" 0x") != std::string_view::npos) {
+    if (!std::exchange(of_sanitizer_, true)) backtrace_.clear();
+    if (line.starts_with("    #0 ") && !backtrace_.empty()) backtrace_.push_back({last_lines_[1]});
+    const std::string_view place = line.substr(0, line.find(')'));
+    // A sanitizer has already stepped back from the return address into the call.
+    backtrace_.push_back({Printable(place.substr(place.find_last_of("/(") + 1)),
+                          AddressAt(line, line.find("0x")) + 1});
+    return true;
+  }
+  const std::optional<std::string> frame = FrameIn(line);
+  if (frame && !frame->empty() && !backtrace_ended_ && !of_sanitizer_)
+    backtrace_.push_back({*frame, AddressAt(line, line.rfind("0x"))});
+  return frame.has_value();
+}
+
 void CrashLog::OnLine(std::string_view line) {
   // Unlike the shim's backtrace, the one that follows has the names of all functions.
   if (line.starts_with("=== GOSSAMER BUG REPORT START")) {
     backtrace_.clear();
   }
-  if (const std::optional<std::string> frame = FrameIn(line)) {
-    if (!backtrace_ended_ && !frame->empty()) backtrace_.push_back(*frame);
-    return;
-  }
+  if (AddFrame(line)) return;
   backtrace_ended_ = !backtrace_.empty();
   if (const auto split = SplitLogLine(line)) line = split->text;
   if (line.empty()) return;
@@ -68,10 +93,20 @@ void CrashLog::OnLine(std::string_view line) {
   last_lines_[0] = std::exchange(last_lines_[1], Printable(line));
 }
 
+std::string CrashLog::Place() const {
+  for (const Frame& frame : backtrace_) {
+    const size_t begin = frame.text.find('(') + 1;
+    const size_t end = frame.text.find("+0x");
+    if (begin != 0 && end != std::string::npos && begin < end && !frame.text.starts_with("lib"))
+      return " in " + frame.text.substr(begin, end - begin);
+  }
+  return {};
+}
+
 std::string CrashLog::Text(int wait_status) const {
   if (!cause_.empty()) return "has crashed: " + cause_;
   if (WIFSIGNALED(wait_status))
-    return absl::StrCat("has crashed: ", strsignal(WTERMSIG(wait_status)));
+    return absl::StrCat("has crashed: ", strsignal(WTERMSIG(wait_status)), Place());
   return absl::StrCat("has exited with code ", WEXITSTATUS(wait_status), ": ", last_lines_[1],
                       last_lines_[0].empty() ? "" : "; before that: ", last_lines_[0]);
 }

@@ -4,6 +4,8 @@
 
 #include <map>
 #include <string>
+#include <string_view>
+#include <vector>
 
 #include "sim/scenario/types/scenario.h"
 
@@ -11,6 +13,15 @@ namespace gossamer::real {
 
 // Returns the directives that give a server the persistence and the limits of a workload.
 std::map<std::string, std::string> DirectivesOf(const sim::WorkloadSpec& workload);
+
+// Says whether the directive concerns addresses, files or the process, which the simulator sets.
+bool IsSetBySimulator(std::string_view name);
+// Says whether a fuzzer may change the directive without knowing what it means. That holds for
+// every directive that is unknown here.
+bool MayBeDrawn(std::string_view name);
+// Returns the values to try instead of `current`. `refusal` is the server's error for CONFIG SET
+// with a wrong value, which lists those of an enumeration.
+std::vector<std::string> OtherValues(std::string_view current, std::string_view refusal);
 
 }  // namespace gossamer::real
 

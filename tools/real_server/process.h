@@ -1,8 +1,8 @@
 // A Process is a child process that does not outlive its object, nor this program however it ends.
 //
 // It has a process group of its own, so that Ctrl-C reaches only this program, and is killed by the
-// kernel when this program dies. It runs in UTC and the C locale. Thread safety: none; it is
-// started on the main thread, as the kernel watches the starting thread.
+// kernel when this program dies. It runs in UTC and the C locale. Thread safety: none; the
+// thread that starts it has to outlive it, as the kernel watches that thread.
 #ifndef GOSSAMER_TOOLS_REAL_SERVER_PROCESS_H_
 #define GOSSAMER_TOOLS_REAL_SERVER_PROCESS_H_
 

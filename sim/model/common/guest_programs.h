@@ -4,6 +4,7 @@
 #define GOSSAMER_SIM_MODEL_COMMON_GUEST_PROGRAMS_H_
 
 #include <cstdint>
+#include <map>
 #include <memory>
 #include <string>
 #include <string_view>
@@ -29,12 +30,24 @@ class GuestPrograms {
 
   // Returns the argument of --binary that selects them.
   virtual std::string Argument() const = 0;
-  // Returns "valkey-server 9.1.2 (sha256 0123456789ab)", or a list of such texts.
+  // Returns the path of the user's configuration file, or an empty string.
+  virtual std::string ConfigPath() const = 0;
+  // Returns "valkey-server 9.1.2 (sha256 0123456789ab)", or a list of such texts, and the hash of
+  // that file.
   virtual std::string Text() const = 0;
   // Returns the rule set that comes nearest to the first program.
   virtual std::string NearestRules() const = 0;
   virtual std::string_view NameOfCall(uint32_t number) const = 0;
 
+  // Says whether all of them have this command or subcommand, given in lower case.
+  virtual bool HaveCommand(std::string_view name) const = 0;
+  // Starts each program to ask for its settings. Returns, by name, the values that all of them
+  // accept and that a fuzzer may draw.
+  virtual std::map<std::string, std::vector<std::string>> DiscoverSettings() const = 0;
+
+  // Copies those settings of the configuration file that the checkers depend on. With `overrides`,
+  // the file takes precedence over the scenario.
+  virtual void ApplyConfig(bool overrides, Scenario* scenario) const = 0;
   // Returns what it has removed or reset.
   virtual std::vector<Unsupported> RemoveUnsupported(Scenario* scenario) const = 0;
   // Returns the RULES of the entries RULES=PROGRAM that no node of the scenario runs.

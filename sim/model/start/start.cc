@@ -256,8 +256,10 @@ std::vector<NodeIndex> OverriddenNodes(const Scenario& scenario, size_t index, u
 
 void ConfigureHosts(const Scenario& scenario, const RunOptions& options,
                     const std::vector<NodeInfo>& nodes, Hosts* hosts) {
-  const auto apply = [](const std::map<std::string, std::string>& config, ClusterOptions* to) {
+  const auto apply = [&options](const std::map<std::string, std::string>& config,
+                                ClusterOptions* to) {
     for (const auto& [name, text] : config) {
+      if (options.programs != nullptr && FindOption(name) == nullptr) continue;
       std::string error;
       const bool ok = ApplyOption(name, text, to, &error);
       GOSSAMER_CHECK(ok);  // the loader has checked every option

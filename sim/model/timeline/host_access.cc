@@ -133,6 +133,7 @@ std::vector<std::string> HostAccess::Configure(NodeIndex node,
   std::vector<std::string> refusals;
   ClusterOptions changed = hosts_->host(node.value).options;
   for (const auto& [name, text] : options) {
+    if (hosts_->guests() != nullptr && FindOption(name) == nullptr) continue;
     std::string error;
     if (!ApplyOption(name, text, &changed, &error)) refusals.push_back(std::move(error));
   }

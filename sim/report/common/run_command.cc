@@ -18,6 +18,8 @@ std::string RunCommand(std::string_view word, std::string_view file, std::string
   add("--seed", std::to_string(options.seed));
   if (!cell.empty()) add("--cell", cell);
   if (options.programs) add("--binary", options.programs->Argument());
+  if (options.programs && !options.programs->ConfigPath().empty())
+    add("--config-file", options.programs->ConfigPath());
   if (options.rules) add("--rules", *options.rules);
   if (!options.bugs.empty()) {
     add("--bugs", JoinedOf(

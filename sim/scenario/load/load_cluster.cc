@@ -117,11 +117,6 @@ void LoadOption(const TreeNode& key, const TreeNode& value, bool running, Diagno
     ErrorAt(sink, value, std::move(error));
     return;
   }
-  if (!info->used()) {
-    sink->Add(Severity::kWarning, key.place, key.length,
-              "option " + Quoted(key.text) +
-                  " has no effect on a simulated cluster, except with --binary");
-  }
   (*config)[key.text] = std::move(text);
 }
 
@@ -185,7 +180,7 @@ void LoadOverrides(const MapReader& cluster, LoadContext* context) {
     const TreeNode* target = reader.ok() ? reader.Value("target") : nullptr;
     if (target == nullptr || !LoadTarget(*target, context, &over.target)) continue;
     if (const TreeNode* config = reader.Value("config")) {
-      LoadConfig(*config, false, context->sink, &over.config);
+      LoadConfig(*config, false, context->sink, &over.config, context->settings);
     }
     LoadOwnRules(reader, &over.rules, &over.bugs);
     LoadBrokenLink(reader, &over);
@@ -320,14 +315,25 @@ void LoadCpu(const MapReader& root, CpuSpec* spec) {
 }  // namespace
 
 void LoadConfig(const TreeNode& node, bool running, DiagnosticSink* sink,
-                std::map<std::string, std::string>* config) {
+                std::map<std::string, std::string>* config, SettingsOf settings) {
   if (node.kind != TreeNode::Kind::kMap) {
     ErrorAt(sink, node,
             "config takes a map of cluster-* options, not " + std::string(KindText(node)));
     return;
   }
   for (size_t i = 0; i < node.keys.size(); ++i) {
+    const OptionInfo* const option = FindOption(node.keys[i].text);
+    if (settings == SettingsOf::kBinary && option == nullptr) {
+      LoadDirective(node.keys[i], node.items[i], settings, sink, config);
+      continue;
+    }
     LoadOption(node.keys[i], node.items[i], running, sink, config);
+    if (settings == SettingsOf::kModel && option != nullptr && !option->used() &&
+        config->contains(node.keys[i].text)) {
+      sink->Add(Severity::kWarning, node.keys[i].place, node.keys[i].length,
+                "option " + Quoted(node.keys[i].text) +
+                    " has no effect on a simulated cluster, except with --binary");
+    }
   }
 }
 
@@ -354,7 +360,7 @@ void LoadCluster(const MapReader& root, LoadContext* context) {
   if (!LoadZones(cluster, context->scenario)) context->cluster_known = false;
   if (!LoadHosts(cluster, context->scenario)) context->cluster_known = false;
   if (const TreeNode* config = cluster.Value("config")) {
-    LoadConfig(*config, false, context->sink, &context->scenario->config);
+    LoadConfig(*config, false, context->sink, &context->scenario->config, context->settings);
   }
   LoadOverrides(cluster, context);
 }

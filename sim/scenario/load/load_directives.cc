@@ -48,36 +48,35 @@ std::string_view WhyNotSimulated(std::string_view name) {
 
 }  // namespace
 
+void LoadDirective(const TreeNode& key, const TreeNode& value, SettingsOf settings,
+                   DiagnosticSink* sink, std::map<std::string, std::string>* directives) {
+  const std::string name(server::CanonicalName(Lower(key.text)));
+  if (value.kind != TreeNode::Kind::kScalar)
+    return ErrorAt(sink, value, name + " takes one value, not " + std::string(KindText(value)));
+  // YAML has these words for what valkey.conf calls yes and no.
+  const std::string text = value.text == "true" ? "yes" : value.text == "false" ? "no" : value.text;
+  if (settings == SettingsOf::kModel || FindOption(name) != nullptr) {
+    server::ServerConfig trial;
+    std::string current;
+    const bool known = server::DirectiveText(name, trial, &current);
+    const std::string_view why = WhyNotSimulated(name);
+    if (known && !why.empty()) return ErrorAt(sink, key, name + " " + std::string(why));
+    const absl::Status set = server::SetDirective(name, text, &trial);
+    if (!known) return ErrorAt(sink, key, std::string(set.message()));
+    if (!set.ok()) return ErrorAt(sink, value, name + ": " + std::string(set.message()));
+  }
+  if (!directives->emplace(name, text).second)
+    ErrorAt(sink, key, name + " is given twice, under two of its names");
+}
+
 void LoadDirectives(const TreeNode& node, DiagnosticSink* sink,
-                    std::map<std::string, std::string>* directives) {
+                    std::map<std::string, std::string>* directives, SettingsOf settings) {
   if (node.kind != TreeNode::Kind::kMap) {
     return ErrorAt(sink, node,
                    "server takes a map of directives, not " + std::string(KindText(node)));
   }
-  server::ServerConfig trial;
-  for (size_t i = 0; i < node.keys.size(); ++i) {
-    const TreeNode& value = node.items[i];
-    const std::string name(server::CanonicalName(Lower(node.keys[i].text)));
-    if (value.kind != TreeNode::Kind::kScalar) {
-      ErrorAt(sink, value, name + " takes one value, not " + std::string(KindText(value)));
-      continue;
-    }
-    // YAML has these words for what valkey.conf calls yes and no.
-    const std::string text = value.text == "true"    ? "yes"
-                             : value.text == "false" ? "no"
-                                                     : value.text;
-    std::string known;
-    const std::string_view why = WhyNotSimulated(name);
-    if (!server::DirectiveText(name, trial, &known)) {
-      ErrorAt(sink, node.keys[i], std::string(server::SetDirective(name, text, &trial).message()));
-    } else if (!why.empty()) {
-      ErrorAt(sink, node.keys[i], name + " " + std::string(why));
-    } else if (const absl::Status set = server::SetDirective(name, text, &trial); !set.ok()) {
-      ErrorAt(sink, value, name + ": " + std::string(set.message()));
-    } else if (!directives->emplace(name, text).second) {
-      ErrorAt(sink, node.keys[i], name + " is given twice, under two of its names");
-    }
-  }
+  for (size_t i = 0; i < node.keys.size(); ++i)
+    LoadDirective(node.keys[i], node.items[i], settings, sink, directives);
 }
 
 bool IsSimulatedDirective(std::string_view name) {

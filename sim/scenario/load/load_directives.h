@@ -10,10 +10,14 @@
 
 namespace gossamer::sim {
 
-// Reports every directive that the server refuses, and those that would have no effect in a
-// simulation. The others are added under their canonical names.
+// For the model, it reports every directive that the server refuses, and those that would have no
+// effect in a simulation. The others are added under their canonical names.
 void LoadDirectives(const TreeNode& node, DiagnosticSink* sink,
-                    std::map<std::string, std::string>* directives);
+                    std::map<std::string, std::string>* directives,
+                    SettingsOf settings = SettingsOf::kModel);
+// The same for one entry of a map.
+void LoadDirective(const TreeNode& key, const TreeNode& value, SettingsOf settings,
+                   DiagnosticSink* sink, std::map<std::string, std::string>* directives);
 
 // Says whether a real server's directive belongs in a scenario: LoadDirectives() accepts it, and it
 // is not the clients' password.

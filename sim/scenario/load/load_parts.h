@@ -30,12 +30,14 @@ struct LoadContext {
   int64_t added_nodes = 0;
   int64_t added_shards = 0;
   bool has_trigger = false;  // while the target of an item with `when` is read
+  SettingsOf settings = SettingsOf::kModel;
 };
 
 // Reads the options of a `config:` map and translates them into Valkey's notation. With `running`,
 // only options that may change in a running node are taken.
 void LoadConfig(const TreeNode& node, bool running, DiagnosticSink* sink,
-                std::map<std::string, std::string>* config);
+                std::map<std::string, std::string>* config,
+                SettingsOf settings = SettingsOf::kModel);
 
 // Reads a word whose position in the key's list the enum mirrors. Returns false if it is wrong,
 // which has been reported. Without the key *out stays.
@@ -68,7 +70,7 @@ bool LoadTarget(const TreeNode& node, LoadContext* context, Target* target);
 
 // Reads a whole scenario: the root map without what belongs to a study.
 void LoadTree(const TreeNode& tree, const TextReader& read, DiagnosticSink* sink,
-              Scenario* scenario);
+              Scenario* scenario, SettingsOf settings = SettingsOf::kModel);
 
 // These read sections of the root map. LoadCluster comes before the others.
 void LoadCluster(const MapReader& root, LoadContext* context);

@@ -468,14 +468,14 @@ bool LoadItem(const TreeNode& node, LoadContext* context, std::vector<TimelineIt
   ReadRestore(reader, *context, item);
   reader.Read("reset_first", &item->reset_first);
   if (const TreeNode* server = reader.Value("server"))
-    LoadDirectives(*server, context->sink, &item->server);
+    LoadDirectives(*server, context->sink, &item->server, context->settings);
   if (kind != nullptr) {
     ReadMode(reader, *kind, item);
     CheckDataNodes(reader, *context, *item);
     CheckMonotonicClock(reader, *context, *item);
   }
   if (const TreeNode* config = reader.Value("config")) {
-    LoadConfig(*config, true, context->sink, &item->config);
+    LoadConfig(*config, true, context->sink, &item->config, context->settings);
   }
   if (has_time) {
     ReadTrigger(reader, *context, item);

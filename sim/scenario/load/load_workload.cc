@@ -114,7 +114,7 @@ void LoadWorkload(const MapReader& root, LoadContext* context) {
   workload.Read("min_replicas_max_lag", &spec.min_replicas_max_lag);
   workload.Read("socket_buffer", &spec.socket_buffer_bytes);
   if (const TreeNode* server = workload.Value("server")) {
-    LoadDirectives(*server, context->sink, &spec.server);
+    LoadDirectives(*server, context->sink, &spec.server, context->settings);
   }
   if (const TreeNode* mixed = workload.Value("mixed")) {
     LoadMixed(*mixed, *context, &spec.mixed.emplace());

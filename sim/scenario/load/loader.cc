@@ -68,13 +68,14 @@ void WarnIgnoredPercent(const TreeNode& root, const Scenario& scenario, Diagnost
 }  // namespace
 
 void LoadTree(const TreeNode& tree, const TextReader& read, DiagnosticSink* sink,
-              Scenario* scenario) {
+              Scenario* scenario, SettingsOf settings) {
   const MapReader root(tree, Section::kScenario, sink);
   if (!root.ok()) return;
   LoadContext context;
   context.sink = sink;
   context.scenario = scenario;
   context.read = &read;
+  context.settings = settings;
   int64_t version = 0;
   root.Read("version", &version);
   LoadName(root, scenario);

@@ -7,6 +7,7 @@
 #ifndef GOSSAMER_SIM_SCENARIO_LOAD_LOADER_H_
 #define GOSSAMER_SIM_SCENARIO_LOAD_LOADER_H_
 
+#include <cstdint>
 #include <functional>
 #include <optional>
 #include <string>
@@ -22,6 +23,12 @@ namespace gossamer::sim {
 // A TextReader returns the text of a file, or nothing when it cannot be read.
 using TextReader = std::function<std::optional<std::string>(const std::string& path)>;
 
+// Who defines the settings that a scenario may give its nodes.
+enum class SettingsOf : uint8_t {
+  kModel,
+  kBinary,  // any directive is accepted, so the scenario can run only on real programs
+};
+
 // Returns the scenario in `text`, or nothing if it has errors. *diagnostics gets all errors (see
 // kMaxDiagnostics), and warnings also with a scenario. `file` is the path for messages. `read` gets
 // the paths of other files that the scenario names, relative to where `file` is; without it such a
@@ -29,7 +36,8 @@ using TextReader = std::function<std::optional<std::string>(const std::string& p
 // "victims=100,knob=ping_2s"; axes may be missing as long as one cell is left.
 std::optional<Scenario> LoadScenario(std::string_view text, std::string_view file,
                                      std::vector<Diagnostic>* diagnostics, const TextReader& read,
-                                     std::string_view cell);
+                                     std::string_view cell,
+                                     SettingsOf settings = SettingsOf::kModel);
 std::optional<Scenario> LoadScenario(std::string_view text, std::string_view file,
                                      std::vector<Diagnostic>* diagnostics,
                                      const TextReader& read = {});

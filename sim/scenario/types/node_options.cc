@@ -9,7 +9,8 @@ ClusterOptions OptionsOf(const std::map<std::string, std::string>& config) {
   ClusterOptions options;
   for (const auto& [name, text] : config) {
     std::string error;
-    GOSSAMER_CHECK(ApplyOption(name, text, &options, &error));
+    // Only a binary knows the others.
+    GOSSAMER_CHECK(FindOption(name) == nullptr || ApplyOption(name, text, &options, &error));
   }
   return options;
 }

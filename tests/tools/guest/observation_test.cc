@@ -158,7 +158,7 @@ TEST(CrashLogTest, KeepsTheFirstCauseAndTheFirstBacktrace) {
     log.OnLine(line);
   }
   EXPECT_EQ(log.Text(SIGSEGV), "has crashed: a.c:7 'x?' is not true");
-  EXPECT_THAT(log.backtrace(), ElementsAre("valkey-server(main+0x1)"));
+  EXPECT_THAT(log.backtrace(), ElementsAre(testing::FieldsAre("valkey-server(main+0x1)", 0x5501)));
 }
 
 TEST(DurableBytesTest, AReplacedFileCountsOnceItsNameIsSynced) {

@@ -1,11 +1,14 @@
 #include "tools/gossamer_sim/cli/binary_arguments.h"
 
+#include <algorithm>
 #include <cstddef>
 #include <cstdint>
+#include <cstdio>
 #include <optional>
 #include <string_view>
 #include <utility>
 
+#include "core/base/utf8.h"
 #include "core/base/words.h"
 #include "sim/scenario/types/units.h"
 #include "tools/gossamer_sim/cli/command_line.h"
@@ -43,6 +46,36 @@ void RefuseModelOptions(const Arguments& a) {
   }
 }
 
+CLI::Option* AddConfigOption(CLI::App* command, BinaryArguments* out) {
+  const bool taken = command->get_option_no_throw("--config") != nullptr;
+  return command
+      ->add_option(taken ? "--config-file" : "--config-file,--config", out->config_path,
+                   "With --binary: the configuration file of every node, such as valkey.conf")
+      ->needs("--binary");
+}
+
+real::ConfigFile ReadConfig(const Arguments& arguments) {
+  const std::string& path = arguments.binary.config_path;
+  if (path.empty()) return {};
+  if (std::ranges::count(arguments.binary.texts, "model") > 0 || !arguments.fuzz.against.empty())
+    throw UsageError("--config-file cannot be combined with a comparison to the model");
+  absl::StatusOr<real::ConfigFile> config = real::ConfigFile::Read(path);
+  if (!config.ok()) throw UsageError("--config-file: " + std::string(config.status().message()));
+  if (!config->ignored.empty()) {
+    std::fprintf(stderr, "note: %s: left out, because the simulator sets them: %s\n", path.c_str(),
+                 EscapeBytes(Joined(config->ignored, ", ")).c_str());
+  }
+  return *std::move(config);
+}
+
+std::shared_ptr<const sim::GuestPrograms> LoadOrThrow(const std::string& option,
+                                                      const std::string& text,
+                                                      const guest::ProgramOptions& options) {
+  auto programs = guest::LoadPrograms(text, options);
+  if (!programs.ok()) throw UsageError(option + ": " + std::string(programs.status().message()));
+  return *std::move(programs);
+}
+
 }  // namespace
 
 void AddBinaryOptions(CLI::App* app, BinaryArguments* out) {
@@ -56,7 +89,13 @@ void AddBinaryOptions(CLI::App* app, BinaryArguments* out) {
                 "names those rules");
     option->expected(1)->allow_extra_args(false);
     if (command != "explain") option->group("What runs");
+    CLI::Option* const config = AddConfigOption(app->get_subcommand(std::string(command)), out);
+    if (command != "explain") config->group("What runs");
   }
+  app->get_subcommand("check")
+      ->add_option("--binary", out->texts, "Accept the settings of this real server program")
+      ->expected(1)
+      ->allow_extra_args(false);
   app->get_subcommand("run")
       ->add_option("--gdb", out->gdb,
                    "With --binary: attach gdb to a node at a virtual time, such as 2@8.2s")
@@ -67,6 +106,7 @@ void AddBinaryOptions(CLI::App* app, BinaryArguments* out) {
                    "The server programs of A and of B; 'model' simulates the other side's version")
       ->expected(2)
       ->group("What differs");
+  AddConfigOption(app->get_subcommand("compare"), out)->group("What differs");
 }
 
 void ReadBinaries(Arguments* arguments) {
@@ -78,12 +118,14 @@ void ReadBinaries(Arguments* arguments) {
     binary.gdb_at = breakpoint->at - Instant{};
     arguments->progress = ProgressMode::kNone;
   }
+  const real::ConfigFile config = ReadConfig(*arguments);
   for (size_t i = 0; i < binary.texts.size(); ++i) {
     if (binary.texts[i] == "model" && binary.texts.front() != binary.texts.back()) continue;
-    auto programs = guest::LoadPrograms(binary.texts[i], breakpoint);
-    if (!programs.ok()) throw UsageError("--binary: " + std::string(programs.status().message()));
-    binary.loaded.at(i) = *std::move(programs);
+    binary.loaded.at(i) =
+        LoadOrThrow("--binary", binary.texts[i], {.config = config, .breakpoint = breakpoint});
   }
+  if (!binary.base_text.empty())
+    binary.base = LoadOrThrow("--against", binary.base_text, {.config = config, .is_base = true});
   if (arguments->fuzz.against == kAgainstModel &&
       binary.programs()->Text().find(',') != std::string::npos) {
     throw UsageError("--against model takes one program, not " + binary.programs()->Text());

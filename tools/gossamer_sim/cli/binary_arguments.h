@@ -20,10 +20,13 @@ struct Arguments;
 
 struct BinaryArguments {
   std::vector<std::string> texts;  // of --binary; `compare` has one for each side
+  std::string config_path;
+  std::string base_text;  // of --against, if that names programs
   std::string gdb;
   std::optional<Duration> gdb_at;
   // For each text. Null stands for the model.
   std::array<std::shared_ptr<const sim::GuestPrograms>, 2> loaded;
+  std::shared_ptr<const sim::GuestPrograms> base;  // may be null
 
   const sim::GuestPrograms* programs() const { return loaded[0].get(); }
 };

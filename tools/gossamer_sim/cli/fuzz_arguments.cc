@@ -1,8 +1,11 @@
 #include "tools/gossamer_sim/cli/fuzz_arguments.h"
 
+#include <utility>
+
 #include "CLI/App.hpp"
 #include "CLI/Config.hpp"
 #include "CLI/Formatter.hpp"
+#include "sim/scenario/types/releases.h"
 #include "sim/scenario/types/units.h"
 #include "tools/gossamer_sim/cli/arguments.h"
 #include "tools/gossamer_sim/cli/command_line.h"
@@ -29,8 +32,27 @@ void ReadNodes(FuzzArguments* fuzz) {
   fuzz->max_nodes = most.value();
 }
 
-void ReadAgainst(FuzzArguments* fuzz) {
-  if (!fuzz->against.empty()) fuzz->against = ReadRuleSet("--against", fuzz->against);
+void ReadAgainst(Arguments* arguments) {
+  std::string& against = arguments->fuzz.against;
+  if (against.empty()) return;
+  const bool names_program = against.find('/') != std::string::npos ||
+                             against.find("-server") != std::string::npos ||
+                             !sim::ParseRules(against).ok();
+  if (names_program && !arguments->binary.texts.empty()) {
+    arguments->binary.base_text = std::exchange(against, {});
+  } else {
+    against = ReadRuleSet("--against", against);
+  }
+}
+
+// A comparison of rules draws its own kind of runs.
+void RefuseProfiles(const FuzzArguments& fuzz) {
+  const std::pair<const char*, bool> options[] = {
+      {"--data", fuzz.data_only}, {"--sync", fuzz.sync_only}, {"--errors", fuzz.errors_only}};
+  for (const auto& [name, given] : options) {
+    if (given)
+      throw UsageError(std::string(name) + " excludes --against, unless that is a program");
+  }
 }
 
 void AddShrink(CLI::App* app, Raw* raw, Arguments* out) {
@@ -45,7 +67,9 @@ void AddShrink(CLI::App* app, Raw* raw, Arguments* out) {
   shrink
       ->add_option("--bugs", raw->bugs, "Bugs to inject in addition to the scenario's (list bugs)")
       ->group("What runs");
-  shrink->add_option("--against", fuzz->against, "Keep only scenarios that pass under these rules")
+  shrink
+      ->add_option("--against", fuzz->against,
+                   "Keep only scenarios that pass under these rules, or on this program")
       ->group("What runs");
   shrink->add_option("--jobs", raw->jobs, "Number of parallel runs; default: all cores")
       ->group("What runs");
@@ -68,11 +92,12 @@ void AddProfileOptions(CLI::App* command, FuzzArguments* fuzz) {
       ->excludes("--data", "--sync")
       ->group("What runs");
   command
-      ->add_option(
-          "--against", fuzz->against,
-          "Run incidents in damaged clusters, and keep those that only these rules survive; "
-          "'model': those in which --binary and its model differ")
-      ->excludes("--data", "--sync")
+      ->add_option("--against", fuzz->against,
+                   "A program: report only what --binary does and this base does not. Rules: run "
+                   "incidents in "
+                   "damaged clusters, and keep those that only these rules survive. 'model': keep "
+                   "those in which "
+                   "--binary and its model differ")
       ->group("What runs");
   command
       ->add_flag("--procedures", fuzz->procedures_only,
@@ -82,7 +107,7 @@ void AddProfileOptions(CLI::App* command, FuzzArguments* fuzz) {
   command
       ->add_flag("--errors", fuzz->errors_only,
                  "Only runs with disk errors or, with --binary, failing system calls")
-      ->excludes("--procedures", "--against")
+      ->excludes("--procedures")
       ->group("What runs");
 }
 
@@ -133,10 +158,11 @@ void CheckFuzz(Arguments* arguments) {
     fuzz->nodes_text = arguments->binary.texts.empty() ? "3..50" : "3..12";
   ReadNodes(fuzz);
   if (fuzz->against != kAgainstModel) {
-    ReadAgainst(fuzz);
+    ReadAgainst(arguments);
   } else if (arguments->binary.texts.empty()) {
     throw UsageError("--against model needs --binary");
   }
+  if (!fuzz->against.empty()) RefuseProfiles(*fuzz);
   const std::string rules = arguments->simulation.rules.value_or("gossamer");
   if (fuzz->against == rules && arguments->simulation.bugs.empty() &&
       arguments->binary.texts.empty()) {
@@ -167,6 +193,6 @@ void CheckFuzz(Arguments* arguments) {
   arguments->simulation.last_seed = UINT64_MAX;
 }
 
-void CheckShrink(Arguments* arguments) { ReadAgainst(&arguments->fuzz); }
+void CheckShrink(Arguments* arguments) { ReadAgainst(arguments); }
 
 }  // namespace gossamer::tool

@@ -119,7 +119,7 @@ constexpr std::pair<std::string_view, std::string_view> kValueNames[] = {
     {"--jobs", "N"},
     {"--threads", "N"},
     {"--rules", "RULES"},
-    {"--against", "RULES"},
+    {"--against", "BASE"},
     {"--server-version", "VERSION"},
     {"--bugs", "BUG,..."},
     {"--cpu", "PRESET"},
@@ -189,10 +189,10 @@ constexpr std::pair<std::string_view, std::string_view> kValueNames[] = {
     {"--annotations", "github|none"}};
 
 constexpr std::string_view kFileOptions[] = {
-    "--baseline",    "--cacert",  "--cert",         "--check",    "--csv",    "--events",
-    "--from-inputs", "--html",    "--json",         "--junit",    "--key",    "--kubernetes",
-    "--markdown",    "--out",     "--pcap",         "--perfetto", "--points", "--prometheus",
-    "--record",      "--samples", "--save-baseline"};
+    "--baseline",   "--cacert",      "--cert",    "--check",        "--config-file", "--csv",
+    "--events",     "--from-inputs", "--html",    "--json",         "--junit",       "--key",
+    "--kubernetes", "--markdown",    "--out",     "--pcap",         "--perfetto",    "--points",
+    "--prometheus", "--record",      "--samples", "--save-baseline"};
 
 std::string Names(const CLI::App& command, const CLI::Option& option) {
   if (option.get_positional()) return option.get_name(true);

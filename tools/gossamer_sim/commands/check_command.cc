@@ -42,14 +42,23 @@ void WarnOfPlacement(CheckedFile* file) {
   }
 }
 
-std::optional<CheckedFile> ReadChecked(const std::string& path) {
+std::optional<CheckedFile> ReadChecked(const std::string& path,
+                                       const sim::GuestPrograms* programs) {
   std::optional<std::string> text = ReadWholeFile(path, kMaxScenarioBytes);
   if (!text) return std::nullopt;
   CheckedFile file;
   file.path = path;
   file.was_read = true;
-  std::optional<sim::Study> study = ParseStudy(*text, path, &file.diagnostics);
+  std::optional<sim::Study> study = ParseStudy(*text, path, &file.diagnostics, programs);
   if (!study) return file;
+  for (sim::StudyCell& cell : study->cells) {
+    if (programs == nullptr) break;
+    sim::DiagnosticSink sink(*text, path);
+    for (const auto& part : programs->RemoveUnsupported(&cell.scenario))
+      sink.Add(sim::Severity::kError, part.place, 1, part.message, part.help);
+    sink.Finish(&file.diagnostics);
+    if (sim::HasErrors(file.diagnostics)) return file;
+  }
   file.cells = study->cells.size();
   file.scenario = std::move(study->cells.front().scenario);
   WarnOfPlacement(&file);
@@ -58,10 +67,11 @@ std::optional<CheckedFile> ReadChecked(const std::string& path) {
 
 // Reads all files, in the order of the command line. A file that cannot be read gets a diagnostic
 // that says so.
-std::vector<CheckedFile> ReadAll(const std::vector<std::string>& paths) {
+std::vector<CheckedFile> ReadAll(const std::vector<std::string>& paths,
+                                 const sim::GuestPrograms* programs) {
   std::vector<CheckedFile> files;
   for (const std::string& path : paths) {
-    std::optional<CheckedFile> file = ReadChecked(path);
+    std::optional<CheckedFile> file = ReadChecked(path, programs);
     if (!file) {
       file.emplace();
       file->path = path;
@@ -126,7 +136,7 @@ void PrintText(const std::vector<CheckedFile>& files, bool color) {
 }  // namespace
 
 ExitCode CheckCommand(const Arguments& arguments) {
-  const std::vector<CheckedFile> files = ReadAll(arguments.files);
+  const std::vector<CheckedFile> files = ReadAll(arguments.files, arguments.binary.programs());
   switch (arguments.check_format) {
     case CheckFormat::kText:
       PrintText(files, WantsColor(arguments.color, STDERR_FILENO));

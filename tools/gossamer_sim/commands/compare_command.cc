@@ -320,7 +320,8 @@ class FigureListener : public RunListener {
 ExitCode CompareRuns(const Arguments& arguments, ReportFiles* page) {
   std::vector<ScenarioFile> files;
   const ExitCode read =
-      ReadScenarioFiles(arguments.files, WantsColor(arguments.color, STDERR_FILENO), &files);
+      ReadScenarioFiles(arguments.files, WantsColor(arguments.color, STDERR_FILENO), &files, "",
+                        arguments.binary.loaded[1] ? arguments.binary.programs() : nullptr);
   if (read != ExitCode::kPass) return read;
   Side sides[2];
   for (const size_t i : {0, 1}) {

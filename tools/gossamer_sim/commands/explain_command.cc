@@ -73,8 +73,9 @@ ExitCode SuggestNodes(const Arguments& arguments, const RunRequest& request) {
 
 ExitCode ExplainCommand(const Arguments& arguments) {
   std::vector<ScenarioFile> files;
-  const ExitCode read = ReadScenarioFiles(
-      arguments.files, WantsColor(arguments.color, STDERR_FILENO), &files, arguments.cell());
+  const ExitCode read =
+      ReadScenarioFiles(arguments.files, WantsColor(arguments.color, STDERR_FILENO), &files,
+                        arguments.cell(), arguments.binary.programs());
   if (read != ExitCode::kPass) return read;
   const sim::Scenario& scenario = *files.front().scenario;
   if (!CheckPrograms(arguments.binary.programs(), files.front(), scenario,

@@ -13,6 +13,7 @@
 
 #include "sim/text/text_format.h"
 #include "tools/gossamer_sim/commands/commands.h"
+#include "tools/gossamer_sim/fuzz/finding_folder.h"
 #include "tools/gossamer_sim/fuzz/fuzz_block.h"
 #include "tools/gossamer_sim/fuzz/fuzz_campaign.h"
 #include "tools/gossamer_sim/fuzz/fuzz_file.h"
@@ -86,6 +87,17 @@ FuzzPlan PlanOf(const Arguments& arguments) {
     plan.wishes.for_programs = true;
     plan.programs = programs->Text();
     plan.binary = programs->Argument();
+    plan.config_path = programs->ConfigPath();
+    plan.wishes.atomic_migration = programs->HaveCommand("migrateslots");
+    // The model could not run them.
+    if (plan.wishes.against.empty()) plan.wishes.settings = programs->DiscoverSettings();
+    sim::Scenario configured;
+    programs->ApplyConfig(/*overrides=*/true, &configured);
+    plan.wishes.fixed_options = configured.config;
+  }
+  if (const auto& base = arguments.binary.base) {
+    plan.base = base->Text();
+    plan.base_binary = base->Argument();
   }
   plan.fail_fast = arguments.fail_fast;
   plan.first_seed = arguments.simulation.first_seed;
@@ -97,7 +109,9 @@ FuzzPlan PlanOf(const Arguments& arguments) {
 class Fuzz {
  public:
   explicit Fuzz(const Arguments& arguments)
-      : arguments_(arguments), plan_(PlanOf(arguments)), progress_(arguments) {}
+      : arguments_(arguments), plan_(PlanOf(arguments)), progress_(arguments) {
+    if (arguments.binary.base) base_.emplace(arguments.binary.base, *arguments.binary.programs());
+  }
 
   ExitCode Run() {
     if (!arguments_.fuzz.out.empty()) {
@@ -106,8 +120,11 @@ class Fuzz {
     }
     ExitCode code = RunBlocks();
     progress_.Clear();
-    code = Worse(code, PrintFuzzReport(plan_, SumOf(plan_, blocks_), arguments_.fuzz.findings,
-                                       arguments_.quiet, /*complete=*/code == ExitCode::kPass));
+    const bool complete = code == ExitCode::kPass;
+    const FuzzBlock found = SumOf(plan_, blocks_);
+    code = Worse(code, WriteFolders(found));
+    code = Worse(
+        code, PrintFuzzReport(plan_, found, arguments_.fuzz.findings, arguments_.quiet, complete));
     return Interrupted() ? Worse(code, ExitCode::kInterrupted) : code;
   }
 
@@ -155,6 +172,17 @@ class Fuzz {
     return Fail(ExitCode::kEnvironment, "cannot write " + path);
   }
 
+  ExitCode WriteFolders(const FuzzBlock& found) const {
+    ExitCode code = ExitCode::kPass;
+    if (plan_.programs.empty() || plan_.wishes.against == kAgainstModel) return code;
+    for (const auto& [kind, finding] : found.findings) {
+      const std::string path = WriteFinding(arguments_.fuzz.findings, finding);
+      if (path.empty()) break;
+      code = Worse(code, WriteFindingFolder(plan_, finding, path, arguments_.binary.loaded[0]));
+    }
+    return code;
+  }
+
   void Keep(uint64_t number, FuzzBlock block) {
     FuzzBlock& kept = blocks_[number];
     if (block.runs > kept.runs) kept = std::move(block);
@@ -200,7 +228,8 @@ class Fuzz {
   // Runs a block until it ends or time is up. Only whole generations go to the file, as an
   // interruption leaves gaps in the last one.
   ExitCode RunBlock(uint64_t number, const FuzzBlock& before) {
-    FuzzCampaign campaign(plan_.wishes, plan_.fail_fast, arguments_.binary.loaded[0]);
+    FuzzCampaign campaign(plan_.wishes, plan_.fail_fast, arguments_.binary.loaded[0],
+                          base_ ? &*base_ : nullptr);
     FuzzLine line = {plan_, BuildId(), {}, number, {}};
     if (arguments_.shard) line.shard = arguments_.shard->Among(plan_.blocks());
     bool whole = true;
@@ -233,6 +262,7 @@ class Fuzz {
   const FuzzPlan plan_;
   const Clock::time_point begin_ = Clock::now();
   FuzzProgress progress_;
+  std::optional<BaseProgram> base_;
   FuzzBlocks blocks_;
   std::map<std::string, uint64_t> handed_over_;  // by kind of finding
   uint64_t new_runs_ = 0;                        // of this process

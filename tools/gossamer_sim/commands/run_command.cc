@@ -195,8 +195,9 @@ ExitCode RunAndReport(const Arguments& arguments, const ScenarioFile& first, See
 
 ExitCode RunCommand(const Arguments& arguments) {
   std::vector<ScenarioFile> files;
-  const ExitCode read = ReadScenarioFiles(
-      arguments.files, WantsColor(arguments.color, STDERR_FILENO), &files, arguments.cell());
+  const ExitCode read =
+      ReadScenarioFiles(arguments.files, WantsColor(arguments.color, STDERR_FILENO), &files,
+                        arguments.cell(), arguments.binary.programs());
   if (read != ExitCode::kPass) {
     ReportLoadErrors(arguments, files);
     return read;

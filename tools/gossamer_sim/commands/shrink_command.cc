@@ -22,6 +22,7 @@
 #include "sim/text/escape.h"
 #include "sim/text/text_format.h"
 #include "tools/gossamer_sim/commands/commands.h"
+#include "tools/gossamer_sim/fuzz/base_program.h"
 #include "tools/gossamer_sim/fuzz/second_opinion.h"
 #include "tools/gossamer_sim/run/progress.h"
 #include "tools/gossamer_sim/run/run_pool.h"
@@ -43,6 +44,15 @@ RunOutcome RunWithOwnSeed(const Arguments& arguments, const sim::Scenario& scena
   return std::move(RunAll({request}, 1, nullptr).front());
 }
 
+// On a binary, a fault of the base may come before the symptom.
+std::optional<sim::Symptom> FindSymptom(const sim::RunReport& report, const std::string& kind) {
+  for (sim::Symptom& symptom : sim::SymptomsOf(report)) {
+    if (symptom.Kind() == kind) return std::move(symptom);
+    if (report.programs == nullptr) break;
+  }
+  return std::nullopt;
+}
+
 // Starts no run after the first that has the symptom.
 class UntilSymptom : public RunListener {
  public:
@@ -50,8 +60,7 @@ class UntilSymptom : public RunListener {
   bool Wanted(size_t index) override { return index < first_; }
   void OnDone(size_t index, RunOutcome* outcome) override {
     if (outcome->report == nullptr) return;
-    const std::optional<sim::Symptom> symptom = sim::SymptomOf(*outcome->report);
-    if (symptom && symptom->Kind() == kind_) first_ = std::min(first_, index);
+    if (FindSymptom(*outcome->report, kind_)) first_ = std::min(first_, index);
   }
 
  private:
@@ -59,10 +68,25 @@ class UntilSymptom : public RunListener {
   size_t first_ = SIZE_MAX;
 };
 
+// Returns those of the symptoms that the base does not show with so many seeds.
+std::vector<sim::Symptom> NotOnBase(const BaseProgram& base, const sim::Scenario& scenario,
+                                    std::vector<sim::Symptom> symptoms, uint64_t seeds,
+                                    size_t jobs) {
+  BaseProgram::Case failure{&scenario, std::move(symptoms)};
+  BaseProgram::Case* const cases[] = {&failure};
+  const RunOutcome outcome = base.Replay(cases, seeds, jobs);
+  if (!outcome.error.empty()) Fail(outcome.code, outcome.error);
+  return outcome.code == ExitCode::kPass ? failure.symptoms : std::vector<sim::Symptom>();
+}
+
 class Search {
  public:
-  Search(const Arguments& arguments, sim::Scenario scenario, sim::Symptom symptom)
-      : arguments_(arguments), best_(std::move(scenario)), symptom_(std::move(symptom)) {
+  Search(const Arguments& arguments, const BaseProgram* base, sim::Scenario scenario,
+         sim::Symptom symptom)
+      : arguments_(arguments),
+        base_(base),
+        best_(std::move(scenario)),
+        symptom_(std::move(symptom)) {
     sim::ExpectOnly(symptom_, &best_);
     controlled_ = ControlPasses(best_);
   }
@@ -92,6 +116,8 @@ class Search {
  private:
   // Says whether the scenario has a control that breaks nothing.
   bool ControlPasses(const sim::Scenario& scenario) const {
+    if (base_ != nullptr)
+      return !NotOnBase(*base_, scenario, {symptom_}, 1, arguments_.jobs).empty();
     const std::string& against = arguments_.fuzz.against;
     if (!against.empty()) return OtherRulesPass(scenario, symptom_, against, arguments_.jobs);
     const std::optional<sim::Scenario> control = sim::ControlOf(scenario);
@@ -107,7 +133,7 @@ class Search {
   }
 
   bool TakeFrom(const std::vector<sim::Scenario>& candidates, size_t begin, size_t end) {
-    const size_t chunk = (arguments_.jobs + kSeedsTried - 1) / kSeedsTried;
+    const size_t chunk = (arguments_.jobs + seeds_ - 1) / seeds_;
     for (; begin < end && !Interrupted(); begin += chunk) {
       if (TakeFirst(candidates, begin, std::min(begin + chunk, end))) return true;
     }
@@ -118,7 +144,7 @@ class Search {
   bool TakeFirst(const std::vector<sim::Scenario>& candidates, size_t begin, size_t end) {
     std::vector<RunRequest> requests;
     for (size_t i = begin; i < end; ++i) {
-      for (uint64_t more = 0; more < kSeedsTried; ++more) {
+      for (uint64_t more = 0; more < seeds_; ++more) {
         RunRequest request = SearchRequest(candidates[i], arguments_.binary.loaded[0]);
         request.options.seed += more;
         request.checks_repeatability = false;
@@ -131,8 +157,8 @@ class Search {
     for (size_t i = 0; i < outcomes.size(); ++i) {
       if (outcomes[i].report == nullptr) continue;
       ++runs_;
-      std::optional<sim::Symptom> symptom = sim::SymptomOf(*outcomes[i].report);
-      if (!symptom || symptom->Kind() != symptom_.Kind()) continue;
+      std::optional<sim::Symptom> symptom = FindSymptom(*outcomes[i].report, symptom_.Kind());
+      if (!symptom) continue;
       sim::Scenario smaller = *requests[i].scenario;
       smaller.seed = requests[i].options.seed;
       sim::EndSoonAfter(outcomes[i].report->result.ended_at, &smaller);
@@ -140,7 +166,7 @@ class Search {
       // Fewer nodes or items change the whole list, and make every further run cheaper.
       const bool bold = smaller.node_count() < best_.node_count() ||
                         smaller.timeline.size() < best_.timeline.size();
-      taken_ = bold ? 0 : begin + i / kSeedsTried;
+      taken_ = bold && seeds_ > 1 ? 0 : begin + i / seeds_;
       best_ = std::move(smaller);
       symptom_ = std::move(*symptom);
       return true;
@@ -159,6 +185,9 @@ class Search {
   const Arguments& arguments_;
   // A line that is rewritten would clutter a log.
   const bool shows_ = !arguments_.quiet && IsTerminal(STDERR_FILENO);
+  // A run of real programs is too costly to be repeated for luck.
+  const uint64_t seeds_ = arguments_.binary.programs() == nullptr ? kSeedsTried : 1;
+  const BaseProgram* const base_;
   sim::Scenario best_;
   sim::Symptom symptom_;
   bool controlled_ = false;  // each step must keep a control that passes
@@ -206,12 +235,45 @@ std::string Commented(const std::string& text) {
   return out;
 }
 
+ExitCode WriteResult(const Arguments& arguments, const sim::Scenario& scenario,
+                     const Search& search) {
+  const sim::GuestPrograms* const programs = arguments.binary.programs();
+  sim::Scenario best = search.best();
+  best.about = search.symptom().rule + ": " + search.symptom().text;
+  const std::string path =
+      arguments.fuzz.shrunk.empty()
+          ? std::filesystem::path(arguments.files.front()).stem().string() + "_small.yaml"
+          : arguments.fuzz.shrunk;
+  std::ofstream out(path, std::ios::trunc);
+  const std::string text = sim::ScenarioText(best);
+  const std::string causes =
+      Causes(arguments, best, search.symptom()) + Remarks(search, arguments.fuzz.against);
+  out << ProgramsComment(programs) << Commented(causes) << text;
+  if (!out.flush()) {
+    std::fprintf(stderr, "gossamer-sim: cannot write %s\n", path.c_str());
+    return ExitCode::kEnvironment;
+  }
+  std::string command = sim::ShellWord(path);
+  if (programs != nullptr) command += " --binary " + sim::ShellWord(programs->Argument());
+  if (!arguments.binary.config_path.empty())
+    command += " --config-file " + sim::ShellWord(arguments.binary.config_path);
+  std::printf("%s\n%s\nFrom %s and %s to %s and %s, in %s.\n  gossamer-sim run %s\n", text.c_str(),
+              causes.c_str(),
+              sim::Plural(static_cast<uint64_t>(scenario.node_count()), "node").c_str(),
+              sim::Plural(scenario.timeline.size(), "event").c_str(),
+              sim::Plural(static_cast<uint64_t>(best.node_count()), "node").c_str(),
+              sim::Plural(best.timeline.size(), "event").c_str(),
+              sim::Plural(search.runs(), "run").c_str(), command.c_str());
+  return Interrupted() ? ExitCode::kInterrupted : ExitCode::kFinding;
+}
+
 }  // namespace
 
 ExitCode ShrinkCommand(const Arguments& arguments) {
   std::vector<ScenarioFile> files;
-  const ExitCode read = ReadScenarioFiles(
-      arguments.files, WantsColor(arguments.color, STDERR_FILENO), &files, arguments.cell());
+  const ExitCode read =
+      ReadScenarioFiles(arguments.files, WantsColor(arguments.color, STDERR_FILENO), &files,
+                        arguments.cell(), arguments.binary.programs());
   if (read != ExitCode::kPass) return read;
   sim::Scenario scenario = *files.front().scenario;
   scenario.seed = arguments.simulation.seed.value_or(scenario.seed);
@@ -224,42 +286,28 @@ ExitCode ShrinkCommand(const Arguments& arguments) {
   const RunOutcome first = RunWithOwnSeed(arguments, scenario);
   if (first.report == nullptr)
     return first.error.empty() ? first.code : Fail(first.code, first.error);
-  const std::optional<sim::Symptom> symptom = sim::SymptomOf(*first.report);
-  if (!symptom) {
+  std::vector<sim::Symptom> symptoms = sim::SymptomsOf(*first.report);
+  if (symptoms.empty()) {
     std::fprintf(stderr, "gossamer-sim: seed %llu breaks no rule and fails no expectation\n",
                  static_cast<unsigned long long>(scenario.seed));
     return ExitCode::kInconclusive;
   }
-  Search search(arguments, scenario, *symptom);
+  const std::string rule = symptoms.front().rule;
+  std::optional<BaseProgram> base;
+  if (arguments.binary.base) {
+    symptoms = NotOnBase(base.emplace(arguments.binary.base, *programs), scenario, symptoms,
+                         kSeedsTried, arguments.jobs);
+    if (symptoms.empty())
+      return Fail(ExitCode::kInconclusive,
+                  rule + " does not pass on " + arguments.binary.base_text + " either");
+  }
+  Search search(arguments, base ? &*base : nullptr, scenario, symptoms.front());
   const std::string& against = arguments.fuzz.against;
   if (!against.empty() && !search.controlled()) {
-    return Fail(ExitCode::kInconclusive, symptom->rule + " also fails under " + against);
+    return Fail(ExitCode::kInconclusive, rule + " also fails under " + against);
   }
   search.Run();
-  sim::Scenario best = search.best();
-  best.about = search.symptom().rule + ": " + search.symptom().text;
-  const std::string path =
-      arguments.fuzz.shrunk.empty()
-          ? std::filesystem::path(files.front().path).stem().string() + "_small.yaml"
-          : arguments.fuzz.shrunk;
-  std::ofstream out(path, std::ios::trunc);
-  const std::string text = sim::ScenarioText(best);
-  const std::string causes = Causes(arguments, best, search.symptom()) + Remarks(search, against);
-  out << ProgramsComment(programs) << Commented(causes) << text;
-  if (!out.flush()) {
-    std::fprintf(stderr, "gossamer-sim: cannot write %s\n", path.c_str());
-    return ExitCode::kEnvironment;
-  }
-  std::printf(
-      "%s\n%s\nFrom %s and %s to %s and %s, in %s.\n  gossamer-sim run %s\n", text.c_str(),
-      causes.c_str(), sim::Plural(static_cast<uint64_t>(scenario.node_count()), "node").c_str(),
-      sim::Plural(scenario.timeline.size(), "event").c_str(),
-      sim::Plural(static_cast<uint64_t>(best.node_count()), "node").c_str(),
-      sim::Plural(best.timeline.size(), "event").c_str(), sim::Plural(search.runs(), "run").c_str(),
-      (sim::ShellWord(path) +
-       (programs != nullptr ? " --binary " + sim::ShellWord(programs->Argument()) : ""))
-          .c_str());
-  return Interrupted() ? ExitCode::kInterrupted : ExitCode::kFinding;
+  return WriteResult(arguments, scenario, search);
 }
 
 }  // namespace gossamer::tool

@@ -107,7 +107,8 @@ class Sweep : public RunListener {
     const std::optional<std::string> text = ReadWholeFile(path, kMaxScenarioBytes);
     if (!text) return ExitCode::kEnvironment;
     std::vector<sim::Diagnostic> diagnostics;
-    std::optional<sim::Study> study = ParseStudy(*text, path, &diagnostics);
+    std::optional<sim::Study> study =
+        ParseStudy(*text, path, &diagnostics, arguments_.binary.programs());
     std::fputs(sim::Render(diagnostics, WantsColor(arguments_.color, STDERR_FILENO)).c_str(),
                stderr);
     if (!study) return ExitCode::kUsage;

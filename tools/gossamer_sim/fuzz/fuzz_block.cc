@@ -34,6 +34,8 @@ void FuzzBlock::Add(const FuzzBlock& next) {
   kept += next.kept;
   both_failed += next.both_failed;
   for (const auto& [checker, cases] : next.judged) judged[checker] += cases;
+  for (const auto& [name, count] : next.known_bugs) known_bugs[name] += count;
+  for (const auto& [rule, count] : next.inherited) inherited[rule] += count;
   counted_runs += next.counted_runs;
 }
 

@@ -51,6 +51,10 @@ struct FuzzBlock {
   // The cases that each checker judged in `counted_runs` runs. Older files have no such counts.
   std::map<std::string, uint64_t> judged;
   uint64_t counted_runs = 0;
+  // The runs that showed a bug of the catalog, by its name, and those with a symptom that the base
+  // program showed too, by its rule. Neither is a finding.
+  std::map<std::string, uint64_t> known_bugs;
+  std::map<std::string, uint64_t> inherited;
 
   // Adds the block that follows.
   void Add(const FuzzBlock& next);
@@ -66,6 +70,10 @@ struct FuzzPlan {
   // Of real programs, their versions and hashes, and the argument of --binary.
   std::string programs;
   std::string binary;
+  std::string config_path;
+  // The same of --against, if that names programs.
+  std::string base;
+  std::string base_binary;
 
   bool HasEnd() const { return last_seed != UINT64_MAX; }
   uint64_t blocks() const { return (last_seed - first_seed) / block_seeds + 1; }

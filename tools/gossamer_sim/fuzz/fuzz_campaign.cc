@@ -42,17 +42,19 @@ size_t CorpusOf(sim::Profile profile, bool procedures) {
 
 }  // namespace
 
+struct FuzzCampaign::Trial {
+  sim::Scenario drawn;  // still has what the programs do not support
+  sim::Scenario scenario;
+  sim::Coverage coverage;
+  std::unique_ptr<sim::RunReport> report;
+  ExitCode code = ExitCode::kInterrupted;
+  std::string error;          // of a run that failed
+  BaseProgram::Case failure;  // has the symptoms that are no known bugs
+  std::map<std::string, uint64_t> known_bugs;
+};
+
 class FuzzCampaign::Generation : public RunSeries {
  public:
-  struct Run {
-    sim::Scenario drawn;
-    sim::Scenario scenario;
-    sim::Coverage coverage;
-    std::unique_ptr<sim::RunReport> report;
-    ExitCode code = ExitCode::kInterrupted;
-    std::string error;  // of a run that failed
-  };
-
   Generation(const FuzzCampaign& campaign, uint64_t first_seed, uint64_t count, const OnRun& on_run)
       : campaign_(campaign), on_run_(on_run), first_seed_(first_seed), runs_(count) {}
 
@@ -60,29 +62,40 @@ class FuzzCampaign::Generation : public RunSeries {
   bool Wanted(size_t index) override { return index < end_; }
   bool Abandoned(size_t index) override { return index >= end_; }
   RunRequest RequestOf(size_t index) override {
-    runs_[index] = std::make_unique<Run>();
-    Run& run = *runs_[index];
+    Trial& run = *(runs_[index] = std::make_unique<Trial>());
     run.scenario = run.drawn = campaign_.Invent(first_seed_ + index);
-    if (campaign_.programs_ != nullptr) campaign_.programs_->RemoveUnsupported(&run.scenario);
-    RunRequest request = SearchRequest(run.scenario, campaign_.programs_);
+    const auto& programs = campaign_.programs_;
+    if (programs != nullptr) {
+      programs->ApplyConfig(/*overrides=*/true, &run.scenario);
+      programs->RemoveUnsupported(&run.scenario);
+    }
+    RunRequest request = campaign_.base_ != nullptr ? AllSymptomsRequest(run.scenario, programs)
+                                                    : SearchRequest(run.scenario, programs);
     request.extras = {&run.coverage};
-
+    // A finding is repeated when its folder is written.
+    request.checks_repeatability = request.options.seed % kRepeatedEvery == 0;
     return request;
   }
   void OnDone(size_t index, RunOutcome outcome) override {
-    runs_[index]->report = std::move(outcome.report);
-    runs_[index]->code = outcome.code;
-    runs_[index]->error = std::move(outcome.error);
-    const sim::RunReport* report = runs_[index]->report.get();
+    Trial& run = *runs_[index];
+    run.report = std::move(outcome.report);
+    run.code = outcome.code;
+    run.error = std::move(outcome.error);
+    run.failure.scenario = &run.scenario;
+    if (run.report != nullptr && run.code != ExitCode::kInterrupted)
+      run.failure.symptoms = sim::SymptomsOf(*run.report);
+    // Those of known bugs come last.
+    for (auto& all = run.failure.symptoms; !all.empty() && !all.back().known_bug.empty();
+         all.pop_back())
+      run.known_bugs[all.back().known_bug] = 1;
     // A symptom that needs a second opinion may not be a finding.
-    const bool ends = campaign_.fail_fast_ && campaign_.wishes_.against.empty();
+    const bool ends =
+        campaign_.fail_fast_ && campaign_.wishes_.against.empty() && campaign_.base_ == nullptr;
     const bool goes_on = campaign_.programs_ == nullptr || on_run_(++done_);
-    if (!goes_on || (ends && report != nullptr && sim::SymptomOf(*report))) {
-      end_ = std::min(end_, index + 1);
-    }
+    if (!goes_on || (ends && !run.failure.symptoms.empty())) end_ = std::min(end_, index + 1);
   }
   // Returns the runs that count. Which these are does not depend on the number of threads.
-  std::span<const std::unique_ptr<Run>> runs() const {
+  std::span<const std::unique_ptr<Trial>> runs() const {
     return std::span(runs_).first(std::min(end_, runs_.size()));
   }
 
@@ -90,7 +103,7 @@ class FuzzCampaign::Generation : public RunSeries {
   const FuzzCampaign& campaign_;
   const OnRun& on_run_;
   uint64_t first_seed_;
-  std::vector<std::unique_ptr<Run>> runs_;
+  std::vector<std::unique_ptr<Trial>> runs_;
   uint64_t done_ = 0;
   size_t end_ = SIZE_MAX;  // what comes later is of no use any more
 };
@@ -101,6 +114,12 @@ bool FuzzCampaign::Run(uint64_t first_seed, uint64_t count, size_t jobs, const O
     error_code_ = ExitCode::kEnvironment;
     error_ = "out of memory; fewer --jobs need less";
   }
+  std::vector<BaseProgram::Case*> failures;
+  for (const auto& run : generation.runs()) {
+    if (run != nullptr && !run->failure.symptoms.empty()) failures.push_back(&run->failure);
+  }
+  // The first seed decides most of them, and these runs can go in parallel.
+  if (base_ != nullptr && !ReplayOnBase(failures, 1, jobs)) return false;
   for (const auto& run : generation.runs()) {
     if (run == nullptr) continue;
     if (error_.empty() && !run->error.empty()) {
@@ -109,7 +128,7 @@ bool FuzzCampaign::Run(uint64_t first_seed, uint64_t count, size_t jobs, const O
                "\nThe campaign has stopped at this scenario:\n" + sim::ScenarioText(run->scenario);
     }
     if (run->report == nullptr || run->code == ExitCode::kInterrupted) continue;
-    Take(run->drawn, run->coverage, *run->report, jobs);
+    Take(run.get(), jobs);
     if (fail_fast_ && !found_.findings.empty()) break;
   }
   return error_.empty() && !Interrupted();
@@ -123,8 +142,45 @@ sim::Scenario FuzzCampaign::Invent(uint64_t seed) const {
   return sim::VaryScenario(parents[rng.Below(parents.size())], seed, wishes_);
 }
 
-void FuzzCampaign::Take(const sim::Scenario& drawn, const sim::Coverage& coverage,
-                        const sim::RunReport& report, size_t jobs) {
+bool FuzzCampaign::ReplayOnBase(std::span<BaseProgram::Case* const> cases, uint64_t seeds,
+                                size_t jobs) {
+  RunOutcome outcome = base_->Replay(cases, seeds, jobs);
+  if (!outcome.error.empty()) {
+    error_code_ = outcome.code;
+    error_ = std::move(outcome.error);
+  }
+  return outcome.code == ExitCode::kPass;
+}
+
+std::optional<sim::Symptom> FuzzCampaign::Judge(Trial* trial, size_t jobs, FuzzBlock* block) {
+  BaseProgram::Case* const failure = &trial->failure;
+  const std::vector<sim::Symptom>& symptoms = failure->symptoms;
+  const std::string& against = wishes_.against;
+  block->known_bugs = trial->known_bugs;
+  if (against == kAgainstModel) {
+    const auto comparison = CompareWithModel(trial->scenario, *trial->report);
+    block->both_failed = comparison && comparison->both_failed ? 1 : 0;
+    return comparison ? comparison->difference : std::nullopt;
+  }
+  if (base_ != nullptr && !symptoms.empty()) {
+    // Only the shortest scenario of a kind is reported, so the others need no more evidence.
+    const auto known = found_.findings.find(symptoms.front().Kind());
+    const bool reported =
+        known == found_.findings.end() || trial->scenario.timeline.size() < known->second.items;
+    if (reported && !ReplayOnBase({&failure, 1}, BaseProgram::kSeeds, jobs)) return std::nullopt;
+  }
+  for (const sim::Symptom& symptom : failure->inherited) block->inherited[symptom.rule] = 1;
+  if (symptoms.empty()) return std::nullopt;
+  if (against.empty() || OtherRulesPass(trial->report->scenario, symptoms.front(), against, jobs))
+    return symptoms.front();
+  block->both_failed = Interrupted() ? 0 : 1;
+  return std::nullopt;
+}
+
+void FuzzCampaign::Take(Trial* trial, size_t jobs) {
+  const sim::Scenario& drawn = trial->drawn;
+  const sim::Coverage& coverage = trial->coverage;
+  const sim::RunReport& report = *trial->report;
   const sim::Scenario& scenario = report.scenario;
   const sim::ClassSet classes = sim::ClassesOf(scenario);
   FuzzBlock one;
@@ -142,20 +198,7 @@ void FuzzCampaign::Take(const sim::Scenario& drawn, const sim::Coverage& coverag
     one.kept = 1;
     corpus_[CorpusOf(sim::ProfileOf(drawn), sim::HasProcedure(drawn))].push_back(drawn);
   }
-  std::optional<sim::Symptom> symptom = sim::SymptomOf(report);
-  const std::string& against = wishes_.against;
-  if (against == kAgainstModel) {
-    sim::Scenario supported = drawn;
-    programs_->RemoveUnsupported(&supported);
-    const std::optional<ModelComparison> comparison = CompareWithModel(supported, report);
-    if (!comparison) return;
-    symptom = comparison->difference;
-    one.both_failed = comparison->both_failed ? 1 : 0;
-  } else if (symptom && !against.empty() && !OtherRulesPass(scenario, *symptom, against, jobs)) {
-    if (Interrupted()) return;
-    one.both_failed = 1;
-  }
-  if (symptom && one.both_failed == 0) {
+  if (const std::optional<sim::Symptom> symptom = Judge(trial, jobs, &one)) {
     one.findings[symptom->Kind()] = {
         *symptom,
         1,
@@ -164,7 +207,8 @@ void FuzzCampaign::Take(const sim::Scenario& drawn, const sim::Coverage& coverag
         scenario.timeline.size(),
         ProgramsComment(programs_.get()) + FileOf(*symptom, report, drawn.duration),
         SevereDamageOf(report)};
-    new_findings_.push_back(one.findings.begin()->second);
+    if (base_ == nullptr || trial->failure.tried_seeds == BaseProgram::kSeeds)
+      new_findings_.push_back(one.findings.begin()->second);
   }
   found_.Add(one);
 }

@@ -12,6 +12,8 @@
 #include <cstdint>
 #include <functional>
 #include <memory>
+#include <optional>
+#include <span>
 #include <string>
 #include <utility>
 #include <vector>
@@ -20,6 +22,7 @@
 #include "sim/fuzz/draw_scenario.h"
 #include "sim/fuzz/profile.h"
 #include "sim/scenario/types/scenario.h"
+#include "tools/gossamer_sim/fuzz/base_program.h"
 #include "tools/gossamer_sim/fuzz/fuzz_block.h"
 #include "tools/gossamer_sim/run/exit_code.h"
 
@@ -28,10 +31,13 @@ namespace gossamer::tool {
 class FuzzCampaign {
  public:
   // With `fail_fast` a generation ends with the first of its seeds that shows something.
-  // Without `programs` it runs the model.
+  // Without `programs` it runs the model. `base` may be null, and outlives the campaign.
   FuzzCampaign(sim::FuzzWishes wishes, bool fail_fast,
-               std::shared_ptr<const sim::GuestPrograms> programs)
-      : wishes_(std::move(wishes)), fail_fast_(fail_fast), programs_(std::move(programs)) {}
+               std::shared_ptr<const sim::GuestPrograms> programs, const BaseProgram* base)
+      : wishes_(std::move(wishes)),
+        fail_fast_(fail_fast),
+        programs_(std::move(programs)),
+        base_(base) {}
 
   // Returns the number of seeds in a generation. A run of real programs takes seconds.
   uint64_t generation() const { return programs_ == nullptr ? 256 : 32; }
@@ -55,15 +61,19 @@ class FuzzCampaign {
 
  private:
   class Generation;
+  struct Trial;
 
   sim::Scenario Invent(uint64_t seed) const;
-  // `drawn` still has what the programs do not support.
-  void Take(const sim::Scenario& drawn, const sim::Coverage& coverage, const sim::RunReport& report,
-            size_t jobs);
+  // Returns false if a run of the base could not be completed.
+  bool ReplayOnBase(std::span<BaseProgram::Case* const> cases, uint64_t seeds, size_t jobs);
+  // Returns the symptom that makes the run a finding, if any, and counts the others in *block.
+  std::optional<sim::Symptom> Judge(Trial* trial, size_t jobs, FuzzBlock* block);
+  void Take(Trial* trial, size_t jobs);
 
   sim::FuzzWishes wishes_;
   bool fail_fast_;
   std::shared_ptr<const sim::GuestPrograms> programs_;
+  const BaseProgram* base_;
   FuzzBlock found_;
   std::vector<Finding> new_findings_;
   std::string error_;

@@ -38,6 +38,8 @@ Json PlanJson(const FuzzPlan& plan) {
   if (plan.wishes.errors_only) json["errors"] = true;
   if (!plan.wishes.against.empty()) json["against"] = plan.wishes.against;
   if (!plan.programs.empty()) json.update({{"programs", plan.programs}, {"binary", plan.binary}});
+  if (!plan.config_path.empty()) json["config"] = plan.config_path;
+  if (!plan.base.empty()) json.update({{"base", plan.base}, {"base_binary", plan.base_binary}});
   if (plan.HasEnd()) json["last_seed"] = plan.last_seed;
   return json;
 }
@@ -61,6 +63,9 @@ bool ReadPlan(const Json& json, FuzzPlan* plan) {
   ReadField(json, "against", &plan->wishes.against);
   ReadField(json, "programs", &plan->programs);
   ReadField(json, "binary", &plan->binary);
+  ReadField(json, "config", &plan->config_path);
+  ReadField(json, "base", &plan->base);
+  ReadField(json, "base_binary", &plan->base_binary);
   ReadField(json, "last_seed", &plan->last_seed);
   return ReadField(json, "rules", &plan->wishes.rules) &&
          ReadField(json, "beyond", &plan->wishes.beyond) &&
@@ -157,6 +162,13 @@ bool ReadFindings(const Json& json, FuzzBlock* block) {
   return true;
 }
 
+void ReadCounts(const Json& json, const char* key, std::map<std::string, uint64_t>* counts) {
+  const auto found = json.find(key);
+  if (found == json.end() || !found->is_object()) return;
+  for (const auto& item : found->items())
+    ReadField(*found, item.key().c_str(), &(*counts)[item.key()]);
+}
+
 bool ReadBlock(const Json& json, FuzzBlock* block) {
   std::string points;
   const auto classes = json.find("class_runs");
@@ -167,11 +179,10 @@ bool ReadBlock(const Json& json, FuzzBlock* block) {
   }
   ReadField(json, "both_failed", &block->both_failed);
   ReadRarePaths(json, block);
-  if (const auto judged = json.find("judged"); judged != json.end() && judged->is_object()) {
-    ReadField(json, "counted_runs", &block->counted_runs);
-    for (const auto& item : judged->items())
-      ReadField(*judged, item.key().c_str(), &block->judged[item.key()]);
-  }
+  ReadField(json, "counted_runs", &block->counted_runs);
+  ReadCounts(json, "judged", &block->judged);
+  ReadCounts(json, "known_bugs", &block->known_bugs);
+  ReadCounts(json, "inherited", &block->inherited);
   return ReadField(json, "runs", &block->runs) &&
          ReadField(json, "virtual_us", &block->virtual_us) &&
          ReadField(json, "kept", &block->kept) && ReadField(json, "points", &points) &&
@@ -218,6 +229,8 @@ std::string WriteFuzzLine(const FuzzLine& line) {
                {"points", PointsText(line.block.points)}});
   if (!line.plan.wishes.against.empty()) json["both_failed"] = line.block.both_failed;
   if (line.block.rare_paths.any()) json["rare_paths"] = RarePathsJson(line.block);
+  if (!line.block.known_bugs.empty()) json["known_bugs"] = line.block.known_bugs;
+  if (!line.block.inherited.empty()) json["inherited"] = line.block.inherited;
   if (line.block.counted_runs > 0) {
     json["judged"] = line.block.judged;
     json["counted_runs"] = line.block.counted_runs;
@@ -252,11 +265,11 @@ absl::StatusOr<FuzzFile> ReadFuzzText(std::string_view text, const std::string& 
 std::string Difference(const FuzzPlan& plan, const FuzzPlan& expected) {
   const Json ours = PlanJson(plan);
   const Json theirs = PlanJson(expected);
-  for (const char* key :
-       {"programs", "rules", "bugs", "beyond", "data", "sync", "protocol", "against", "fail_fast",
-        "min_nodes", "max_nodes", "block_seeds", "first_seed", "last_seed"}) {
+  for (const char* key : {"programs", "base", "rules", "bugs", "beyond", "data", "sync", "protocol",
+                          "procedures", "errors", "against", "fail_fast", "min_nodes", "max_nodes",
+                          "block_seeds", "first_seed", "last_seed"}) {
     Json absent = std::string_view(key) == "last_seed" ? "open" : "none";
-    if (std::string_view(key) == "protocol") absent = false;
+    if (ours.value(key, theirs.value(key, absent)).is_boolean()) absent = false;
     const Json a = ours.value(key, absent);
     const Json b = theirs.value(key, absent);
     if (a != b) return std::string(key) + " " + a.dump() + ", not " + b.dump();

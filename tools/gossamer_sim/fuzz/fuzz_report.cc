@@ -66,6 +66,12 @@ void PrintIdleCheckers(const FuzzPlan& plan, const FuzzBlock& found) {
               sim::WrapItems("Checkers that cannot judge a binary:", unable, ",", 0).c_str());
 }
 
+void PrintRunCounts(const char* head, const std::map<std::string, uint64_t>& counts) {
+  if (!counts.empty()) std::printf("\n%s\n", head);
+  for (const auto& [name, runs] : counts)
+    std::printf("  %s, in %s\n", name.c_str(), sim::Plural(runs, "run").c_str());
+}
+
 }  // namespace
 
 std::string WriteFinding(const std::string& directory, const Finding& finding) {
@@ -81,14 +87,15 @@ std::string WriteFinding(const std::string& directory, const Finding& finding) {
 }
 
 std::string ShrinkCommandFor(const FuzzPlan& plan, const std::string& path) {
-  const std::string& against = plan.wishes.against;
+  const std::string& against = plan.base.empty() ? plan.wishes.against : plan.base_binary;
   if (against == kAgainstModel) {
     return "gossamer-sim compare " + sim::ShellWord(path) + " --binary model " +
            sim::ShellWord(plan.binary);
   }
   return "gossamer-sim shrink " + sim::ShellWord(path) +
          (against.empty() ? "" : " --against " + sim::ShellWord(against)) +
-         (plan.binary.empty() ? "" : " --binary " + sim::ShellWord(plan.binary));
+         (plan.binary.empty() ? "" : " --binary " + sim::ShellWord(plan.binary)) +
+         (plan.config_path.empty() ? "" : " --config-file " + sim::ShellWord(plan.config_path));
 }
 
 ExitCode PrintFuzzReport(const FuzzPlan& plan, const FuzzBlock& found, const std::string& directory,
@@ -101,6 +108,10 @@ ExitCode PrintFuzzReport(const FuzzPlan& plan, const FuzzBlock& found, const std
     if (plan.programs.empty()) PrintUnreachedPaths(found);
   }
   PrintIdleCheckers(plan, found);
+  PrintRunCounts("Known bugs, which are no findings (see evidence/bugs.md in the manual):",
+                 found.known_bugs);
+  PrintRunCounts("Violated by the base too (fuzz it without --against to get the scenarios):",
+                 found.inherited);
   std::vector<const Finding*> findings;
   for (const auto& [kind, finding] : found.findings) findings.push_back(&finding);
   std::stable_sort(findings.begin(), findings.end(), [](const Finding* a, const Finding* b) {
@@ -116,6 +127,9 @@ ExitCode PrintFuzzReport(const FuzzPlan& plan, const FuzzBlock& found, const std
                 static_cast<unsigned long long>(finding->runs_before),
                 static_cast<unsigned long long>(finding->seed));
     if (finding->damage) std::printf("  at worst, %s\n", sim::WordsOf(finding->damage).clause);
+    const auto page = std::filesystem::path(path).replace_extension() / "README.md";
+    if (std::error_code error; !path.empty() && std::filesystem::exists(page, error))
+      std::printf("  its story, stacks and logs: %s\n", page.c_str());
     if (!path.empty()) std::printf("  %s\n", ShrinkCommandFor(plan, path).c_str());
   }
   const std::string& against = plan.wishes.against;
@@ -131,7 +145,8 @@ ExitCode PrintFuzzReport(const FuzzPlan& plan, const FuzzBlock& found, const std
                 static_cast<unsigned long long>(differing), against.c_str(),
                 static_cast<unsigned long long>(found.both_failed));
   } else if (findings.empty() && complete) {
-    std::printf("\nNothing broke.\n");
+    const bool clean = found.known_bugs.empty() && found.inherited.empty();
+    std::printf("\n%s\n", clean ? "Nothing broke." : "Nothing new broke.");
   }
   if (!complete) std::printf("\nThe campaign is incomplete.\n");
   return code;

@@ -207,7 +207,6 @@ class Pool {
   }
 
   RunOutcome RunPrograms(size_t index, RunRequest request) {
-    constexpr uint64_t kRepeatedEvery = 50;
     RepeatCheck check;
     request.options.digest = true;
     request.options.sink = &check;
@@ -363,8 +362,9 @@ RunRequest SearchRequest(const sim::Scenario& scenario,
   request.scenario = &scenario;
   request.options.seed = scenario.seed;
   request.generated = true;
-  // Clients judge their writes only at the end.
-  if (programs != nullptr && !scenario.workload) request.early_end = EarlyEnd::kWhenDecided;
+  // A run with mixed clients ends soon after its last item anyway.
+  if (programs != nullptr && !(scenario.workload && scenario.workload->mixed))
+    request.early_end = scenario.workload ? EarlyEnd::kWhenSettled : EarlyEnd::kWhenDecided;
   request.options.programs = std::move(programs);
   return request;
 }

@@ -32,6 +32,8 @@ enum class EarlyEnd : uint8_t {
   kWhenDecided,    // the same, or sim::HasSafetySymptom
 };
 
+inline constexpr uint64_t kRepeatedEvery = 50;
+
 struct RunRequest {
   const sim::Scenario* scenario = nullptr;  // must outlive the run
   sim::RunOptions options;
@@ -41,7 +43,8 @@ struct RunRequest {
   // Threads within the run; 0: as many as pay. Extras may look at any node, so with them there is
   // one.
   size_t threads = 1;
-  // With real programs, every finding and one seed in 50 are run twice. A difference is an error.
+  // With real programs, every finding and one seed in kRepeatedEvery are run twice. A difference is
+  // an error.
   bool checks_repeatability = true;
   bool generated = false;  // no file has the scenario
 };

@@ -18,6 +18,10 @@ std::optional<std::string> ReadAll(const std::string& path) {
   return ReadWholeFile(path, kMaxScenarioBytes);
 }
 
+sim::SettingsOf SettingsFor(const sim::GuestPrograms* programs) {
+  return programs == nullptr ? sim::SettingsOf::kModel : sim::SettingsOf::kBinary;
+}
+
 }  // namespace
 
 std::optional<std::string> ReadWholeFile(const std::string& path, size_t most_bytes) {
@@ -46,23 +50,32 @@ std::optional<std::string> ReadWholeFile(const std::string& path, size_t most_by
 
 std::optional<sim::Scenario> ParseScenario(const std::string& text, const std::string& path,
                                            std::vector<sim::Diagnostic>* diagnostics,
-                                           const std::string& cell) {
-  return sim::LoadScenario(text, path, diagnostics, ReadAll, cell);
+                                           const std::string& cell,
+                                           const sim::GuestPrograms* programs) {
+  auto scenario = sim::LoadScenario(text, path, diagnostics, ReadAll, cell, SettingsFor(programs));
+  if (scenario && programs != nullptr) programs->ApplyConfig(/*overrides=*/false, &*scenario);
+  return scenario;
 }
 
 std::optional<sim::Study> ParseStudy(const std::string& text, const std::string& path,
-                                     std::vector<sim::Diagnostic>* diagnostics) {
-  return sim::LoadStudy(text, path, diagnostics, ReadAll);
+                                     std::vector<sim::Diagnostic>* diagnostics,
+                                     const sim::GuestPrograms* programs) {
+  auto study = sim::LoadStudy(text, path, diagnostics, ReadAll, SettingsFor(programs));
+  if (!study || programs == nullptr) return study;
+  for (sim::StudyCell& cell : study->cells)
+    programs->ApplyConfig(/*overrides=*/false, &cell.scenario);
+  return study;
 }
 
-std::optional<ScenarioFile> ReadScenarioFile(const std::string& path, const std::string& cell) {
+std::optional<ScenarioFile> ReadScenarioFile(const std::string& path, const std::string& cell,
+                                             const sim::GuestPrograms* programs) {
   std::optional<std::string> text = ReadAll(path);
   if (!text) return std::nullopt;
   ScenarioFile file;
   file.path = path;
   file.text = *std::move(text);
   file.hash = absl::StrFormat("%016x", HashText(file.text));
-  file.scenario = ParseScenario(file.text, path, &file.diagnostics, cell);
+  file.scenario = ParseScenario(file.text, path, &file.diagnostics, cell, programs);
   return file;
 }
 
@@ -74,7 +87,9 @@ bool CheckPrograms(const sim::GuestPrograms* programs, const ScenarioFile& file,
                    sim::Scenario scenario, bool color) {
   sim::DiagnosticSink sink(file.text, file.path);
   const std::string used = programs == nullptr ? "the model" : programs->Text();
-  if (file.text.starts_with(kProgramsComment) && file.text.find(used) != kProgramsComment.size()) {
+  if (file.text.starts_with(kProgramsComment) &&
+      file.text.substr(0, file.text.find_first_of("\r\n")).substr(kProgramsComment.size()) !=
+          used) {
     sink.Add(sim::Severity::kWarning, {1, 1}, 1, "this run uses " + used + " instead",
              "a seed gives the same run only with the same binary; try many with --seeds");
   }
@@ -101,10 +116,11 @@ bool CheckPrograms(const sim::GuestPrograms* programs, const ScenarioFile& file,
 }
 
 ExitCode ReadScenarioFiles(const std::vector<std::string>& paths, bool color,
-                           std::vector<ScenarioFile>* out, const std::string& cell) {
+                           std::vector<ScenarioFile>* out, const std::string& cell,
+                           const sim::GuestPrograms* programs) {
   ExitCode code = ExitCode::kPass;
   for (const std::string& path : paths) {
-    std::optional<ScenarioFile> file = ReadScenarioFile(path, cell);
+    std::optional<ScenarioFile> file = ReadScenarioFile(path, cell, programs);
     if (!file) {
       code = Worse(code, ExitCode::kEnvironment);
       continue;

@@ -31,17 +31,21 @@ inline constexpr size_t kMaxScenarioBytes = size_t{64} << 20;
 inline constexpr size_t kMaxInputLogBytes = size_t{2} << 30;
 
 // Returns the scenario in `text`, which stands at `path`, with the files that it names. `cell` is
-// as LoadScenario takes it.
+// as LoadScenario takes it. With `programs`, it may have their settings, and gets those of their
+// configuration file.
 std::optional<sim::Scenario> ParseScenario(const std::string& text, const std::string& path,
                                            std::vector<sim::Diagnostic>* diagnostics,
-                                           const std::string& cell = "");
+                                           const std::string& cell = "",
+                                           const sim::GuestPrograms* programs = nullptr);
 // Returns the study in it.
 std::optional<sim::Study> ParseStudy(const std::string& text, const std::string& path,
-                                     std::vector<sim::Diagnostic>* diagnostics);
+                                     std::vector<sim::Diagnostic>* diagnostics,
+                                     const sim::GuestPrograms* programs = nullptr);
 
 // Reads `path` ("-": standard input). Returns nothing, with a line on stderr, when it cannot be
 // read.
-std::optional<ScenarioFile> ReadScenarioFile(const std::string& path, const std::string& cell = "");
+std::optional<ScenarioFile> ReadScenarioFile(const std::string& path, const std::string& cell = "",
+                                             const sim::GuestPrograms* programs = nullptr);
 
 // Returns the comment with which a finding records its programs, or nothing if they are null.
 std::string ProgramsComment(const sim::GuestPrograms* programs);
@@ -53,7 +57,8 @@ bool CheckPrograms(const sim::GuestPrograms* programs, const ScenarioFile& file,
 // Reads all files and prints their diagnostics to stderr. Returns kPass when every one is a
 // scenario; *out then holds all of them.
 ExitCode ReadScenarioFiles(const std::vector<std::string>& paths, bool color,
-                           std::vector<ScenarioFile>* out, const std::string& cell = "");
+                           std::vector<ScenarioFile>* out, const std::string& cell = "",
+                           const sim::GuestPrograms* programs = nullptr);
 
 }  // namespace gossamer::tool
 

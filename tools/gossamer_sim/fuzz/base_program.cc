@@ -1,0 +1,81 @@
+#include "tools/gossamer_sim/fuzz/base_program.h"
+
+#include <algorithm>
+#include <deque>
+#include <utility>
+
+namespace gossamer::tool {
+namespace {
+
+// Hands each outcome to its case, and starts no run for a case that is decided.
+class ReplayListener : public RunListener {
+ public:
+  explicit ReplayListener(std::vector<BaseProgram::Case*> cases) : cases_(std::move(cases)) {}
+
+  bool Wanted(size_t index) override { return !failed_ && !cases_[index]->symptoms.empty(); }
+  void OnDone(size_t index, RunOutcome* outcome) override {
+    failed_ = failed_ || outcome->report == nullptr;
+    if (outcome->report == nullptr) return;
+    BaseProgram::Case& one = *cases_[index];
+    for (const sim::Symptom& shown : sim::SymptomsOf(*outcome->report)) {
+      const auto same = std::ranges::find(one.symptoms, shown.Kind(), &sim::Symptom::Kind);
+      if (same == one.symptoms.end()) continue;
+      one.inherited.push_back(*same);
+      one.symptoms.erase(same);
+    }
+    outcome->report = nullptr;
+  }
+
+ private:
+  const std::vector<BaseProgram::Case*> cases_;  // by run
+  bool failed_ = false;
+};
+
+}  // namespace
+
+RunRequest AllSymptomsRequest(const sim::Scenario& scenario,
+                              std::shared_ptr<const sim::GuestPrograms> programs) {
+  RunRequest request = SearchRequest(scenario, std::move(programs));
+  if (request.early_end == EarlyEnd::kWhenDecided) request.early_end = EarlyEnd::kWhenSettled;
+  request.checks_repeatability = false;
+  return request;
+}
+
+BaseProgram::BaseProgram(std::shared_ptr<const sim::GuestPrograms> base,
+                         const sim::GuestPrograms& branch)
+    : base_(std::move(base)), new_values_(branch.DiscoverSettings()) {
+  for (const auto& [name, values] : base_->DiscoverSettings()) {
+    for (const std::string& value : values) std::erase(new_values_[name], value);
+  }
+}
+
+sim::Scenario BaseProgram::Adapted(sim::Scenario scenario) const {
+  const auto is_new = [this](const auto& setting) {
+    return new_values_.contains(setting.first) &&
+           std::ranges::count(new_values_.at(setting.first), setting.second) > 0;
+  };
+  std::erase_if(scenario.config, is_new);
+  if (scenario.workload) std::erase_if(scenario.workload->server, is_new);
+  base_->RemoveUnsupported(&scenario);
+  return scenario;
+}
+
+RunOutcome BaseProgram::Replay(std::span<Case* const> cases, uint64_t seeds, size_t jobs) const {
+  std::deque<sim::Scenario> scenarios;
+  std::vector<RunRequest> requests;
+  std::vector<Case*> owners;
+  for (Case* one : cases) {
+    const sim::Scenario& scenario = scenarios.emplace_back(Adapted(*one->scenario));
+    for (; one->tried_seeds < seeds; ++one->tried_seeds) {
+      requests.emplace_back(AllSymptomsRequest(scenario, base_)).options.seed += one->tried_seeds;
+      owners.push_back(one);
+    }
+  }
+  ReplayListener listener(std::move(owners));
+  for (RunOutcome& outcome : RunAll(requests, jobs, nullptr, &listener)) {
+    if (!outcome.error.empty()) return {nullptr, outcome.code, "--against: " + outcome.error};
+  }
+  return {nullptr, Interrupted() ? ExitCode::kInterrupted : ExitCode::kPass, {}};
+}
+
+}  // namespace gossamer::tool
