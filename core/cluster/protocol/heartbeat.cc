@@ -219,10 +219,6 @@ void HandleHeartbeat(Turn& t, LinkId link, const LinkPeer& peer, NodeKey sender,
   }
   EndMeet(s, sender);
   if (!CheckIdentity(t, link, message)) return;
-  // DEVIATION: the releases ignore the gossip that completes a handshake. A new node then depends on
-  // its only peer, and stays alone if that one restarts at another address.
-  const bool first_peer = !sender.valid() && s.peers.size() == 2 && s.peers.Contains(header.sender);
-  if (first_peer && s.rules.late_shard_joins) ApplyGossip(t, header.sender, heartbeat);
   if (!sender.valid() || s.peers.Has(sender, flag::kHandshake)) return;
   CopyNoFailover(t, sender, header);
   if (message.type == MessageType::kPing) UpdateAddress(t, link, peer, sender, header);

@@ -5,6 +5,7 @@
 #include <variant>
 
 #include "core/cluster/protocol/failure_detector.h"
+#include "core/cluster/protocol/gossip.h"
 #include "core/cluster/protocol/heartbeat.h"
 #include "core/cluster/protocol/links.h"
 #include "core/cluster/protocol/membership.h"
@@ -107,7 +108,12 @@ bool CheckIdentity(Turn& t, LinkId link, const Message& message) {
   if (s.peers.Has(node, flag::kHandshake)) {
     if (!s.tables->pool.names().valid_name(claimed)) return false;
     const NodeKey final_key = FinishHandshake(t, node, claimed, message.header);
-    if (final_key.valid() && message.type == MessageType::kPong) HandleAnswer(t, final_key);
+    if (!final_key.valid() || message.type != MessageType::kPong) return false;
+    HandleAnswer(t, final_key);
+    // DEVIATION: the releases ignore this gossip. A new node then depends on its only peer, and
+    // stays alone if that one restarts at another address.
+    if (s.rules.late_shard_joins && s.peers.size() == 2)
+      ApplyGossip(t, final_key, std::get<Heartbeat>(message.body));
     return false;
   }
   if (claimed == node) return true;
