@@ -199,6 +199,7 @@ bool Machine::Attempt(Thread* thread) {
   const Result result = Execute(thread);
   if (!result) return false;
   has_run_ = true;
+  if (channel.number != kIdlePoll) kernel_.last_activity = ++kernel_.tickets;
   const Now now = last_clocks_ = kernel_.environment.servers().NowOf(options_.node);
   channel.result = *result;
   channel.monotonic_ns = (now.mono + Kernel::kUptime).us * 1000;

@@ -99,6 +99,12 @@ Result Futex(Call& call) {
   return call.Unsupported(absl::StrCat("with operation ", operation));
 }
 
+// Work can come only from another thread, but this one may be waiting for the clock after all.
+Result AwaitActivity(Call& call) {
+  if (call.thread.wait && call.thread.wait->ticket < call.kernel.last_activity) return 0;
+  return call.BlockUntil(call.kernel.now() + Millis(20));
+}
+
 // The shim creates the real thread or process.
 Result Clone(Call& call) {
   const bool is_thread = (call.Word(0) & CLONE_THREAD) != 0;
@@ -186,6 +192,7 @@ constexpr SystemCall kProcessCalls[] = {
     {kHello, "start", Always<0>},
     {kClockLoop, "clock loop", [](Call& c) { return c.BlockUntil(c.kernel.now() + Millis(1)); }},
     {kBusyWait, "busy wait", [](Call& c) { return c.BlockUntil(c.kernel.now() + Micros(200)); }},
+    {kIdlePoll, "idle poll", AwaitActivity},
     {kSignalsUnblocked, "rt_sigprocmask", Always<0>},
     {kCloneFailed, "clone", OnCloneFailed},
     {SYS_nanosleep, "nanosleep", SleepFor},

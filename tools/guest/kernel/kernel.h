@@ -59,7 +59,7 @@ struct Thread {
   // Says whether it has only paused a loop, to let other threads run.
   bool yields() const {
     return channel->number == SYS_sched_yield || channel->number == kBusyWait ||
-           channel->number == kClockLoop;
+           channel->number == kIdlePoll || channel->number == kClockLoop;
   }
   bool Blocks(int signal) const { return (channel->blocked_signals & BitOf(signal)) != 0; }
 
@@ -127,6 +127,7 @@ class Kernel {
   std::list<Process> processes;               // the first one is the machine's program
   std::list<Thread> threads;
   uint64_t tickets = 0;
+  uint64_t last_activity = 0;  // a ticket from the last call other than kIdlePoll
   uint64_t reboots = 0;
   bool last_write_fit = false;  // so a disk that is full now has become so within this write
 

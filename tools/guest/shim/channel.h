@@ -28,6 +28,7 @@ inline constexpr int64_t kClockLoop = 1001;    // the thread reads the clock unt
 inline constexpr int64_t kCloneFailed = 1002;  // the host has no room for a thread; errno
 inline constexpr int64_t kSignalsUnblocked = 1003;
 inline constexpr int64_t kBusyWait = 1004;  // the thread polls memory that another one writes
+inline constexpr int64_t kIdlePoll = 1005;  // a worker polls for work, and has found none
 
 constexpr uint64_t BitOf(int signal) { return uint64_t{1} << (signal - 1); }
 

@@ -86,8 +86,9 @@ namespace {
 constexpr int64_t kNanosPerSecond = 1'000'000'000;
 // Code takes no virtual time, so a loop that waits for the clock has to sleep at some point.
 constexpr uint32_t kClockReadsPerInstant = 5000;
-// A worker thread that has done so once is polling for work, and sleeps sooner from then on.
-constexpr uint32_t kClockReadsPerPoll = 100;
+// A worker thread that does so is polling for work, and the main thread will poll for its results.
+// From then on, the threads of the process take turns sooner.
+constexpr uint32_t kClockReadsPerPoll = 50;
 constexpr uint64_t kRestorerFlag = 0x04000000;  // SA_RESTORER
 
 // The shim writes a backtrace for these, and then calls the guest's handler.
@@ -112,11 +113,11 @@ struct Action {
 Channel* channels;
 Batch* batch;
 int32_t simulator_pid;
+int32_t polling_pid = -1;  // of this process once its threads poll; a child process has another
 Action guest_crash_actions[SIGSEGV + 1];  // by signal
 uint64_t ignored_signals = kIgnoredByDefault;
 [[gnu::tls_model("initial-exec")]] thread_local Channel* own;
 [[gnu::tls_model("initial-exec")]] thread_local SpinCheck spin_check;
-[[gnu::tls_model("initial-exec")]] thread_local bool polls_clock;
 [[gnu::tls_model("initial-exec")]] thread_local uint32_t reads_since_request;
 
 // ---- The simulator ----
@@ -211,16 +212,19 @@ int64_t Ask(const Request& request) {
 
 // ---- Clocks ----
 
-int64_t ReadClockNs(clockid_t clock) {
-  if (polls_clock) {
-    if (++reads_since_request > kClockReadsPerPoll) Ask({kBusyWait});
+void PauseClockLoop() {
+  const bool is_worker = own->host_tid != own->host_pid;
+  ++reads_since_request;
+  if (polling_pid == own->pid) {
+    if (reads_since_request > kClockReadsPerPoll) Ask({is_worker ? kIdlePoll : kBusyWait});
   } else if (++own->clock_reads > kClockReadsPerInstant) {
-    polls_clock =
-        own->host_tid != own->host_pid && reads_since_request >= kClockReadsPerInstant / 2;
-    Ask({polls_clock ? kBusyWait : kClockLoop});
-  } else {
-    ++reads_since_request;
+    if (is_worker && reads_since_request >= kClockReadsPerInstant / 2) polling_pid = own->pid;
+    Ask({kClockLoop});
   }
+}
+
+int64_t ReadClockNs(clockid_t clock) {
+  PauseClockLoop();
   if (clock == CLOCK_REALTIME || clock == CLOCK_REALTIME_COARSE) return own->wall_ns;
   const bool cpu_time =
       clock < 0 || clock == CLOCK_PROCESS_CPUTIME_ID || clock == CLOCK_THREAD_CPUTIME_ID;
