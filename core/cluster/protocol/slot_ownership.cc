@@ -229,6 +229,17 @@ void FollowInMyShard(Turn& t, NodeKey owner) {
   t.Todo(todo::kSaveFsync | todo::kUpdateState | todo::kBroadcastPong);
 }
 
+// A replica that has missed the first slots of its shard takes over without any, in a higher epoch.
+// Their owner can prevail later, by a new epoch or by the term, while its claim stays the same.
+void YieldToOwner(Turn& t, NodeKey sender, const Header& header) {
+  const State& s = t.s;
+  if (s.i_am_replica() || s.i_am_voting() || !s.rules.leases) return;
+  const bool by_term = header.HasStatus(status_bit::kHoldsTerm) && !s.holds_sync_term();
+  if (by_term && s.peers.IsVoting(sender) && s.SameShard(sender, s.myself))
+    return FollowInMyShard(t, sender);
+  FollowOwnerOfMyShard(t, sender);
+}
+
 // Follows a sender that took all slots of this node or its primary, where the rules say so.
 void FollowNewOwner(Turn& t, NodeKey sender, Epoch epoch, const SlotSetRef& claimed,
                     NodeKey current, const ClaimResult& result) {
@@ -407,7 +418,10 @@ void ApplyClaimedSlots(Turn& t, NodeKey sender, const Header& header, bool was_r
   // The sender may claim again what it gave up. DEVIATION: in the releases such a slot stays free
   // for anybody who claims it.
   if (same && s.rules.claims_renew) s.slots.RenewClaims(header.slots->set());
-  if (same && !was_replica) return NoteEmptyClaim(s, sender, header.config_epoch);
+  if (same && !was_replica) {
+    YieldToOwner(t, sender, header);
+    return NoteEmptyClaim(s, sender, header.config_epoch);
+  }
   ApplyClaim(t, sender, header.config_epoch, header.slots,
              {.holds_term = header.HasStatus(status_bit::kHoldsTerm),
               .succeeds_me = was_replica && SucceedsMeInMyEpoch(s, sender, header.config_epoch)});
