@@ -118,7 +118,7 @@ class ClusterDraw {
       set("repl-ping-replica-period", "1");
     }
     if (rng_.Chance(1, 4)) return;
-    const auto one_in = OneOf<uint64_t>(&rng_, {3, 8});
+    const auto one_in = OneOf<uint64_t>(&rng_, {2, 6});
     for (const auto& [name, values] : wishes_.settings) {
       // Numbers are many, and seldom select other code.
       const bool is_number = gossamer::ParseInteger(values.front()).has_value();

@@ -49,6 +49,11 @@ ClassSet DrawClasses(uint64_t seed, const FuzzWishes& wishes) {
                               ClassOf(FaultKind::kPartition), ClassOf(ActionKind::kFailover)}) {
     if (rng.Chance(1, 3)) on.set(common);
   }
+  // Real programs cannot run these.
+  for (const FaultKind kind :
+       {FaultKind::kSlow, FaultKind::kStall, FaultKind::kDuplicate, FaultKind::kCorrupt}) {
+    if (wishes.for_programs) on.reset(ClassOf(kind));
+  }
   if (!wishes.against.empty()) on.set(ClassOf(Feature::kLastingDamage));
   on.set(ClassOf(Feature::kProcedures), DrawsProcedures(seed, wishes));
   // Valkey and Redis exit at many errors by design.

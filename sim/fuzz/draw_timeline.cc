@@ -22,10 +22,13 @@ namespace {
 const Operation* FindOperation(std::span<const Operation> table, const ClassSet& on,
                                TimelineBuilder* b) {
   const uint32_t met = PreconditionsMet(b);
+  // A campaign of real programs has only hundreds of runs, and would miss the rare operations.
+  const uint32_t most = b->for_programs() && b->Chance(1, 2) ? 1 : UINT32_MAX;
   std::vector<uint32_t> weights;
   for (const Operation& row : table) {
     const bool possible = on.test(row.kind) && (row.preconditions & ~met) == 0;
-    weights.push_back(possible ? row.weights[static_cast<size_t>(b->profile())] : 0);
+    weights.push_back(possible ? std::min(row.weights[static_cast<size_t>(b->profile())], most)
+                               : 0);
   }
   return std::ranges::max(weights) == 0 ? nullptr : &table[b->rng().Weighted(weights)];
 }
@@ -144,6 +147,13 @@ void FreezeSomeFaults(TimelineBuilder* b) {
     const bool in_force = EndOf(item, b->scenario()) >= b->now();
     if (MayLast(item) && in_force && b->Chance(1, 2)) MakeLasting(&item);
   }
+}
+
+// No checker looks into the files of a real program, so only a restart shows what they hold.
+void RestartAtEnd(TimelineBuilder* b) {
+  for (const TimelineItem& item : b->scenario().timeline)
+    b->MoveTo(std::max(b->now(), EndOf(item, b->scenario()) + b->timeout() + Seconds(3)));
+  b->AddFault(FaultKind::kShutdown, {}).length = Millis(500);
 }
 
 void Finish(Scenario* s) {
@@ -336,6 +346,8 @@ void TimelineDraw::Fill() {
     if (!on_.test(ClassOf(kind)) || (kind == FaultKind::kSyscallError && !for_programs_)) continue;
     for (auto left = b.Pick<int>({1, 1, 2}); left > 0; --left) AddErrors(kind, &b);
   }
+  const bool persists = has_keys && s_.workload->persistence != WorkloadSpec::Persistence::kNone;
+  if (for_programs_ && persists && b.Chance(1, 2)) RestartAtEnd(&b);
   Finish(&s_);
 }
 

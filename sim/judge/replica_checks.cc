@@ -6,6 +6,23 @@
 #include "absl/strings/str_cat.h"
 
 namespace gossamer::sim::judge {
+namespace {
+
+// Nodes that have moved find each other through those that have not.
+bool MayHaveLostAddresses(const RunLog& log) {
+  using enum LogEntry::Kind;
+  if (log.Count({kNewAddress, kReusedAddress}, kNoNode, {}, kNever) <= 1) return false;
+  size_t unmoved = 0;
+  for (uint32_t node = 0; node < log.status().size(); ++node) {
+    const auto moved = [node](const LogEntry& one) {
+      return one.kind == kNewAddress && one.node == node;
+    };
+    if (log.status()[node].running && std::ranges::none_of(log.changes(), moved)) ++unmoved;
+  }
+  return unmoved * 2 <= log.status().size() || log.Count({kReusedAddress}, kNoNode, {}, kNever) > 0;
+}
+
+}  // namespace
 
 void ReplicaChecks::Compare(Instant at, std::span<const Sample> samples) {
   now_ = at;
@@ -55,7 +72,6 @@ bool ReplicaChecks::Lags(uint32_t node) const {
 }
 
 std::string_view ReplicaChecks::WhyCannotSync(uint32_t replica) const {
-  using enum LogEntry::Kind;
   using enum Hazard;
   const uint32_t primary = log_.status()[replica].primary;
   if (primary == kNoNode || !log_.status()[primary].running || waiting_.contains(primary))
@@ -65,8 +81,7 @@ std::string_view ReplicaChecks::WhyCannotSync(uint32_t replica) const {
     return "fault cannot be healed";
   if (log_.LostMember(log_.status()[primary].shard) || log_.LostMember(log_.ShardAt(primary, {})))
     return "node replaced";
-  if (log_.Count({kNewAddress, kReusedAddress}, kNoNode, {}, kNever) > 1)
-    return "nodes may have lost each other's addresses";
+  if (MayHaveLostAddresses(log_)) return "nodes may have lost each other's addresses";
   return hazards_.ForNode({kReset, kPrimaryForgotten, kCorruptMessage}, HazardLog::kAnyNode, {},
                           kNever);
 }

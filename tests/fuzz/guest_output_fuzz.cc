@@ -1,6 +1,8 @@
 // What a real program writes: its log, and a sequence of views or slot maps that '|' separates.
+// The same bytes also serve as its configuration file and its reply to CONFIG SET.
 #include <cstddef>
 #include <cstdint>
+#include <string>
 #include <string_view>
 #include <vector>
 
@@ -10,7 +12,9 @@
 #include "sim/clients/history.h"
 #include "sim/clients/map_replies.h"
 #include "tools/guest_cluster/mirror.h"
+#include "tools/real_server/config_file.h"
 #include "tools/real_server/crash_log.h"
+#include "tools/real_server/directives.h"
 #include "tools/real_server/log_events.h"
 
 extern "C" int LLVMFuzzerTestOneInput(const uint8_t* data, size_t size) {
@@ -22,6 +26,14 @@ extern "C" int LLVMFuzzerTestOneInput(const uint8_t* data, size_t size) {
     gossamer::real::EventInLog(line);
   }
   for (const char c : log.Text(/*wait_status=*/256)) GOSSAMER_CHECK(c >= ' ' && c <= '~');
+
+  if (const auto lines = gossamer::real::ParseConfigLines(text, "valkey.conf"); lines.ok()) {
+    for (const gossamer::real::ConfigLine& line : *lines) {
+      const std::string written = gossamer::real::TextOf(line);
+      GOSSAMER_CHECK(written.find('\n') + 1 == written.size());
+    }
+  }
+  gossamer::real::OtherValues(text.substr(0, text.find(' ')), text);
 
   gossamer::HostTables tables;
   gossamer::ClusterNode node({}, {}, &tables);

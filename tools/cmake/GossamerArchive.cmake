@@ -19,7 +19,7 @@ install(PROGRAMS tools/gossamer_server/backup.py RENAME gossamer-backup DESTINAT
 
 gossamer_install_manual(. ${into_archive})
 install(DIRECTORY scenarios DESTINATION . ${into_archive})
-install(DIRECTORY tools/schema tools/wireshark tools/many_machines tools/kubernetes DESTINATION tools
+install(DIRECTORY tools/schema tools/wireshark tools/many_machines tools/github_actions tools/kubernetes DESTINATION tools
   USE_SOURCE_PERMISSIONS ${into_archive})
 install(DIRECTORY third_party tools DESTINATION . ${into_archive}
   FILES_MATCHING REGEX "/LICENSE$|/package/(server\\.conf|.*\\.service)$" PATTERN node_modules EXCLUDE)

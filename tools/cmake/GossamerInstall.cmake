@@ -34,6 +34,7 @@ install(DIRECTORY "${PROJECT_SOURCE_DIR}/tools/wireshark" DESTINATION "${data}" 
   FILES_MATCHING PATTERN "*.lua")
 install(DIRECTORY "${PROJECT_SOURCE_DIR}/tools/many_machines" DESTINATION "${data}" COMPONENT runtime
   USE_SOURCE_PERMISSIONS)
+install(DIRECTORY "${PROJECT_SOURCE_DIR}/tools/github_actions" DESTINATION "${data}" COMPONENT runtime)
 install(DIRECTORY "${PROJECT_SOURCE_DIR}/scenarios" DESTINATION "${data}" COMPONENT runtime)
 gossamer_install_manual("${CMAKE_INSTALL_DATADIR}/doc/gossamer" COMPONENT runtime)
 install(FILES "${PROJECT_SOURCE_DIR}/LICENSE" RENAME copyright

@@ -24,7 +24,7 @@ add_dependencies(guest_servers_test gossamer-server)
 
 add_executable(faulty_server faulty_server.cc)
 target_compile_features(faulty_server PRIVATE cxx_std_20)
-target_compile_options(faulty_server PRIVATE -O0 -U_FORTIFY_SOURCE -fsanitize=address)
+target_compile_options(faulty_server PRIVATE -O0 -g -U_FORTIFY_SOURCE -fsanitize=address)
 target_link_options(faulty_server PRIVATE -fsanitize=address)
 set_target_properties(faulty_server PROPERTIES ENABLE_EXPORTS ON)
 
@@ -45,6 +45,13 @@ target_compile_features(data_faults PRIVATE cxx_std_20)
 gossamer_add_ctest(binary_judge_test
   COMMAND "${Python3_EXECUTABLE}" "${CMAKE_CURRENT_SOURCE_DIR}/judge_test.py" $<TARGET_FILE:gossamer-sim> $<TARGET_FILE:data_faults>
   DIRECTORY "${PROJECT_SOURCE_DIR}" LABELS tools)
+
+foreach(part Gate Configuration)
+  string(TOLOWER ${part} name)
+  gossamer_add_ctest(binary_${name}_test
+    COMMAND "${Python3_EXECUTABLE}" "${CMAKE_CURRENT_SOURCE_DIR}/gate_test.py" $<TARGET_FILE:gossamer-sim> $<TARGET_FILE:data_faults> ${part}
+    DIRECTORY "${PROJECT_SOURCE_DIR}" LABELS tools)
+endforeach()
 
 gossamer_add_ctest(fuzz_campaign_binary_errors
   COMMAND gossamer-sim fuzz --quiet --binary $<TARGET_FILE:gossamer-server> --errors --nodes 3..6 --seeds 1..8 --jobs 1

@@ -208,7 +208,7 @@ class Failures(Case):
         for fault, text in (("hang", "loops without a system call"), ("overflow", "AddressSanitizer: stack-buffer-overflow")):
             (failure,) = self.report(self.faulty(fault), code=1)["binary"]["failures"]
             self.assertIn(text, failure["text"])
-            self.assertIn("Misbehave", " ".join(failure["backtrace"]))
+            self.assertRegex(" ".join(failure["backtrace"]), r"Misbehave at faulty_server.cc:1\d")
 
     def test_an_unknown_call_ends_all_seeds_with_one_message(self):
         done = self.sim("run", "s.json", "--binary", self.faulty("unknown-call"), "--seeds", "1..5", code=2)

@@ -1,5 +1,5 @@
-// A library that gives an unmodified server one gross fault, chosen by the variable FAULT. The
-// dynamic loader preloads it, and it changes what the server reads and writes.
+// A library that gives an unmodified server gross faults, which are listed in the variable FAULT.
+// The dynamic loader preloads it, and it changes what the server reads and writes.
 #include <fcntl.h>
 #include <sys/syscall.h>
 #include <unistd.h>
@@ -22,7 +22,7 @@ Use& UseOf(int fd) {
 
 bool Has(std::string_view fault) {
   const char* const chosen = std::getenv("FAULT");  // NOLINT(concurrency-mt-unsafe)
-  return chosen != nullptr && fault == chosen;
+  return chosen != nullptr && std::string_view(chosen).find(fault) != std::string_view::npos;
 }
 
 void Replace(std::string_view from, std::string_view to, std::string* text) {
@@ -74,4 +74,14 @@ ssize_t FaultyRead(int fd, char* bytes, size_t size) {
   if (Has("failover-ignored"))
     Replace("*2\r\n$7\r\nCLUSTER\r\n$8\r\nFAILOVER\r\n", "READONLY\r\n", &text);
   return static_cast<ssize_t>(text.copy(bytes, size));
+}
+
+// The library is also an empty module. Its context begins with the function that finds all others.
+int LoadModule(int (**context)(const char*, void*)) asm("RedisModule_OnLoad");
+
+int LoadModule(int (**context)(const char*, void*)) {
+  void (*set_name)(void*, const char*, int, int) = nullptr;
+  (*context)("RedisModule_SetModuleAttribs", static_cast<void*>(&set_name));
+  set_name(static_cast<void*>(context), "empty", 1, 1);
+  return 0;
 }

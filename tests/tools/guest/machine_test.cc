@@ -44,6 +44,11 @@ TEST(MachineTest, RandomNumbersAndAddressesDependOnlyOnTheSeed) {
 
 TEST(MachineTest, ThreadsWaitForEachOther) { EXPECT_EQ(RunGuest("threads").log, "abc 2000\n"); }
 
+TEST(MachineTest, ThreadsThatBusyWaitTakeTurns) {
+  EXPECT_THAT(RunGuest("spin-for-thread").wait_status, Optional(0));
+  EXPECT_EQ(RunGuest("poll-each-other").log, "soon\n");
+}
+
 TEST(MachineTest, SignalsInterruptAndKill) {
   TestWorld world(1);
   world.Start(0, TEST_GUEST, {"signals"});
@@ -99,7 +104,7 @@ TEST(MachineTest, WhatIsNotSimulatedIsNamedAndIsNoFaultOfTheGuest) {
   for (const auto& [mode, text] :
        {std::pair("unknown-call", "system call 425 is not simulated"),
         std::pair("unknown-option", "setsockopt with option 3 of level 6 is not simulated"),
-        std::pair("spin-for-thread", "preemption is not simulated")}) {
+        std::pair("count-for-thread", "preemption is not simulated")}) {
     const Failure failure = FailureOf(mode);
     EXPECT_EQ(failure.kind, Failure::Kind::kUnsupported) << mode;
     EXPECT_THAT(failure.text, HasSubstr(text));

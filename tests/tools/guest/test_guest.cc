@@ -152,6 +152,29 @@ void SpinForThread() {
   LoopForever(&done);
 }
 
+void CountUntilThreadRuns() {
+  std::atomic<bool> done = false;
+  const std::jthread thread([&done] { done = true; });
+  for (std::atomic<uint64_t> rounds = 0; !done;) ++rounds;
+}
+
+// Neither thread blocks, and both watch the clock, like the I/O threads of Valkey.
+void PollEachOther() {
+  constexpr int kJobs = 100;
+  std::atomic<int> turn = 0;
+  const auto work = [&turn](int first) {
+    for (int own = first; own < kJobs; own += 2) {
+      while (turn != own) time(nullptr);
+      ++turn;
+    }
+  };
+  const auto began = std::chrono::steady_clock::now();
+  const std::jthread worker(work, 1);
+  work(0);
+  const bool soon = std::chrono::steady_clock::now() - began < std::chrono::milliseconds(20);
+  std::puts(soon ? "soon" : "late");
+}
+
 void CallForever() {
   for (;;) getuid();
 }
@@ -259,6 +282,8 @@ int main(int argc, char** argv) {
       {"abort", std::abort},
       {"spin", Spin},
       {"spin-for-thread", SpinForThread},
+      {"count-for-thread", CountUntilThreadRuns},
+      {"poll-each-other", PollEachOther},
       {"call-forever", CallForever},
       {"unknown-call", [] { syscall(SYS_io_uring_setup, 0, nullptr); }},
       {"unknown-option",

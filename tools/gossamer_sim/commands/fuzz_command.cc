@@ -120,8 +120,8 @@ class Fuzz {
     }
     ExitCode code = RunBlocks();
     progress_.Clear();
-    const bool complete = code == ExitCode::kPass;
     const FuzzBlock found = SumOf(plan_, blocks_);
+    const bool complete = code == ExitCode::kPass && (found.runs > 0 || !Interrupted());
     code = Worse(code, WriteFolders(found));
     code = Worse(
         code, PrintFuzzReport(plan_, found, arguments_.fuzz.findings, arguments_.quiet, complete));

@@ -69,8 +69,7 @@ class FuzzCampaign::Generation : public RunSeries {
       programs->ApplyConfig(/*overrides=*/true, &run.scenario);
       programs->RemoveUnsupported(&run.scenario);
     }
-    RunRequest request = campaign_.base_ != nullptr ? AllSymptomsRequest(run.scenario, programs)
-                                                    : SearchRequest(run.scenario, programs);
+    RunRequest request = AllSymptomsRequest(run.scenario, programs);
     request.extras = {&run.coverage};
     // A finding is repeated when its folder is written.
     request.checks_repeatability = request.options.seed % kRepeatedEvery == 0;
@@ -154,7 +153,7 @@ bool FuzzCampaign::ReplayOnBase(std::span<BaseProgram::Case* const> cases, uint6
 
 std::optional<sim::Symptom> FuzzCampaign::Judge(Trial* trial, size_t jobs, FuzzBlock* block) {
   BaseProgram::Case* const failure = &trial->failure;
-  const std::vector<sim::Symptom>& symptoms = failure->symptoms;
+  std::vector<sim::Symptom>& symptoms = failure->symptoms;
   const std::string& against = wishes_.against;
   block->known_bugs = trial->known_bugs;
   if (against == kAgainstModel) {
@@ -162,6 +161,10 @@ std::optional<sim::Symptom> FuzzCampaign::Judge(Trial* trial, size_t jobs, FuzzB
     block->both_failed = comparison && comparison->both_failed ? 1 : 0;
     return comparison ? comparison->difference : std::nullopt;
   }
+  // A campaign of real programs has too few runs to let a frequent finding hide a rare one.
+  std::ranges::stable_partition(symptoms, [this](const sim::Symptom& one) {
+    return programs_ == nullptr || !found_.findings.contains(one.Kind());
+  });
   if (base_ != nullptr && !symptoms.empty()) {
     // Only the shortest scenario of a kind is reported, so the others need no more evidence.
     const auto known = found_.findings.find(symptoms.front().Kind());

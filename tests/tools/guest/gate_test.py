@@ -1,0 +1,121 @@
+#!/usr/bin/env python3
+"""fuzz --binary as the gate of a pull request, and the user's configuration file.
+
+usage: gate_test.py <gossamer-sim> <data_faults library> [Gate|Configuration], from the root of the repository.
+"""
+
+import os
+import pathlib
+import re
+import shlex
+import shutil
+import subprocess
+import sys
+import tarfile
+import unittest
+
+import yaml
+
+import binary_test
+from binary_test import KILL, REDIS, Case, judged
+
+sys.path.insert(0, "tests/interop")
+import servers  # noqa: E402
+
+WORKFLOW = pathlib.Path("tools/github_actions/fuzz.yml").resolve()
+REGRESSIONS = pathlib.Path("scenarios/regression").resolve()
+CAMPAIGN = ("--data", "--seeds", "1..1", "--nodes", "4..4", "--jobs", "1")
+CLIENTS = {"clients": 2, "rate": 20, "keys": 10}
+LIBRARY = ""
+
+
+class Gate(Case):
+    def server(self, path, faults):
+        script = self.work / path
+        script.write_text(f'#!/bin/sh\nFAULT={faults} exec /lib64/ld-linux-x86-64.so.2 --preload "{LIBRARY}" {REDIS} "$@"\n')
+        script.chmod(0o755)
+        return script
+
+    def run_workflow(self, branch_faults, base_faults):
+        """Runs its commands as after a cache hit, on two checkouts whose builds have these faults. Says whether it passed."""
+        for name, faults in (("branch", branch_faults), ("base", base_faults)):
+            (self.work / name / "src").mkdir(parents=True)
+            self.server(f"{name}/source", faults)
+            (self.work / name / "Makefile").write_text("all:\n\tcp source src/valkey-server\n")
+        (self.work / "bin").mkdir()
+        (self.work / "bin/gossamer-sim").symlink_to(binary_test.SIM)
+        workflow = yaml.safe_load(WORKFLOW.read_text())
+        variables = {**os.environ, **workflow["env"], "GITHUB_STEP_SUMMARY": "summary.md"}
+        variables["FUZZ_OPTIONS"] += " " + " ".join(CAMPAIGN)
+        failed = False
+        for step in workflow["jobs"]["fuzz"]["steps"]:
+            due = "failure()" in step.get("if", "") if failed else "if" not in step
+            if due and "run" in step and step.get("id") != "packages":
+                code = subprocess.call(["bash", "-eo", "pipefail", "-c", step["run"]], cwd=self.work, env=variables)
+                self.assertIn(code, (0, 1) if step.get("id") == "fuzz" else (0,), step["name"])
+                failed = failed or code != 0
+        return not failed
+
+    def test_a_fault_of_the_base_passes_and_is_listed(self):
+        self.assertTrue(self.run_workflow("replica-ignores-writes", "replica-ignores-writes"))
+        self.assertRegex((self.work / "fuzz.txt").read_text(), r"(?s)Violated by the base too.*replica_data, in 1 run.*Nothing new broke")
+
+    def test_a_new_fault_fails_behind_one_of_the_base_and_the_artifact_replays_it(self):
+        self.assertFalse(self.run_workflow("slots-malformed,replica-ignores-writes", "slots-malformed"))
+        summary = (self.work / "summary.md").read_text()
+        self.assertRegex(summary, r"^## replica_data, seed 1")
+        with tarfile.open(self.work / "findings.tar.gz") as artifact:
+            self.assertIn(b"Ready to accept", artifact.extractfile("findings/replica_data_1/node-0.log").read())
+        subprocess.run(["tar", "xf", "findings.tar.gz", "--one-top-level=elsewhere"], cwd=self.work, check=True)
+        self.work /= "elsewhere"
+        replay = shlex.split(re.search(r"gossamer-sim (run .*)", summary)[1])
+        self.assertIn("fail invariant replica_data", self.sim(*replay, code=1).stdout)
+
+    def test_the_workflow_passes_actionlint(self):
+        linter = shutil.which("actionlint")
+        if not linter:
+            if not shutil.which("micromamba"):
+                self.skipTest("needs actionlint, or micromamba to fetch it")
+            subprocess.run(["micromamba", "create", "-y", "-q", "-p", self.work / "lint", "-c", "conda-forge", "actionlint"], check=True)
+            linter = self.work / "lint/bin/actionlint"
+        self.assertEqual(subprocess.call([linter, WORKFLOW]), 0)
+
+    def test_known_bugs_are_named(self):
+        for name in ("quorum_after_restart", "saved_suspicion", "former_voter", "vote_before_save", "clock_steps_back"):
+            output = self.sim("run", REGRESSIONS / f"{name}.yaml", "--binary", servers.find_valkey(binary_test.SIM), code=1).stdout
+            self.assertIn(f"known bug {name}", " ".join(output.split()))
+
+
+class Configuration(Case):
+    def with_file(self, binary, text, code=0):
+        (self.work / "my.conf").write_bytes(text.encode())
+        return self.sim("run", "s.json", "--binary", binary, "--config", "my.conf", "--node-log", "logs", code=code)
+
+    def test_passwords_users_modules_and_included_files_work(self):
+        self.scenario(KILL, workload=CLIENTS, expect=[{"invariant": "all"}, {"metric": "client-unrecovered", "max": 0}])
+        (self.work / "users.acl").write_text("user default off\nuser replica on >secret +psync +replconf +ping\n")
+        (self.work / "more.conf").write_text(f"loadmodule {LIBRARY}\n")
+        for access in ("requirepass secret", "aclfile users.acl\r\nmasteruser replica"):
+            self.with_file(REDIS, f"\ufeff# Saved on Windows\r\nport 7000\r\n{access}\r\nmasterauth secret\r\ninclude more.conf\r\n")
+            self.assertRegex(self.log(3), r"(?s)Module 'empty' loaded.*Finished with success.*election won")
+
+    def test_a_wrong_file_is_refused_with_the_cause(self):
+        self.scenario(KILL)
+        for text, cause in (("no-such-setting 1", "no-such-setting"), ('hz 10\nsave "1', "my.conf:2: unbalanced quotes"),
+                            ("include my.conf", "includes itself"), ("include none.conf", "cannot read none.conf")):
+            self.assertIn(cause, self.with_file(REDIS, text, code=2).stderr)
+
+    def test_a_failover_is_judged_with_io_threads_and_without_a_log(self):
+        self.scenario(KILL, workload=CLIENTS, expect=[{"invariant": "all"}])
+        for line in ("io-threads 3", "loglevel nothing"):
+            (self.work / "my.conf").write_text(line)
+            # This seed runs twice, and has to give the same digest.
+            report = self.report(servers.find_valkey(binary_test.SIM), "--config", "my.conf", "--seed", 50)
+            self.assertEqual([judged(report, name) for name in ("vote_once", "quorum_win")], [2, 1], line)
+            self.assertGreater(min(judged(report, "quorum_fail"), judged(report, "replica_data")), 0, line)
+
+
+if __name__ == "__main__":
+    binary_test.SIM, LIBRARY = sys.argv[1:3]
+    del sys.argv[1:3]
+    unittest.main()

@@ -1,0 +1,96 @@
+# Fuzzes a pull request of Valkey or Redis, and fails only on what its base does not do.
+# Copy this file to .github/workflows, and set two variables of the repository:
+# GOSSAMER_REPOSITORY (owner/name) and GOSSAMER_COMMIT.
+name: Cluster fuzzing
+
+# Run it once by hand on the default branch, so that all pull requests share the cached simulator.
+on: [pull_request, workflow_dispatch]
+
+permissions:
+  contents: read
+
+concurrency:
+  group: fuzz-${{ github.ref }}
+  cancel-in-progress: true
+
+env:
+  SERVER: src/valkey-server
+  # Add SANITIZER=address to find memory errors, at the price of fewer runs.
+  MAKE_OPTIONS: MALLOC=libc
+  FUZZ_OPTIONS: --budget 10m
+
+jobs:
+  fuzz:
+    runs-on: ubuntu-latest
+    timeout-minutes: 120
+    container:
+      image: debian:13
+      # The default profile forbids turning off address randomization.
+      options: --security-opt seccomp=unconfined
+    defaults:
+      run:
+        shell: bash
+    steps:
+      - name: Install the compiler
+        id: packages
+        run: |
+          apt-get update
+          apt-get install -y --no-install-recommends build-essential ca-certificates git pkgconf python3
+
+      - uses: actions/checkout@v4
+        with:
+          path: branch
+          persist-credentials: false
+      - uses: actions/checkout@v4
+        with:
+          path: base
+          ref: ${{ github.event.pull_request.base.sha }}
+          persist-credentials: false
+
+      - uses: actions/cache/restore@v4
+        id: cache
+        with:
+          path: bin
+          key: gossamer-sim-${{ vars.GOSSAMER_COMMIT }}
+      - uses: actions/checkout@v4
+        if: steps.cache.outputs.cache-hit != 'true'
+        with:
+          path: gossamer
+          repository: ${{ vars.GOSSAMER_REPOSITORY }}
+          ref: ${{ vars.GOSSAMER_COMMIT }}
+          persist-credentials: false
+      - name: Build the simulator
+        if: steps.cache.outputs.cache-hit != 'true'
+        run: |
+          gossamer/tools/dev package
+          tar xf gossamer/build/release/gossamer-*-linux-x86_64.tar.gz --strip-components 1 --wildcards '*/bin/gossamer-sim'
+      - uses: actions/cache/save@v4
+        if: steps.cache.outputs.cache-hit != 'true'
+        with:
+          path: bin
+          key: ${{ steps.cache.outputs.cache-primary-key }}
+
+      - name: Build both servers
+        run: |
+          read -ra options <<<"$MAKE_OPTIONS"
+          make -C branch -j"$(nproc)" "${options[@]}"
+          make -C base -j"$(nproc)" "${options[@]}"
+
+      - name: Fuzz
+        id: fuzz
+        run: |
+          read -ra options <<<"$FUZZ_OPTIONS"
+          bin/gossamer-sim fuzz --binary "branch/$SERVER" --against "base/$SERVER" "${options[@]}" | tee fuzz.txt
+
+      - name: Report the findings
+        if: failure() && steps.fuzz.outcome == 'failure'
+        run: |
+          mkdir -p findings
+          find findings -name README.md -exec cat {} + >>"$GITHUB_STEP_SUMMARY"
+          # A replay needs the same programs. An artifact would not keep them executable.
+          find branch base -name '*.so' | tar czf findings.tar.gz -T - findings fuzz.txt bin "branch/$SERVER" "base/$SERVER"
+      - uses: actions/upload-artifact@v4
+        if: failure() && steps.fuzz.outcome == 'failure'
+        with:
+          name: findings
+          path: findings.tar.gz
