@@ -88,7 +88,9 @@ Checkers MakeCheckers() {
   made.convergence = convergence.get();
   made.false_fail = false_fail.get();
   made.all.push_back(std::move(convergence));
-  made.all.push_back(std::make_unique<ServiceProgress>());
+  auto progress = std::make_unique<ServiceProgress>();
+  made.progress = progress.get();
+  made.all.push_back(std::move(progress));
   made.all.push_back(std::make_unique<Promptness>());
   made.all.push_back(std::move(false_fail));
   for (const bool hangs : {false, true})

@@ -12,6 +12,8 @@
 
 namespace gossamer::sim {
 
+class ServiceProgress;
+
 // Checkers has one fresh checker of each kind, for one run, in the order in which `list invariants`
 // shows them.
 struct Checkers {
@@ -20,6 +22,7 @@ struct Checkers {
   const Convergence* convergence = nullptr;
   const FalseFail* false_fail = nullptr;
   const OneWriter* one_writer = nullptr;
+  const ServiceProgress* progress = nullptr;
 };
 Checkers MakeCheckers();
 

@@ -173,9 +173,12 @@ class ClusterDraw {
   // Most clusters are small, where runs are quick and every node matters.
   void DrawSize() {
     const bool sync = profile_ == Profile::kSync;
-    const int64_t max_nodes = profile_ == Profile::kData
-                                  ? std::clamp(kDataRunNodes, wishes_.min_nodes, wishes_.max_nodes)
-                                  : wishes_.max_nodes;
+    int64_t max_nodes = profile_ == Profile::kData
+                            ? std::clamp(kDataRunNodes, wishes_.min_nodes, wishes_.max_nodes)
+                            : wishes_.max_nodes;
+    // The cost of real programs grows with the square of their number.
+    if (wishes_.for_programs && rng_.Chance(3, 5))
+      max_nodes = std::clamp<int64_t>(6, wishes_.min_nodes, max_nodes);
     s_.replicas_per_shard = OneOf<int64_t>(&rng_, {0, 1, 1, 1, 1, 2, 2, sync ? 2 : 3});
     // Without synchronous replication, fewer than three shards have no automatic failover.
     const int64_t fewest = (sync ? rng_.Chance(1, 2) : rng_.Chance(1, 16)) ? rng_.Between(1, 2) : 3;

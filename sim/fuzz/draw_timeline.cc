@@ -152,8 +152,9 @@ void FreezeSomeFaults(TimelineBuilder* b) {
 // No checker looks into the files of a real program, so only a restart shows what they hold.
 void RestartAtEnd(TimelineBuilder* b) {
   for (const TimelineItem& item : b->scenario().timeline)
-    b->MoveTo(std::max(b->now(), EndOf(item, b->scenario()) + b->timeout() + Seconds(3)));
-  b->AddFault(FaultKind::kShutdown, {}).length = Millis(500);
+    b->MoveTo(std::max(b->now(), item.latest() + item.length.value_or(Duration{})));
+  b->MoveTo(b->now() + b->timeout() + Seconds(3));
+  b->AddFault(FaultKind::kShutdown, {}).length = Seconds(1);
 }
 
 void Finish(Scenario* s) {

@@ -16,6 +16,11 @@ constexpr Duration kEverySecondDelay = Seconds(3);
 // A replica notices a dead connection after repl-timeout, and then needs a full sync.
 constexpr Duration kResyncTime = Seconds(90);
 
+bool Deletes(const LogEntry& entry, uint32_t key) {
+  return entry.kind == LogEntry::Kind::kKeysDeleted &&
+         (entry.other == kAllKeys || entry.other == key);
+}
+
 }  // namespace
 
 CopyTracker::CopyTracker(const RunLog& log, const Guarantees& guarantees,
@@ -77,7 +82,13 @@ const char* CopyTracker::WhyMayLack(uint32_t node, Instant at) {
     nodes_[entry.node] = entry.status;
     Apply(entry);
   }
-  return copies_[node].duty == Duty::kMayLack ? copies_[node].event : nullptr;
+  if (copies_[node].duty == Duty::kMayLack) return copies_[node].event;
+  // A client can see the effect of a command before the operator has its reply.
+  const bool is_being_deleted = std::ranges::any_of(log_.changes(), [&](const LogEntry& entry) {
+    return entry.node == node && Deletes(entry, write_.key) && at < entry.at &&
+           entry.at <= at + guarantees_.step;
+  });
+  return is_being_deleted ? WriteHistory::kDeleted : nullptr;
 }
 
 void CopyTracker::Apply(const LogEntry& entry) {
@@ -99,7 +110,7 @@ void CopyTracker::Apply(const LogEntry& entry) {
   if (entry.kind == kPowerLoss && copy.stored == Stored::kWritten) copy.stored = Stored::kNo;
   if (entry.kind == kDataRestored) copy.stored = Stored::kNo;
   if (entry.kind == kDataDeleted) copy = {Duty::kMayLack, kFilesDeleted};
-  if (entry.kind == kKeysDeleted && (entry.other == kAllKeys || entry.other == write_.key)) {
+  if (Deletes(entry, write_.key)) {
     copy = {Duty::kMayLack, WriteHistory::kDeleted};
     offsets_.clear();
   }

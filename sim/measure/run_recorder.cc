@@ -8,6 +8,7 @@
 #include "absl/strings/str_cat.h"
 #include "core/base/strings.h"
 #include "core/cluster/cluster_node.h"
+#include "sim/check/liveness/progress.h"
 #include "sim/judge/loss_rules.h"
 #include "sim/measure/outcome_text.h"
 #include "sim/measure/phase_facts.h"
@@ -191,8 +192,11 @@ std::vector<Observer*> RunRecorder::observers() {
 }
 
 bool RunRecorder::Settled(const Scenario& scenario, Instant now) const {
-  return HasSettled(scenario, timeline_, now) && !frame_->ActionInProgress() &&
-         !rolling_.running() && checkers_.convergence->history().back().agree &&
+  if (frame_->ActionInProgress() || rolling_.running()) return false;
+  const bool agree = checkers_.convergence->history().back().agree;
+  if (FaultsAreOver(scenario, timeline_, now) && checkers_.progress->AwaitsNothing(now))
+    return agree || std::ranges::count(scenario.expect, "convergence", &Expectation::name) == 0;
+  return HasSettled(scenario, timeline_, now) && agree &&
          (!scenario.data || syncs_.CountUnsynced() == frame_->CountBrokenReplicas());
 }
 

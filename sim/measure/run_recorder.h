@@ -43,6 +43,7 @@ class RunRecorder {
 
   // Says whether nothing is left to wait for: the cluster has dealt with all faults (HasSettled),
   // no action is in progress, the nodes' views agree, and with `data` all replicas are in sync.
+  // Real programs under `progress` have also settled when the rest of the damage is beyond repair.
   // To be called by an observer's OnSecond, after those of the recorder.
   bool Settled(const Scenario& scenario, Instant now) const;
 

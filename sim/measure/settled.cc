@@ -7,15 +7,6 @@
 namespace gossamer::sim {
 namespace {
 
-bool FaultsAreOver(const Scenario& scenario, const FailoverTimeline& timeline, Instant now) {
-  return !timeline.incidents().empty() &&
-         std::ranges::all_of(scenario.timeline, [now](const TimelineItem& item) {
-           // The steps of a procedure have no fixed times.
-           return item.procedure.empty() &&
-                  Instant{} + item.latest() + item.length.value_or(Duration{}) < now;
-         });
-}
-
 // Nodes that have lost each other report cluster_state:ok until the node timeout has passed.
 bool AddressesAreTested(const Scenario& scenario, Instant now) {
   return std::ranges::all_of(scenario.timeline, [&](const TimelineItem& item) {
@@ -32,6 +23,15 @@ bool IsDealtWith(const VictimTimes& victim) {
 }
 
 }  // namespace
+
+bool FaultsAreOver(const Scenario& scenario, const FailoverTimeline& timeline, Instant now) {
+  return !timeline.incidents().empty() &&
+         std::ranges::all_of(scenario.timeline, [now](const TimelineItem& item) {
+           // The steps of a procedure have no fixed times.
+           return item.procedure.empty() &&
+                  Instant{} + item.latest() + item.length.value_or(Duration{}) < now;
+         });
+}
 
 bool IsCovered(const Scenario& scenario, const FailoverTimeline& timeline, Instant now) {
   return FaultsAreOver(scenario, timeline, now) &&

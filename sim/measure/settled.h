@@ -10,6 +10,9 @@
 
 namespace gossamer::sim {
 
+// Says whether the timeline has nothing left to begin or to end.
+bool FaultsAreOver(const Scenario& scenario, const FailoverTimeline& timeline, Instant now);
+
 // True if the timeline is over, it had victims, and every node knows who serves their slots.
 bool IsCovered(const Scenario& scenario, const FailoverTimeline& timeline, Instant now);
 

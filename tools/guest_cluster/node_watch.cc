@@ -216,11 +216,11 @@ std::optional<Failure> NodeWatch::Update() {
     Invalidate();
   std::optional<Failure> failure;
   if (const std::optional<Instant> wakes = machine_.SleepsUntil()) {
-    if (!loop_began_ms_ || starting_) loop_began_ms_ = wall_ms();
     timer_due_at_ = *wakes - kTimerPrecision;
     // With a timer due, the copy would get ahead of the process.
     const bool can_probe = *wakes > now() + kTimerSlack && !probes_hang_;
     if (can_probe && now() >= std::max(probe_due_at_, Instant{})) failure = ProbeView();
+    if (!loop_began_ms_ && !starting_) loop_began_ms_ = wall_ms();
   }
   if (!awaits_view_ && std::exchange(changed_, false)) Publish();
   // What the node has just decided still belongs to its start delay.

@@ -92,22 +92,32 @@ void ServiceProgress::Judge(Instant at) {
     const NodeIndex node = world.deposed.front();
     return ReportOutage(at, node, "a replaced primary does not step down", NodeText(node), world);
   }
-  for (const NodeIndex node : world.complete ? world.group : world.owners) {
-    const StateReason reason = probe().state_reason(node);
-    if (probe().state_ok(node) || (reason == StateReason::kNotFullCoverage && !world.complete)) {
-      continue;
-    }
-    // On a lossy network a retransmission can outlast a lease, so the next seconds decide.
-    if (probe().scenario()->loss.value != 0 && at - due_at_ < Seconds(2)) {
-      judged_change_ = kNever;
-      return;
-    }
-    return ReportOutage(
-        at, node,
-        absl::StrCat("a sound node does not serve: ", std::string(StateReasonName(reason))),
-        NodeText(node), world);
+  const NodeIndex node = RefusingNode(world);
+  if (node == NodeIndex{}) return Pass();
+  // On a lossy network a retransmission can outlast a lease, so the next seconds decide.
+  if (probe().scenario()->loss.value != 0 && at - due_at_ < Seconds(2)) {
+    judged_change_ = kNever;
+    return;
   }
-  Pass();
+  const std::string reason(StateReasonName(probe().state_reason(node)));
+  ReportOutage(at, node, "a sound node does not serve: " + reason, NodeText(node), world);
+}
+
+NodeIndex ServiceProgress::RefusingNode(const Assessment& world) const {
+  for (const NodeIndex node : world.complete ? world.group : world.owners) {
+    const bool lacks_coverage = probe().state_reason(node) == StateReason::kNotFullCoverage;
+    if (!probe().state_ok(node) && (world.complete || !lacks_coverage)) return node;
+  }
+  return {};
+}
+
+bool ServiceProgress::AwaitsNothing(Instant at) const {
+  // By then, an isolated primary has had to stop, and a lost election has been repeated.
+  const Duration quiet = world_.timeout() * 7 + Seconds(3);
+  if (!active_ || !probe().runs_programs() || at < world_.changed_at() + quiet) return false;
+  const Assessment world = world_.Assess();
+  return !world.has_majority || (world.unowned.empty() && world.replacements.empty() &&
+                                 world.deposed.empty() && RefusingNode(world) == NodeIndex{});
 }
 
 void ServiceProgress::ReportOutage(Instant at, NodeIndex node, std::string_view kind,

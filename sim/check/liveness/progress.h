@@ -40,10 +40,15 @@ class ServiceProgress : public Checker {
   void OnProcess(Instant at, NodeIndex node, ProcessChange change) override;
   void OnSecond(Instant at) override;
 
+  // Says whether a run of real programs has been quiet for a while, and serves all that it can.
+  bool AwaitsNothing(Instant at) const;
+
  private:
   void Begin() override;
   // Says whether slots have no owner although nothing explains that.
   bool HasLostSlots(Instant at, const Assessment& world);
+  // Returns a node that should serve and does not, if there is one.
+  NodeIndex RefusingNode(const Assessment& world) const;
   void Judge(Instant at);
   void ReportOutage(Instant at, NodeIndex node, std::string_view kind, const std::string& detail,
                     const Assessment& world);

@@ -106,8 +106,8 @@ std::string_view QuorumFail::KnownBugOf(Instant at, NodeIndex node, NodeKey subj
                                         size_t missing) const {
   const State* const s = probe().state(node);
   if (s == nullptr || !probe().runs_programs()) return {};
-  if (s->i_am_primary() && !s->health.safe_to_join) return "quorum_after_restart";
   if (HasOnlyExpiredSuspicions(at, node) && --missing == 0) return "saved_suspicion";
+  if (s->i_am_primary() && !s->health.safe_to_join) return "quorum_after_restart";
   const std::vector<Instant>& until = words_.at(subject.value);
   for (uint32_t i = 0; i < until.size(); ++i) {
     const NodeIndex reporter{i};
