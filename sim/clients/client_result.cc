@@ -5,9 +5,11 @@
 
 namespace gossamer::sim {
 
-void HistoryVerdict::Report(Instant at, uint32_t node, std::string text) {
+void HistoryVerdict::Report(Instant at, uint32_t node, std::string text, std::string known_bug) {
+  if (!known_bug.empty() && std::ranges::count(violations, known_bug, &Violation::known_bug) > 0)
+    return;
   const auto later = std::ranges::upper_bound(violations, at, {}, &Violation::at);
-  violations.insert(later, {at, node, std::move(text)});
+  violations.insert(later, {at, node, std::move(text), std::move(known_bug)});
   if (violations.size() > ClientResult::kNamed) violations.pop_back();
 }
 
@@ -20,7 +22,7 @@ void HistoryVerdict::Add(const HistoryVerdict& other) {
   judged += other.judged;
   excused += other.excused;
   for (const auto& [reason, count] : other.exemptions) exemptions[reason] += count;
-  for (const Violation& one : other.violations) Report(one.at, one.node, one.text);
+  for (const Violation& one : other.violations) Report(one.at, one.node, one.text, one.known_bug);
 }
 
 }  // namespace gossamer::sim

@@ -94,10 +94,11 @@ struct HistoryVerdict {
     Instant at;
     uint32_t node = 0;
     std::string text;
+    std::string known_bug = {};  // see Checker::Report
   };
 
-  // These two keep the earliest violations, by time.
-  void Report(Instant at, uint32_t node, std::string text);
+  // These two keep the earliest violations, by time, and one of each known bug.
+  void Report(Instant at, uint32_t node, std::string text, std::string known_bug = {});
   void Add(const HistoryVerdict& other);
   // Counts a case as exempt for that reason, or as judged if it is empty.
   void Count(std::string_view exemption);

@@ -39,6 +39,7 @@ struct Operation {
   std::optional<resp::Reply> expected;
   std::optional<resp::Reply> reply;  // as the client got it
   Instant answered_at = kNever;
+  bool in_redis_script = false;  // it was sent to Redis, inside an EVAL
 
   const std::string& name() const { return arguments.front(); }
   // Returns "`LPOP {778}:queue` on node 3 at 12.345 s".

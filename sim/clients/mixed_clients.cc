@@ -4,6 +4,7 @@
 #include <string>
 #include <string_view>
 
+#include "core/cluster/cluster_node.h"
 #include "sim/clients/values.h"
 
 namespace gossamer::sim::traffic {
@@ -112,6 +113,10 @@ void MixedClients::Send(Client* client, Connection* connection, Arguments argume
   }
   const Arguments script =
       uses_scripts_ && rng_.Chance(1, 4) ? AsScript(operation->arguments) : Arguments();
+  const ClusterNode* const server = script.empty() || operation->node >= streams_.servers().size()
+                                        ? nullptr
+                                        : streams_.servers().node(operation->node);
+  operation->in_redis_script = server != nullptr && server->state().rules.name.starts_with("redis");
   const Arguments& sent = script.empty() ? operation->arguments : script;
   const std::vector<std::string_view> views(sent.begin(), sent.end());
   connection->resp->Send(views, [this, client, connection, operation](const resp::Reply* reply) {

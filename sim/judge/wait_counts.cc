@@ -32,7 +32,8 @@ class WaitJudge {
     for (const LogEntry& entry : log.changes()) note(entry.node, entry.status);
   }
 
-  void Judge(uint32_t node, Instant sent, Instant answered, int64_t counted) {
+  void Judge(uint32_t node, Instant sent, Instant answered, int64_t counted,
+             const char* known_bug = "") {
     if (counted == 0 || node >= replicas_.size()) return;
     if (reuses_addresses_) return verdict_.Count("address reused by another node");
     ++verdict_.judged;
@@ -45,7 +46,8 @@ class WaitJudge {
     verdict_.Report(answered, node,
                     absl::StrCat("WAIT has counted replicas that cannot have the write; node ",
                                  node, " counted ", counted, " for a write sent at ",
-                                 traffic::InstantText(sent), ", but could reach ", possible));
+                                 traffic::InstantText(sent), ", but could reach ", possible),
+                    known_bug);
   }
 
   const HistoryVerdict& verdict() const { return verdict_; }
@@ -72,7 +74,8 @@ HistoryVerdict JudgeWaitCounts(const RunLog& log, const WriteHistory& writes, in
     const traffic::Operation& write = commands.operations()[wait.number - 1];
     if (write.connection != wait.connection || !HasWritten(write)) continue;
     const resp::Reply& count = wait.reply->items.empty() ? *wait.reply : wait.reply->items.back();
-    judge.Judge(wait.node, write.sent_at, wait.answered_at, count.integer);
+    judge.Judge(wait.node, write.sent_at, wait.answered_at, count.integer,
+                wait.in_redis_script ? "wait_in_script" : "");
   }
   return judge.verdict();
 }

@@ -120,9 +120,7 @@ void Machine::RunThreads() {
   const Process& program = kernel_.processes.front();
   for (Thread& thread : kernel_.threads) {
     if (paused_ || hangs_ || failure_ || program.host == nullptr) break;
-    if (!Run(&thread, options_.call_limit)) {
-      ReportHang(&thread, "makes system calls but never blocks", /*in_call=*/true);
-    }
+    RunSlice(&thread);
   }
   if (failure_) {
     hangs_ = failure_->kind == Failure::Kind::kHang && program.host != nullptr;
@@ -139,6 +137,22 @@ void Machine::RunThreads() {
   kernel_.processes.remove_if([](const Process& one) { return !one.host && one.parent == 0; });
   if (!wake_pending_ && !hangs_ && std::exchange(has_run_, false))
     kernel_.environment.OnBlocked(options_.node);
+}
+
+// A loop that makes calls may be waiting for another thread too.
+void Machine::RunSlice(Thread* thread) {
+  constexpr int64_t kSliceCalls = 500;
+  if (kernel_.now() < thread->preempted_until) return;
+  while (!Run(thread, kSliceCalls)) {
+    thread->calls_since_wait += kSliceCalls;
+    if (thread->calls_since_wait >= options_.call_limit)
+      return ReportHang(thread, "makes system calls but never blocks", /*in_call=*/true);
+    if (!OthersCanRun(*thread)) continue;
+    thread->preempted_until = kernel_.now() + Micros(200);
+    kernel_.environment.scheduler().At(*thread->preempted_until, kernel_.wake);
+    return Wake();
+  }
+  thread->calls_since_wait = 0;
 }
 
 bool Machine::Run(Thread* thread, int64_t most_calls) {
@@ -248,7 +262,7 @@ void Machine::Await(Thread* thread) {
 // Only the plainest busy waits are recognized, so this loop may still wait for another thread.
 void Machine::ReportHang(Thread* thread, std::string_view how, bool in_call) {
   constexpr int64_t kBacktraceCalls = 1000;
-  const bool others_wait = !OthersCanRun(*thread);
+  const bool others_wait = in_call || !OthersCanRun(*thread);
   failure_ = {
       others_wait ? Failure::Kind::kHang : Failure::Kind::kUnsupported,
       absl::StrCat("a thread ", std::string(how),

@@ -74,6 +74,7 @@ class Machine {
  private:
   FilePtr NewOutput();
   void Wake();
+  void RunSlice(Thread* thread);
   // Runs the thread until it blocks or ends, or has made so many calls. Returns false in that case.
   bool Run(Thread* thread, int64_t most_calls);
   // Returns whether the thread's call has a result, which the channel then has.

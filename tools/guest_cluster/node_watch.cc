@@ -423,6 +423,8 @@ void NodeWatch::Publish() {
   }
   UpdateHealth(&events);
   for (const Event& event : events) Emit(event);
+  // These events still belong to its start delay.
+  s.health.safe_to_join = ok_ || s.health.safe_to_join;
 }
 
 bool NodeWatch::Follow(NodeKey named, Event* event) {
@@ -469,7 +471,6 @@ void NodeWatch::UpdateHealth(std::vector<Event>* events) {
   State& s = state();
   Health& health = s.health;
   if (ok_ || s.i_am_replica()) s.data_check.reset();
-  health.safe_to_join = ok_ || health.safe_to_join;
   const bool uncovered =
       s.options.require_full_coverage && (health.failed_owner || s.slots.assigned() < kSlots);
   // An isolated node sends no heartbeat, and its log may not be understood.

@@ -52,7 +52,7 @@ std::string_view Checker::ClockStepBug(Instant at, NodeIndex node) const {
 
 void Checker::Adopt(const HistoryVerdict& verdict) {
   for (const HistoryVerdict::Violation& violation : verdict.violations) {
-    Report(violation.at, NodeIndex{violation.node}, violation.text);
+    Report(violation.at, NodeIndex{violation.node}, violation.text, violation.known_bug);
   }
   // The verdict counts most of its violations as judged already.
   cases_.judged = std::max(cases_.judged, verdict.judged);

@@ -4,6 +4,7 @@
 #define GOSSAMER_SIM_CHECK_SAFETY_PROGRAM_FAILURES_H_
 
 #include <algorithm>
+#include <cstddef>
 #include <string>
 #include <string_view>
 
@@ -23,19 +24,32 @@ class ProgramFailures : public Checker {
 
   void OnProgramFailure(const ProgramFailure& failure) override {
     if (failure.hangs != hangs_) return;
-    const bool looks_up_primary =
-        hangs_ && std::ranges::any_of(failure.backtrace, [](const std::string& frame) {
-          return frame.find("clusterNodeGetPrimary") != std::string::npos;
-        });
     ReportUnless(failure.exemption, failure.at, failure.node,
                  NodeText(failure.node) + " " + failure.text,
-                 looks_up_primary ? "endless_primary_lookup" : "");
+                 hangs_ && LooksUpPrimary(failure) ? "endless_primary_lookup" : "");
   }
   void OnEnd(Instant /*at*/) override {
     while (probe().runs_programs() && cases().judged < probe().node_count()) Pass();
   }
 
  private:
+  // The compiler may have inlined the lookup, which cannot end in a ring of replicas.
+  bool LooksUpPrimary(const ProgramFailure& failure) const {
+    const auto is_in = [&failure](const char* function) {
+      return std::ranges::any_of(failure.backtrace, [function](const std::string& frame) {
+        return frame.find(function) != std::string::npos;
+      });
+    };
+    const PeerTable* const peers = probe().peers(failure.node);
+    const auto leads_into_ring = [peers](NodeKey node) {
+      for (size_t i = 0; i < peers->size() && node.valid(); ++i)
+        node = peers->facts(node).replicaof;
+      return node.valid();
+    };
+    return is_in("clusterNodeGetPrimary") || (is_in("cluster") && peers != nullptr &&
+                                              std::ranges::any_of(peers->order(), leads_into_ring));
+  }
+
   const bool hangs_;
 };
 

@@ -108,14 +108,24 @@ std::string_view QuorumFail::KnownBugOf(Instant at, NodeIndex node, NodeKey subj
   if (s == nullptr || !probe().runs_programs()) return {};
   if (HasOnlyExpiredSuspicions(at, node) && --missing == 0) return "saved_suspicion";
   if (s->i_am_primary() && !s->health.safe_to_join) return "quorum_after_restart";
+  const auto counts_in_redis = [&](NodeIndex other) {
+    return s->rules.name.starts_with("redis") &&
+           std::ranges::any_of(s->peers.order(), [&](NodeKey key) {
+             return s->peers.IsPrimary(key) && probe().IndexOf(key) == other;
+           });
+  };
   const std::vector<Instant>& until = words_.at(subject.value);
   for (uint32_t i = 0; i < until.size(); ++i) {
     const NodeIndex reporter{i};
-    if (voted_[i] == kNever || until[i] == kNobody || reporter == node) continue;
+    if (until[i] == kNobody) continue;
+    const bool recent = until[i] == kNever || at - until[i] <= validity();
+    if (voted_[i] == kNever && recent && counts_in_redis(reporter) && --missing == 0)
+      return "slotless_primary";
+    if (voted_[i] == kNever || reporter == node) continue;
     if (HasReported(at, reporter, until[i]) && !SuspectedOnlyAsReplica(reporter, subject)) continue;
     // Reports expire on the wall clock too.
     std::string_view bug = ClockStepBug(at, node);
-    if (!votes_[i] && (until[i] == kNever || at - until[i] <= validity())) bug = "former_voter";
+    if (!votes_[i] && recent) bug = "former_voter";
     if (!bug.empty() && --missing == 0) return bug;
   }
   return {};

@@ -24,7 +24,7 @@ import servers  # noqa: E402
 
 WORKFLOW = pathlib.Path("tools/github_actions/fuzz.yml").resolve()
 REGRESSIONS = pathlib.Path("scenarios/regression").resolve()
-CAMPAIGN = ("--data", "--seeds", "1..1", "--nodes", "4..4", "--jobs", "1")
+CAMPAIGN = ("--data", "--seeds", "2..2", "--nodes", "6..6", "--jobs", "1")
 CLIENTS = {"clients": 2, "rate": 20, "keys": 10}
 LIBRARY = ""
 
@@ -63,9 +63,9 @@ class Gate(Case):
     def test_a_new_fault_fails_behind_one_of_the_base_and_the_artifact_replays_it(self):
         self.assertFalse(self.run_workflow("slots-malformed,replica-ignores-writes", "slots-malformed"))
         summary = (self.work / "summary.md").read_text()
-        self.assertRegex(summary, r"^## replica_data, seed 1")
+        self.assertRegex(summary, r"^## replica_data, seed 2")
         with tarfile.open(self.work / "findings.tar.gz") as artifact:
-            self.assertIn(b"Ready to accept", artifact.extractfile("findings/replica_data_1/node-0.log").read())
+            self.assertIn(b"Ready to accept", artifact.extractfile("findings/replica_data_2/node-0.log").read())
         subprocess.run(["tar", "xf", "findings.tar.gz", "--one-top-level=elsewhere"], cwd=self.work, check=True)
         self.work /= "elsewhere"
         replay = shlex.split(re.search(r"gossamer-sim (run .*)", summary)[1])
@@ -84,6 +84,12 @@ class Gate(Case):
         for name in ("quorum_after_restart", "saved_suspicion", "former_voter", "vote_before_save", "clock_steps_back"):
             output = self.sim("run", REGRESSIONS / f"{name}.yaml", "--binary", servers.find_valkey(binary_test.SIM), code=1).stdout
             self.assertIn(f"known bug {name}", " ".join(output.split()))
+
+    def test_a_bug_of_redis_is_named_and_valkey_does_not_have_it(self):
+        command = ("run", REGRESSIONS / "wait_in_script.yaml", "--binary")
+        self.sim(*command, servers.find_valkey(binary_test.SIM))
+        output = self.sim(*command, servers.find_peer(binary_test.SIM, "redis", "8"), code=1).stdout
+        self.assertIn("known bug wait_in_script", " ".join(output.split()))
 
 
 class Configuration(Case):

@@ -46,6 +46,7 @@ TEST(MachineTest, ThreadsWaitForEachOther) { EXPECT_EQ(RunGuest("threads").log, 
 
 TEST(MachineTest, ThreadsThatBusyWaitTakeTurns) {
   EXPECT_THAT(RunGuest("spin-for-thread").wait_status, Optional(0));
+  EXPECT_THAT(RunGuest("call-for-thread").wait_status, Optional(0));
   EXPECT_EQ(RunGuest("poll-each-other").log, "soon\n");
 }
 

@@ -158,6 +158,12 @@ void CountUntilThreadRuns() {
   for (std::atomic<uint64_t> rounds = 0; !done;) ++rounds;
 }
 
+void CallUntilThreadRuns() {
+  std::atomic<bool> done = false;
+  const std::jthread thread([&done] { done = true; });
+  while (!done) getuid();
+}
+
 // Neither thread blocks, and both watch the clock, like the I/O threads of Valkey.
 void PollEachOther() {
   constexpr int kJobs = 100;
@@ -283,6 +289,7 @@ int main(int argc, char** argv) {
       {"spin", Spin},
       {"spin-for-thread", SpinForThread},
       {"count-for-thread", CountUntilThreadRuns},
+      {"call-for-thread", CallUntilThreadRuns},
       {"poll-each-other", PollEachOther},
       {"call-forever", CallForever},
       {"unknown-call", [] { syscall(SYS_io_uring_setup, 0, nullptr); }},

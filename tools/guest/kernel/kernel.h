@@ -73,6 +73,8 @@ struct Thread {
   // The argument and the result of its last epoll_wait.
   int epoll_fd = -1;
   std::vector<int> ready_fds = {};
+  int64_t calls_since_wait = 0;
+  std::optional<Instant> preempted_until = {};
 };
 
 class Kernel {
