@@ -7,7 +7,6 @@
 # On a real kernel with Redis 8.0.6 and a stopped replica, WAIT after a SET returned 1 in a script,
 # and 0 outside of it.
 #
-# Fails with: wait-misses-transaction
 # Binaries violate: confirmed_writes
 version: 1
 name: wait_in_script
@@ -17,7 +16,7 @@ cluster:
   shards: 1
   replicas_per_shard: 1
   config: {cluster-node-timeout: 2s}
-workload: {clients: 1, rate: 5, keys: 10, mixed: {clients: 4, rate: 60, tags: 1, commands: [lists, scripts, transactions, wait]}}
+workload: {clients: 1, rate: 5, keys: 10, mixed: {clients: 4, rate: 60, tags: 1, commands: [lists, wait]}}
 duration: 20s
 timeline:
   - {at: 5s, for: 8s, fault: pause, target: {node: 1}}

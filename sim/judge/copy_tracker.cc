@@ -307,10 +307,21 @@ bool CopyTracker::HasCause(const LogEntry& promotion) const {
                     until) > 0;
 }
 
+int64_t CopyTracker::LastOffsetOf(uint32_t node) const {
+  for (size_t i = next_; i-- > 0;) {
+    const LogEntry& entry = log_.entries()[i];
+    if (entry.node == node && entry.IsOneOf({LogEntry::Kind::kSample, LogEntry::Kind::kStart}))
+      return entry.offset;
+  }
+  return -1;
+}
+
 void CopyTracker::OnPromotion(const LogEntry& entry) {
   Copy& copy = copies_[entry.node];
   if (IsPlanned(entry, entry.at)) {
     const Copy& predecessor = copies_[entry.status.primary];
+    if (copy.duty != Duty::kMustHave && !entry.status.is_gossamer && LastOffsetOf(entry.status.primary) == 0)
+      known_bug_ = "failover_at_offset_zero";
     if (predecessor.duty != Duty::kMayLack)
       return Require(entry.node, entry.at, "a planned failover");
     copy = predecessor;

@@ -33,6 +33,8 @@ class CopyTracker {
   const char* WhyMayLack(uint32_t node, Instant at);
   // Returns the last event that the node's copy had to survive, such as "a restart".
   const char* LastEventOf(uint32_t node) const { return copies_[node].event; }
+  // Returns the bug of Valkey and Redis that can have lost the write so far, or null.
+  const char* known_bug() const { return known_bug_; }
 
  private:
   // In the order in which a primary's duty overrides that of its replica.
@@ -73,6 +75,9 @@ class CopyTracker {
   Instant DataCheckEnd(const LogEntry& start) const;
   // Says whether it is a planned failover that nothing has disturbed until then.
   bool IsPlanned(const LogEntry& promotion, Instant until) const;
+  // Returns the replication offset in its last sample before the current entry: 0 if it has started
+  // since, and -1 without any.
+  int64_t LastOffsetOf(uint32_t node) const;
   bool HasCause(const LogEntry& promotion) const;
 
   const RunLog& log_;
@@ -84,6 +89,7 @@ class CopyTracker {
   std::vector<Copy> copies_;
   std::map<uint64_t, int64_t> offsets_;  // by stream: one from which on it includes the write
   bool synchronous_ = false;
+  const char* known_bug_ = nullptr;
 };
 
 }  // namespace gossamer::sim::judge

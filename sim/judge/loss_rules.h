@@ -32,6 +32,7 @@ struct Ruling {
   // For a violation.
   Observation seen = {};
   std::string circumstance = {};  // "after a restart"
+  const char* known_bug = nullptr;
 };
 
 class LossRules {

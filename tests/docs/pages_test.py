@@ -199,14 +199,7 @@ class Binaries(Case):
         self.check_manual("sh binary", {"bugs"})
 
     def test_readme(self) -> None:
-        # What a seed finds depends on the build. Debian's has no commit hash.
-        if " v=9.1.2 sha=00000000:" not in self.shell("valkey-server --version"):
-            self.skipTest("needs Debian's Valkey 9.1.2: set GOSSAMER_VALKEY")
         [block] = [block for block in self.blocks("README.md") if block.kind == "sh binary"]
-        fuzz, shrink, _ = block.commands
-        # Shrinking is slow, so only check that the fuzzer suggests that command.
-        block.commands = [fuzz]
-        block.quotes.append(shrink.partition(" --binary")[0])
         self.check([block], self.shell)
 
 

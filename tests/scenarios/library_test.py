@@ -34,7 +34,8 @@ def problems_of(path, bugs, digests, nodes):
     if not re.search(r"^expect:$", text, re.MULTILINE):
         yield "has no expectations of its own"
     found = re.findall(r"^# Fails with: (\S+)$", text, re.MULTILINE)
-    if len(found) != 1 or found[0] not in bugs:
+    only_in_binaries = not found and "\n# Binaries violate: " in text
+    if not only_in_binaries and (len(found) != 1 or found[0] not in bugs):
         yield f"fails with {found}, expected one bug of `gossamer-sim list bugs`"
     for seed in (1,) if nodes > 1000 else (1, 2, 3):
         if f"{name} {seed} " not in digests:

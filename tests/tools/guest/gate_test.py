@@ -81,14 +81,15 @@ class Gate(Case):
         self.assertEqual(subprocess.call([linter, WORKFLOW]), 0)
 
     def test_known_bugs_are_named(self):
-        for name in ("quorum_after_restart", "saved_suspicion", "former_voter", "vote_before_save", "clock_steps_back"):
+        for name in ("quorum_after_restart", "saved_suspicion", "former_voter", "vote_before_save", "clock_steps_back",
+                     "failover_at_offset_zero"):
             output = self.sim("run", REGRESSIONS / f"{name}.yaml", "--binary", servers.find_valkey(binary_test.SIM), code=1).stdout
             self.assertIn(f"known bug {name}", " ".join(output.split()))
 
     def test_a_bug_of_redis_is_named_and_valkey_does_not_have_it(self):
         command = ("run", REGRESSIONS / "wait_in_script.yaml", "--binary")
         self.sim(*command, servers.find_valkey(binary_test.SIM))
-        output = self.sim(*command, servers.find_peer(binary_test.SIM, "redis", "8"), code=1).stdout
+        output = self.sim(*command, servers.find_peer(binary_test.SIM, "redis", "8.8"), code=1).stdout
         self.assertIn("known bug wait_in_script", " ".join(output.split()))
 
 
