@@ -96,13 +96,13 @@ ProbeResult Probe(const Machine& machine, uint16_t port,
   return result;
 }
 
-ProbeResult ProbeNewServer(const Executable& executable, const std::string& config, uint16_t port,
+ProbeResult ProbeNewServer(const Executable& executable,
+                           const std::function<std::string(FileSystem*)>& install, uint16_t port,
                            const std::vector<std::vector<std::string_view>>& commands) {
   ProbeResult result;
   LoneWorld world(std::nullopt, &result);
   Machine machine({}, &world);
-  const std::string arguments[] = {"/data/server.conf"};
-  machine.disk().Install(arguments[0], config);
+  const std::string arguments[] = {install(&machine.disk())};
   if (const absl::Status started = machine.Start(executable, arguments); !started.ok())
     return {{}, Failure{Failure::Kind::kHost, std::string(started.message())}};
   world.scheduler().At(Instant{} + Millis(500), [&] { world.Send(port, commands); });

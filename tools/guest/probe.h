@@ -6,6 +6,7 @@
 #define GOSSAMER_TOOLS_GUEST_PROBE_H_
 
 #include <cstdint>
+#include <functional>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -26,8 +27,10 @@ struct ProbeResult {
 ProbeResult Probe(const Machine& machine, uint16_t port,
                   const std::vector<std::vector<std::string_view>>& commands);
 
-// Starts the server alone, with a configuration file of that text, and sends it the commands.
-ProbeResult ProbeNewServer(const Executable& executable, const std::string& config, uint16_t port,
+// Starts the server alone, and sends it the commands.
+// `install` writes its files, and returns the path of its configuration.
+ProbeResult ProbeNewServer(const Executable& executable,
+                           const std::function<std::string(FileSystem*)>& install, uint16_t port,
                            const std::vector<std::vector<std::string_view>>& commands);
 
 }  // namespace gossamer::guest

@@ -20,7 +20,6 @@
 namespace gossamer::guest {
 namespace {
 
-constexpr char kConfigPath[] = "/data/server.conf";
 constexpr char kSyncConfPath[] = "/data/sync.conf";
 constexpr char kClientIp[] = "192.0.2.1";
 // The number of a pause that no fault ends.
@@ -49,7 +48,7 @@ GuestCluster::GuestCluster(const sim::GuestWorld& world, const BinarySet& binari
   const bool has_users = std::ranges::any_of(directives_, [&world](const Directives& one) {
     return one.contains("user") || (one.contains("requirepass") && !world.scenario->workload);
   });
-  if (has_users || config_.Sets("user") || config_.Sets("requirepass"))
+  if (has_users || config_.acl || config_.Sets("user") || config_.Sets("requirepass"))
     streams_.set_user(kSimulatorUser);
   for (uint32_t i = 0; i < world.nodes->size(); ++i) {
     nodes_.emplace_back(Machine::Options{i, world.run.seed}, static_cast<Environment*>(this));
@@ -196,8 +195,7 @@ void GuestCluster::OnRestart(uint32_t node, bool with_disk) {
   if (std::exchange(h.saves_no_data, false)) disk.ClearHome({kNodesConfPath, kSyncConfPath});
   if (std::exchange(h.loses_sync_conf, false)) disk.Remove(kSyncConfPath, /*is_directory=*/false);
   if (n.found_corrupt_file) disk.Install(kNodesConfPath, "damaged\n");
-  disk.Install(kConfigPath,
-               ConfigText(*n.binary, (*world_.nodes)[node], config_, directives_[node]));
+  InstallConfig(*n.binary, (*world_.nodes)[node], config_, directives_[node], &disk);
   n.crash = {};
   n.memory_map.clear();
   n.started_at = now();
@@ -441,8 +439,11 @@ void GuestCluster::OnFailure(uint32_t node, const Failure& failure) {
 void GuestCluster::Report(uint32_t node, const Failure& failure, std::string_view when) {
   const std::string what = failure.text.substr(0, failure.text.find('\n'));
   if (failure.kind == Failure::Kind::kHost) return EndRun(node, absl::UnavailableError(what));
-  if (failure.kind == Failure::Kind::kUnsupported)
-    return EndRun(node, absl::UnimplementedError(what));
+  if (failure.kind == Failure::Kind::kUnsupported) {
+    const bool has_threads = config_.Sets("io-threads") || directives_[node].contains("io-threads");
+    return EndRun(node, absl::UnimplementedError(
+                            what + (has_threads ? "; io-threads needs Valkey 9 or Redis 8" : "")));
+  }
   real::CrashLog log;
   for (const std::string_view line : SplitWords(failure.text, "\n")) log.OnLine(line);
   const bool hangs = failure.kind == Failure::Kind::kHang;

@@ -38,8 +38,8 @@ class Programs final : public sim::GuestPrograms {
     return absl::StrCat(text, " with configuration ", absl::Hex(hash, absl::kZeroPad4));
   }
   bool HaveCommand(std::string_view name) const override { return binaries_.AllKnow(name); }
-  Settings DiscoverSettings() const override {
-    return guest::DiscoverSettings(binaries_, options_.config);
+  Settings DiscoverSettings(std::vector<std::string>* crashes) const override {
+    return guest::DiscoverSettings(binaries_, options_.config, crashes);
   }
   void ApplyConfig(bool overrides, sim::Scenario* scenario) const override {
     options_.config.ApplyTo(overrides, scenario);

@@ -2,9 +2,12 @@
 
 #include <algorithm>
 #include <cstddef>
+#include <iterator>
 #include <string_view>
 #include <utility>
 
+#include "absl/strings/str_cat.h"
+#include "core/base/strings.h"
 #include "tools/guest/probe.h"
 #include "tools/guest_cluster/start_files.h"
 #include "tools/real_server/directives.h"
@@ -16,10 +19,13 @@ using Commands = std::vector<std::vector<std::string_view>>;
 
 class SettingsQuery {
  public:
-  SettingsQuery(const Binary& binary, const real::ConfigFile& config)
-      : binary_(binary), config_(config) {}
+  SettingsQuery(const Binary& binary, const real::ConfigFile& config,
+                std::vector<std::string>* crashes)
+      : binary_(binary), config_(config), crashes_(*crashes) {}
 
   Settings Run() const {
+    // A run has more to say about a server that does not start.
+    if (AskNewServer({}, {}).replies.empty()) return {};
     const Directives defaults = Defaults();
     Commands wrong;
     for (const auto& [name, value] : defaults) wrong.push_back({"CONFIG", "SET", name, "?"});
@@ -37,19 +43,40 @@ class SettingsQuery {
   }
 
  private:
-  // Returns a reply for each command, which is empty if the server has not given one.
-  std::vector<resp::Reply> Ask(Commands commands, const Directives& directives = {}) const {
+  ProbeResult AskNewServer(Commands commands, const Directives& directives) const {
     sim::NodeInfo node;
     node.port = 6379;
     node.cport = 16379;
     commands.insert(commands.begin(), LoginCommand());
-    std::vector<resp::Reply> replies =
-        ProbeNewServer(binary_.executable, ConfigText(binary_, node, config_, directives),
-                       node.port, commands)
-            .replies;
-    replies.resize(commands.size());
-    replies.erase(replies.begin());
-    return replies;
+    const auto install = [&](FileSystem* disk) {
+      InstallConfig(binary_, node, config_, directives, disk);
+      return kConfigPath;
+    };
+    return ProbeNewServer(binary_.executable, install, node.port, commands);
+  }
+
+  // Returns a reply for each command, which is an error if the server has not given one.
+  std::vector<resp::Reply> Ask(const Commands& commands, const Directives& directives = {}) const {
+    const ProbeResult probe = AskNewServer(commands, directives);
+    if (probe.replies.size() > commands.size())
+      return {probe.replies.begin() + 1, probe.replies.end()};
+    // A crash also takes the earlier replies of a pipeline, so its command is found by halving.
+    if (commands.size() > 1) {
+      const auto middle = commands.begin() + std::ssize(commands) / 2;
+      std::vector<resp::Reply> replies = Ask({commands.begin(), middle});
+      std::ranges::move(Ask({middle, commands.end()}), std::back_inserter(replies));
+      return replies;
+    }
+    if (probe.failure && probe.failure->kind != Failure::Kind::kUnsupported && !commands.empty()) {
+      std::string when = JoinedOf(
+          commands[0], [](auto one) { return std::string(one); }, " ");
+      for (const auto& [name, value] : directives)
+        when = absl::StrCat("a start with ", name, " ", value);
+      crashes_.push_back(std::move(when));
+    }
+    resp::Reply error;
+    error.kind = resp::Reply::Kind::kError;
+    return {error};
   }
 
   Directives Defaults() const {
@@ -63,7 +90,6 @@ class SettingsQuery {
     return defaults;
   }
 
-  // A value at which the server crashes stays, so that a run reports it.
   void RemoveRefused(const Directives& defaults, Settings* settings) const {
     Commands trials;
     for (const auto& [name, values] : *settings) {
@@ -88,14 +114,16 @@ class SettingsQuery {
 
   const Binary& binary_;
   const real::ConfigFile& config_;
+  std::vector<std::string>& crashes_;
 };
 
 }  // namespace
 
-Settings DiscoverSettings(const BinarySet& binaries, const real::ConfigFile& config) {
-  Settings common = SettingsQuery(binaries.all().front(), config).Run();
+Settings DiscoverSettings(const BinarySet& binaries, const real::ConfigFile& config,
+                          std::vector<std::string>* crashes) {
+  Settings common = SettingsQuery(binaries.all().front(), config, crashes).Run();
   for (size_t i = 1; i < binaries.all().size(); ++i) {
-    Settings other = SettingsQuery(binaries.all()[i], config).Run();
+    Settings other = SettingsQuery(binaries.all()[i], config, crashes).Run();
     std::erase_if(common, [&](const auto& one) { return other[one.first] != one.second; });
   }
   return common;

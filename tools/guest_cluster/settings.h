@@ -16,7 +16,8 @@ namespace gossamer::guest {
 using Settings = std::map<std::string, std::vector<std::string>>;
 
 // Leaves out what `config` sets. A program that does not start has none; its first run says why.
-Settings DiscoverSettings(const BinarySet& binaries, const real::ConfigFile& config);
+Settings DiscoverSettings(const BinarySet& binaries, const real::ConfigFile& config,
+                          std::vector<std::string>* crashes);
 
 }  // namespace gossamer::guest
 

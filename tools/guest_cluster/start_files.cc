@@ -39,8 +39,8 @@ std::vector<Directives> DirectivesOfNodes(const sim::GuestWorld& world) {
   return all;
 }
 
-std::string ConfigText(const Binary& binary, const sim::NodeInfo& node,
-                       const real::ConfigFile& config, Directives directives) {
+void InstallConfig(const Binary& binary, const sim::NodeInfo& node, const real::ConfigFile& config,
+                   Directives directives, FileSystem* disk) {
   // The memory test of a crash report needs /proc.
   directives.insert({{"bind", "0.0.0.0"},
                      {"port", std::to_string(node.port)},
@@ -68,7 +68,10 @@ std::string ConfigText(const Binary& binary, const sim::NodeInfo& node,
     line.insert(line.begin(), binary.NameOf(name).value_or(name));
     text += real::TextOf(std::move(line));
   }
-  return absl::StrCat(text, "user ", kSimulatorUser, " on nopass ~* &* +@all\n");
+  // A server takes its users from only one of the two files.
+  const std::string user = absl::StrCat("\nuser ", kSimulatorUser, " on nopass ~* &* +@all\n");
+  if (config.acl) disk->Install("/data/users.acl", *config.acl + user);
+  disk->Install(kConfigPath, text + (config.acl ? "aclfile /data/users.acl\n" : user));
 }
 
 Duration FirstSyncTime(const real::ConfigFile& config, const std::vector<Directives>& nodes) {

@@ -1,4 +1,4 @@
-// The files with which the nodes of a scenario start. Thread safety: pure functions.
+// The files with which the nodes of a scenario start. Thread safety: no shared state.
 #ifndef GOSSAMER_TOOLS_GUEST_CLUSTER_START_FILES_H_
 #define GOSSAMER_TOOLS_GUEST_CLUSTER_START_FILES_H_
 
@@ -10,10 +10,13 @@
 
 #include "core/cluster/text/nodes_conf.h"
 #include "sim/model/host/guests.h"
+#include "tools/guest/kernel/file_system.h"
 #include "tools/guest_cluster/binary.h"
 #include "tools/real_server/config_file.h"
 
 namespace gossamer::guest {
+
+inline constexpr char kConfigPath[] = "/data/server.conf";
 
 using Directives = std::map<std::string, std::string>;
 
@@ -25,9 +28,10 @@ inline std::vector<std::string_view> LoginCommand() { return {"AUTH", kSimulator
 std::vector<Directives> DirectivesOfNodes(const sim::GuestWorld& world);
 // Says whether they are those of a replica with `never_synced`.
 bool NeverSyncs(const Directives& directives);
-// Returns a configuration file: the user's, then these directives, and what every guest needs.
-std::string ConfigText(const Binary& binary, const sim::NodeInfo& node,
-                       const real::ConfigFile& config, Directives directives);
+// Writes kConfigPath: the user's lines, then these directives, and what every guest needs. Also
+// writes the ACL file, if there is one.
+void InstallConfig(const Binary& binary, const sim::NodeInfo& node, const real::ConfigFile& config,
+                   Directives directives, FileSystem* disk);
 // Returns how long the replicas of a new cluster need for a full sync and a first replication ping.
 Duration FirstSyncTime(const real::ConfigFile& config, const std::vector<Directives>& nodes);
 // Returns nothing if the node starts without a nodes.conf.

@@ -37,14 +37,37 @@ std::vector<std::string> PathsMatching(const std::string& pattern) {
   return paths;
 }
 
+// All nodes share the file, so it cannot name one. Reports quote the log in its default format.
+bool IsIgnored(const ConfigLine& line) {
+  constexpr std::string_view kNames[] = {"cluster-announce-hostname", "log-format",
+                                         "log-timestamp-format", "watchdog-period"};
+  return IsSetBySimulator(line[0]) || std::ranges::count(kNames, line[0]) > 0 ||
+         (line[0] == "cluster-preferred-endpoint-type" && IsWord(line.back(), "hostname"));
+}
+
 class ConfigReader {
  public:
   explicit ConfigReader(ConfigFile* config) : config_(*config) {}
 
-  absl::Status Add(const std::string& path) {
+  absl::Status ReadAll() {
+    if (absl::Status added = Add(config_.path); !added.ok() || acl_path_.empty()) return added;
+    const absl::StatusOr<std::string> bytes = BytesOf(Resolved(acl_path_));
+    if (bytes.ok()) config_.acl = sim::TextOfFile(*bytes);
+    return bytes.status();
+  }
+
+ private:
+  // The directory of a production server may not exist on this machine.
+  std::string Resolved(const std::string& path) const {
+    std::error_code ignored;
+    return std::filesystem::is_directory(directory_, ignored) ? (directory_ / path).string() : path;
+  }
+
+  absl::StatusOr<std::string> BytesOf(const std::string& path) {
     std::ifstream file(path, std::ios::binary);
     std::string bytes(bytes_left_ + 1, '\0');
     bytes.resize(static_cast<size_t>(file.read(bytes.data(), std::ssize(bytes)).gcount()));
+    bytes.shrink_to_fit();
     if (!file.is_open() || file.bad())
       return absl::InvalidArgumentError("cannot read " + path + ": " + std::strerror(errno));
     if (bytes.size() > bytes_left_ || ++files_ > kMostConfigFiles) {
@@ -53,8 +76,13 @@ class ConfigReader {
                                         "expected at most 1 MiB in 100 files");
     }
     bytes_left_ -= bytes.size();
-    absl::StatusOr<std::vector<ConfigLine>> lines =
-        ParseConfigLines(std::exchange(bytes, {}), path);
+    return bytes;
+  }
+
+  absl::Status Add(const std::string& path) {
+    const absl::StatusOr<std::string> bytes = BytesOf(path);
+    if (!bytes.ok()) return bytes.status();
+    absl::StatusOr<std::vector<ConfigLine>> lines = ParseConfigLines(*bytes, path);
     if (!lines.ok()) return lines.status();
     for (ConfigLine& line : *lines) {
       if (absl::Status added = Add(std::move(line)); !added.ok()) return added;
@@ -62,16 +90,17 @@ class ConfigReader {
     return absl::OkStatus();
   }
 
- private:
   absl::Status Add(ConfigLine line) {
     const std::string& name = line[0];
-    // The lines of an ACL file are directives too.
-    if ((name == "include" || name == "aclfile") && line.size() == 2) {
-      if (line[1].empty()) return absl::OkStatus();
-      for (const std::string& path : PathsMatching(line[1])) {
+    if (name == "dir") directory_ /= line.back();
+    if (name == "loadmodule" && line.size() > 1) line[1] = Resolved(line[1]);
+    if (name == "aclfile" && line.size() == 2) {
+      acl_path_ = line[1];
+    } else if (name == "include" && line.size() == 2) {
+      for (const std::string& path : PathsMatching(Resolved(line[1]))) {
         if (absl::Status added = Add(path); !added.ok()) return added;
       }
-    } else if (!IsSetBySimulator(name)) {
+    } else if (!IsIgnored(line)) {
       config_.lines.push_back(std::move(line));
     } else if (std::ranges::count(config_.ignored, name) == 0) {
       config_.ignored.push_back(name);
@@ -80,6 +109,8 @@ class ConfigReader {
   }
 
   ConfigFile& config_;
+  std::filesystem::path directory_;
+  std::string acl_path_;
   size_t bytes_left_ = kMostConfigBytes;
   int files_ = 0;
 };
@@ -134,7 +165,7 @@ std::string TextOf(ConfigLine line) {
 absl::StatusOr<ConfigFile> ConfigFile::Read(const std::string& path) {
   ConfigFile config;
   config.path = path;
-  if (absl::Status read = ConfigReader(&config).Add(path); !read.ok()) return read;
+  if (absl::Status read = ConfigReader(&config).ReadAll(); !read.ok()) return read;
   return config;
 }
 
@@ -143,7 +174,7 @@ bool ConfigFile::Sets(std::string_view name) const {
       lines, [name](const ConfigLine& line) { return server::CanonicalName(line[0]) == name; });
 }
 
-std::string ConfigFile::Text() const { return JoinedOf(lines, TextOf, ""); }
+std::string ConfigFile::Text() const { return JoinedOf(lines, TextOf, "") + acl.value_or(""); }
 
 void ConfigFile::ApplyTo(bool overrides, sim::Scenario* scenario) const {
   server::ServerConfig parsed;
@@ -152,8 +183,8 @@ void ConfigFile::ApplyTo(bool overrides, sim::Scenario* scenario) const {
     const std::string name(server::CanonicalName(line[0]));
     if (overrides) scenario->config.erase(name);
     if (overrides && scenario->workload) scenario->workload->server.erase(name);
-    // Credentials stay out of findings.
-    if (name == "primaryauth" || name == "primaryuser") continue;
+    // Credentials stay out of findings, and a module must not be loaded twice.
+    if (name == "primaryauth" || name == "primaryuser" || name == "loadmodule") continue;
     if (server::ApplyDirective(line, &parsed).ok()) understood.insert(name);
   }
   for (const std::string& name : understood) {

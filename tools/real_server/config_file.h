@@ -3,6 +3,7 @@
 #ifndef GOSSAMER_TOOLS_REAL_SERVER_CONFIG_FILE_H_
 #define GOSSAMER_TOOLS_REAL_SERVER_CONFIG_FILE_H_
 
+#include <optional>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -23,7 +24,7 @@ std::string TextOf(ConfigLine line);
 
 struct ConfigFile {
   // Also reads the files that it includes and its ACL file, at most 1 MiB in all. As for a server,
-  // their paths are relative to the working directory.
+  // their paths are relative to `dir`, or to the working directory if that does not exist.
   static absl::StatusOr<ConfigFile> Read(const std::string& path);
 
   bool Sets(std::string_view name) const;
@@ -34,6 +35,7 @@ struct ConfigFile {
   std::string path;  // empty: there is none
   std::vector<ConfigLine> lines;
   std::vector<std::string> ignored;  // the directives that the simulator sets instead
+  std::optional<std::string> acl;    // the text of its ACL file
 };
 
 }  // namespace gossamer::real

@@ -17,7 +17,7 @@ namespace {
 constexpr std::string_view kSetBySimulator[] = {"bind",
                                                 "bind-source-addr",
                                                 "cluster-announce-bus-port",
-                                                "cluster-announce-client-port",
+                                                "cluster-announce-client-",
                                                 "cluster-announce-ip",
                                                 "cluster-announce-port",
                                                 "cluster-announce-tls-port",

@@ -107,7 +107,9 @@ std::string_view QuorumFail::KnownBugOf(Instant at, NodeIndex node, NodeKey subj
   const State* const s = probe().state(node);
   if (s == nullptr || !probe().runs_programs()) return {};
   if (HasOnlyExpiredSuspicions(at, node) && --missing == 0) return "saved_suspicion";
-  if (s->i_am_primary() && !s->health.safe_to_join) return "quorum_after_restart";
+  // It may have stepped down in the same instant.
+  const bool was_primary = s->i_am_primary() || restarted_primaries_.contains(node);
+  if (was_primary && !s->health.safe_to_join) return "quorum_after_restart";
   const auto counts_in_redis = [&](NodeIndex other) {
     return s->rules.name.starts_with("redis") &&
            std::ranges::any_of(s->peers.order(), [&](NodeKey key) {
@@ -177,6 +179,8 @@ void QuorumFail::OnRestart(Instant at, NodeIndex node, bool /*with_disk*/) {
   // FAIL and PFAIL stand in nodes.conf.
   const PeerTable* peers = probe().peers(node);
   if (peers == nullptr) return;
+  restarted_primaries_.erase(node);
+  if (peers->IsPrimary(peers->myself())) restarted_primaries_.insert(node);
   // Counted here, because a server may not have counted them yet.
   const auto voters =
       std::ranges::count_if(peers->order(), [peers](NodeKey key) { return peers->IsVoting(key); });

@@ -8,6 +8,7 @@
 
 #include <cstdint>
 #include <map>
+#include <set>
 #include <string_view>
 #include <utility>
 #include <vector>
@@ -64,6 +65,7 @@ class QuorumFail : public Checker {
   std::map<NodeIndex, Instant> returned_;  // restarts of voters that were down beyond validity()
   // By subject and node: when a former voter began to suspect the subject, as a replica.
   std::map<std::pair<uint32_t, NodeIndex>, Instant> begun_as_replica_;
+  std::set<NodeIndex> restarted_primaries_;
 };
 
 }  // namespace gossamer::sim

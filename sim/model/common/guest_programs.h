@@ -42,8 +42,10 @@ class GuestPrograms {
   // Says whether all of them have this command or subcommand, given in lower case.
   virtual bool HaveCommand(std::string_view name) const = 0;
   // Starts each program to ask for its settings. Returns, by name, the values that all of them
-  // accept and that a fuzzer may draw.
-  virtual std::map<std::string, std::vector<std::string>> DiscoverSettings() const = 0;
+  // accept and that a fuzzer may draw. Adds each command at which one crashes or hangs to
+  // `crashes`.
+  virtual std::map<std::string, std::vector<std::string>> DiscoverSettings(
+      std::vector<std::string>* crashes) const = 0;
 
   // Copies those settings of the configuration file that the checkers depend on. With `overrides`,
   // the file takes precedence over the scenario.

@@ -290,8 +290,10 @@ std::string ExpectationsText(const RunReport& report, const Paint& paint) {
 std::string BacktraceText(const RunReport& report) {
   for (const ProgramFailure& failure : report.result.program_failures) {
     if (failure.backtrace.empty() || !failure.exemption.empty()) continue;
-    std::string out =
-        absl::StrCat("Backtrace of node ", failure.node.value, " at ", failure.at.us, "us:\n");
+    std::string out = absl::StrCat(
+        "Backtrace of node ", failure.node.value,
+        failure.at.us < 0 ? " during the warm-up" : absl::StrCat(" at ", failure.at.us, "us"),
+        ":\n");
     for (const std::string& frame : failure.backtrace) absl::StrAppend(&out, "  ", frame, "\n");
     return out;
   }

@@ -67,6 +67,8 @@ ssize_t FaultyRead(int fd, char* bytes, size_t size) {
     if (Has("replica-ignores-writes")) Replace("\nRPUSH\r", "\nTOUCH\r", &text);
     if (Has("replica-ignores-expiry")) Replace("\nDEL\r", "\nTTL\r", &text);
   }
+  if (Has("setting-aborts") && text.find("rdbcompression\r\n$2\r\nno") != std::string::npos)
+    std::abort();
   static int syncs = 0;
   if (text.find("\nPSYNC\r") != std::string::npos) ++syncs;
   if (Has("reads-fail-after-sync") && syncs > 1) Replace("\nLRANGE\r", "\nQRANGE\r", &text);

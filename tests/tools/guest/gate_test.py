@@ -71,6 +71,13 @@ class Gate(Case):
         replay = shlex.split(re.search(r"gossamer-sim (run .*)", summary)[1])
         self.assertIn("fail invariant replica_data", self.sim(*replay, code=1).stdout)
 
+    def test_a_crash_while_the_settings_are_tried_is_a_finding_unless_the_base_has_it(self):
+        branch = self.server("branch", "setting-aborts")
+        command = ("fuzz", *CAMPAIGN, "--binary", branch, "--against")
+        self.assertIn("crashes or hangs at CONFIG SET rdbcompression no", self.sim(*command, REDIS, code=1).stdout)
+        self.assertIn("the base crashes", self.sim(*command, branch).stderr)
+        self.assertIn("is empty", self.sim(*command, "", code=2).stderr)
+
     def test_the_workflow_passes_actionlint(self):
         linter = shutil.which("actionlint")
         if not linter:
@@ -101,9 +108,10 @@ class Configuration(Case):
     def test_passwords_users_modules_and_included_files_work(self):
         self.scenario(KILL, workload=CLIENTS, expect=[{"invariant": "all"}, {"metric": "client-unrecovered", "max": 0}])
         (self.work / "users.acl").write_text("user default off\nuser replica on >secret +psync +replconf +ping\n")
-        (self.work / "more.conf").write_text(f"loadmodule {LIBRARY}\n")
+        (self.work / "more.conf").write_text(f"loadmodule {LIBRARY} an-argument\ncluster-announce-client-ipv4 192.0.2.1\n")
         for access in ("requirepass secret", "aclfile users.acl\r\nmasteruser replica"):
-            self.with_file(REDIS, f"\ufeff# Saved on Windows\r\nport 7000\r\n{access}\r\nmasterauth secret\r\ninclude more.conf\r\n")
+            self.with_file(servers.find_valkey(binary_test.SIM),
+                           f"\ufeff# Saved on Windows\r\nport 7000\r\n{access}\r\nmasterauth secret\r\ninclude more.conf\r\n")
             self.assertRegex(self.log(3), r"(?s)Module 'empty' loaded.*Finished with success.*election won")
 
     def test_a_wrong_file_is_refused_with_the_cause(self):

@@ -45,6 +45,11 @@ void ReadAgainst(Arguments* arguments) {
   }
 }
 
+// An unset variable in a CI script must not turn the comparison off.
+std::string RefuseEmptyBase(const std::string& base) {
+  return base.empty() ? "is empty, expected a program or a rule set" : "";
+}
+
 // A comparison of rules draws its own kind of runs.
 void RefuseProfiles(const FuzzArguments& fuzz) {
   const std::pair<const char*, bool> options[] = {
@@ -70,6 +75,7 @@ void AddShrink(CLI::App* app, Raw* raw, Arguments* out) {
   shrink
       ->add_option("--against", fuzz->against,
                    "Keep only scenarios that pass under these rules, or on this program")
+      ->check(RefuseEmptyBase)
       ->group("What runs");
   shrink->add_option("--jobs", raw->jobs, "Number of parallel runs; default: all cores")
       ->group("What runs");
@@ -98,6 +104,7 @@ void AddProfileOptions(CLI::App* command, FuzzArguments* fuzz) {
                    "damaged clusters, and keep those that only these rules survive. 'model': keep "
                    "those in which "
                    "--binary and its model differ")
+      ->check(RefuseEmptyBase)
       ->group("What runs");
   command
       ->add_flag("--procedures", fuzz->procedures_only,

@@ -89,8 +89,6 @@ FuzzPlan PlanOf(const Arguments& arguments) {
     plan.binary = programs->Argument();
     plan.config_path = programs->ConfigPath();
     plan.wishes.atomic_migration = programs->HaveCommand("migrateslots");
-    // The model could not run them.
-    if (plan.wishes.against.empty()) plan.wishes.settings = programs->DiscoverSettings();
     sim::Scenario configured;
     programs->ApplyConfig(/*overrides=*/true, &configured);
     plan.wishes.fixed_options = configured.config;
@@ -110,10 +108,14 @@ class Fuzz {
  public:
   explicit Fuzz(const Arguments& arguments)
       : arguments_(arguments), plan_(PlanOf(arguments)), progress_(arguments) {
-    if (arguments.binary.base) base_.emplace(arguments.binary.base, *arguments.binary.programs());
+    // The model could not run the settings of a program.
+    if (arguments.binary.programs() != nullptr && plan_.wishes.against.empty())
+      plan_.wishes.settings = arguments.binary.programs()->DiscoverSettings(&crashes_);
+    if (arguments.binary.base) base_.emplace(arguments.binary.base, plan_.wishes.settings);
   }
 
   ExitCode Run() {
+    if (const ExitCode code = ReportCrashes(); code != ExitCode::kPass) return code;
     if (!arguments_.fuzz.out.empty()) {
       const ExitCode code = OpenFile();
       if (code != ExitCode::kPass) return code;
@@ -129,6 +131,18 @@ class Fuzz {
   }
 
  private:
+  ExitCode ReportCrashes() {
+    for (const std::string& command : base_ ? base_->crashes() : std::vector<std::string>()) {
+      Fail(ExitCode::kPass, "warning: the base crashes or hangs at " + command);
+      std::erase(crashes_, command);
+    }
+    for (const std::string& command : crashes_)
+      std::printf("no_crash: a new, single server crashes or hangs at %s\n", command.c_str());
+    if (crashes_.empty()) return ExitCode::kPass;
+    std::printf("A setting that --config-file has is not tried.\n");
+    return ExitCode::kFinding;
+  }
+
   // Reads the blocks that the file has, and opens it for more.
   ExitCode OpenFile() {
     const std::string& path = arguments_.fuzz.out;
@@ -259,7 +273,8 @@ class Fuzz {
   }
 
   const Arguments& arguments_;
-  const FuzzPlan plan_;
+  FuzzPlan plan_;
+  std::vector<std::string> crashes_;  // while its settings were tried
   const Clock::time_point begin_ = Clock::now();
   FuzzProgress progress_;
   std::optional<BaseProgram> base_;

@@ -295,8 +295,9 @@ ExitCode ShrinkCommand(const Arguments& arguments) {
   const std::string rule = symptoms.front().rule;
   std::optional<BaseProgram> base;
   if (arguments.binary.base) {
-    symptoms = NotOnBase(base.emplace(arguments.binary.base, *programs), scenario, symptoms,
-                         kSeedsTried, arguments.jobs);
+    std::vector<std::string> crashes;
+    base.emplace(arguments.binary.base, programs->DiscoverSettings(&crashes));
+    symptoms = NotOnBase(*base, scenario, symptoms, kSeedsTried, arguments.jobs);
     if (symptoms.empty())
       return Fail(ExitCode::kInconclusive,
                   rule + " does not pass on " + arguments.binary.base_text + " either");

@@ -42,9 +42,9 @@ RunRequest AllSymptomsRequest(const sim::Scenario& scenario,
 }
 
 BaseProgram::BaseProgram(std::shared_ptr<const sim::GuestPrograms> base,
-                         const sim::GuestPrograms& branch)
-    : base_(std::move(base)), new_values_(branch.DiscoverSettings()) {
-  for (const auto& [name, values] : base_->DiscoverSettings()) {
+                         std::map<std::string, std::vector<std::string>> branch_settings)
+    : base_(std::move(base)), new_values_(std::move(branch_settings)) {
+  for (const auto& [name, values] : base_->DiscoverSettings(&crashes_)) {
     for (const std::string& value : values) std::erase(new_values_[name], value);
   }
 }

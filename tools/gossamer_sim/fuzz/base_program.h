@@ -32,7 +32,11 @@ class BaseProgram {
     uint64_t tried_seeds = 0;
   };
 
-  BaseProgram(std::shared_ptr<const sim::GuestPrograms> base, const sim::GuestPrograms& branch);
+  BaseProgram(std::shared_ptr<const sim::GuestPrograms> base,
+              std::map<std::string, std::vector<std::string>> branch_settings);
+
+  // See sim::GuestPrograms::DiscoverSettings.
+  const std::vector<std::string>& crashes() const { return crashes_; }
 
   // Runs the scenario of each case with its own seed and the following ones, until the base has
   // shown all its symptoms or `seeds` have been tried. Returns the outcome of a run that could not
@@ -45,6 +49,7 @@ class BaseProgram {
 
   std::shared_ptr<const sim::GuestPrograms> base_;
   std::map<std::string, std::vector<std::string>> new_values_;  // by setting
+  std::vector<std::string> crashes_;
 };
 
 // Returns the request for a run that has to show all its symptoms, and is not repeated.

@@ -60,10 +60,13 @@ std::string FindingPage(const FuzzPlan& plan, const Finding& finding, const std:
                    "\nWhat happened:\n\n", CodeBlock(StoryUpTo(report, finding.symptom)));
   if (const std::string stacks = sim::BacktraceText(report); !stacks.empty())
     absl::StrAppend(&page, "\nStacks:\n\n", CodeBlock(stacks));
-  return absl::StrCat(page, "\nTo replay it with the same binary, and to make it smaller:\n\n",
-                      CodeBlock(sim::RunCommand("run", path, "", request.options) + "\n" +
-                                ShrinkCommandFor(plan, path)),
-                      "\nThe scenario:\n\n", CodeBlock(finding.scenario), "\n");
+  return absl::StrCat(
+      page, "\nTo replay it with the same binary, and to make it smaller:\n\n",
+      CodeBlock(sim::RunCommand("run", path, "", request.options) + "\n" +
+                ShrinkCommandFor(plan, path)),
+      "\nAfter a fix, the run can still fail with a violation that names a known bug.\n"
+      "\nThe scenario:\n\n",
+      CodeBlock(finding.scenario), "\n");
 }
 
 }  // namespace
@@ -92,8 +95,11 @@ ExitCode WriteFindingFolder(const FuzzPlan& plan, const Finding& finding, const 
     if (!(out << text).flush())
       return Fail(ExitCode::kEnvironment, "cannot write " + (folder / name).string());
   }
-  if (outcome.code == ExitCode::kFinding) return ExitCode::kPass;
-  return Fail(ExitCode::kNonDeterminism, path + " does not fail when it is replayed");
+  if (std::ranges::count(sim::SymptomsOf(*outcome.report), finding.symptom.Kind(),
+                         &sim::Symptom::Kind) > 0)
+    return ExitCode::kPass;
+  return Fail(ExitCode::kNonDeterminism,
+              path + " does not fail in the same way when it is replayed");
 }
 
 }  // namespace gossamer::tool

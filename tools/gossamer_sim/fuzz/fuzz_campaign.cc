@@ -166,10 +166,10 @@ std::optional<sim::Symptom> FuzzCampaign::Judge(Trial* trial, size_t jobs, FuzzB
     return programs_ == nullptr || !found_.findings.contains(one.Kind());
   });
   if (base_ != nullptr && !symptoms.empty()) {
-    // Only the shortest scenario of a kind is reported, so the others need no more evidence.
+    // One scenario of a kind is reported, so only a much shorter one is worth more evidence.
     const auto known = found_.findings.find(symptoms.front().Kind());
     const bool reported =
-        known == found_.findings.end() || trial->scenario.timeline.size() < known->second.items;
+        known == found_.findings.end() || trial->scenario.timeline.size() * 2 < known->second.items;
     if (reported && !ReplayOnBase({&failure, 1}, BaseProgram::kSeeds, jobs)) return std::nullopt;
   }
   for (const sim::Symptom& symptom : failure->inherited) block->inherited[symptom.rule] = 1;
@@ -210,8 +210,11 @@ void FuzzCampaign::Take(Trial* trial, size_t jobs) {
         scenario.timeline.size(),
         ProgramsComment(programs_.get()) + FileOf(*symptom, report, drawn.duration),
         SevereDamageOf(report)};
-    if (base_ == nullptr || trial->failure.tried_seeds == BaseProgram::kSeeds)
+    if (base_ == nullptr || trial->failure.tried_seeds == BaseProgram::kSeeds) {
       new_findings_.push_back(one.findings.begin()->second);
+    } else {
+      one.findings.begin()->second.items = SIZE_MAX;
+    }
   }
   found_.Add(one);
 }

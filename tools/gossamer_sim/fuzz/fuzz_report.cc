@@ -110,7 +110,7 @@ ExitCode PrintFuzzReport(const FuzzPlan& plan, const FuzzBlock& found, const std
   PrintIdleCheckers(plan, found);
   PrintRunCounts("Known bugs, which are no findings (see evidence/bugs.md in the manual):",
                  found.known_bugs);
-  PrintRunCounts("Violated by the base too (fuzz it without --against to get the scenarios):",
+  PrintRunCounts("Violated by the base too (without --against, these are findings):",
                  found.inherited);
   std::vector<const Finding*> findings;
   for (const auto& [kind, finding] : found.findings) findings.push_back(&finding);
