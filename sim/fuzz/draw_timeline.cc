@@ -149,6 +149,18 @@ void FreezeSomeFaults(TimelineBuilder* b) {
   }
 }
 
+// Pods and containers return with another address, whatever has stopped them.
+void RenewAddresses(Scenario* s) {
+  using enum FaultKind;
+  for (TimelineItem& item : s->timeline) {
+    const bool stops = item.is_fault && item.length &&
+                       (item.fault == kKill || item.fault == kHostLoss || item.fault == kShutdown);
+    // Nodes that all move at once cannot find each other.
+    const bool few = item.target.nodes.size() == 1 || !item.target.shards.empty();
+    if (few && (stops || item.Is(ActionKind::kRestart))) item.pod.address = PodSpec::Address::kNew;
+  }
+}
+
 // No checker looks into the files of a real program, so only a restart shows what they hold.
 void RestartAtEnd(TimelineBuilder* b) {
   for (const TimelineItem& item : b->scenario().timeline)
@@ -347,6 +359,8 @@ void TimelineDraw::Fill() {
     if (!on_.test(ClassOf(kind)) || (kind == FaultKind::kSyscallError && !for_programs_)) continue;
     for (auto left = b.Pick<int>({1, 1, 2}); left > 0; --left) AddErrors(kind, &b);
   }
+  if (for_programs_ && b.profile() != Profile::kSync && on_.test(ClassOf(Feature::kPods)))
+    RenewAddresses(&s_);
   const bool persists = has_keys && s_.workload->persistence != WorkloadSpec::Persistence::kNone;
   if (for_programs_ && persists && b.Chance(1, 2)) RestartAtEnd(&b);
   Finish(&s_);

@@ -5,6 +5,8 @@
 
 #include <cstddef>
 #include <cstring>
+#include <deque>
+#include <span>
 #include <string>
 
 #include "sim/engine/event_queue.h"
@@ -23,15 +25,17 @@ class LoneWorld final : public Environment, private sim::Servers {
   sim::ByteStreams& streams() override { return streams_; }
 
   void Send(uint16_t port, const std::vector<std::vector<std::string_view>>& commands) {
-    client_.emplace(streams_.Connect(sim::kNoServer, 0, {.own = 1, .peer = port}), &scheduler_);
+    clients_.emplace_back(streams_.Connect(sim::kNoServer, 0, {.own = 1, .peer = port}),
+                          &scheduler_);
     for (const std::vector<std::string_view>& command : commands) {
-      client_->Send(command, [this](const resp::Reply* reply) {
+      clients_.back().Send(command, [this](const resp::Reply* reply) {
         if (reply != nullptr) result_.replies.push_back(*reply);
       });
     }
   }
   void AwaitReplies(Duration limit) {
-    scheduler_.RunAfterEnd(limit, [this] { return client_ && client_->unanswered() == 0; });
+    scheduler_.RunAfterEnd(
+        limit, [this] { return !clients_.empty() && clients_.back().unanswered() == 0; });
   }
 
  private:
@@ -39,12 +43,12 @@ class LoneWorld final : public Environment, private sim::Servers {
   uint32_t IpOf(uint32_t /*node*/) const override { return INADDR_LOOPBACK; }
   uint32_t Resolve(uint32_t /*ip*/, uint16_t /*port*/) const override { return sim::kNoServer; }
   void OnLog(uint32_t /*node*/, std::string_view line) override {
-    output_.append("\n").append(line);
+    result_.output.append("\n").append(line);
   }
   void OnExit(uint32_t /*node*/, int wait_status) override {
     // An exit may be due to the missing files.
     if (WIFSIGNALED(wait_status))
-      result_.failure = {Failure::Kind::kCrash, strsignal(WTERMSIG(wait_status)) + output_};
+      result_.failure = {Failure::Kind::kCrash, strsignal(WTERMSIG(wait_status)) + result_.output};
   }
   void OnFailure(uint32_t /*node*/, const Failure& failure) override { result_.failure = failure; }
 
@@ -68,17 +72,15 @@ class LoneWorld final : public Environment, private sim::Servers {
 
   const std::optional<Now> clocks_;
   ProbeResult& result_;
-  std::string output_;
   sim::EventQueue queue_{1};
   sim::Scheduler scheduler_{&queue_, /*kind=*/1};
   sim::ByteStreams streams_{/*seed=*/1, this, &scheduler_};
-  std::optional<sim::RespClient> client_;
+  std::deque<sim::RespClient> clients_;
 };
 
-}  // namespace
+using Pipeline = std::vector<std::vector<std::string_view>>;
 
-ProbeResult Probe(const Machine& machine, uint16_t port,
-                  const std::vector<std::vector<std::string_view>>& commands) {
+ProbeResult ProbeCopy(const Machine& machine, uint16_t port, std::span<const Pipeline> pipelines) {
   ProbeResult result;
   LoneWorld world(machine.last_clocks(), &result);
   Machine::Options options = machine.options();
@@ -89,11 +91,27 @@ ProbeResult Probe(const Machine& machine, uint16_t port,
       result.failure = {Failure::Kind::kHost, "cannot create a process"};
       return;
     }
-    world.Send(port, commands);
+    for (const Pipeline& pipeline : pipelines) world.Send(port, pipeline);
   });
   // A thread that yields or polls waits for less than any timeout does.
   world.AwaitReplies(Millis(5));
   return result;
+}
+
+}  // namespace
+
+ProbeResult Probe(const Machine& machine, uint16_t port, const Pipeline& commands) {
+  return ProbeCopy(machine, port, {&commands, 1});
+}
+
+ProbeResult ProbeSeparately(const Machine& machine, uint16_t port,
+                            const std::vector<std::string_view>& login,
+                            const std::vector<std::vector<std::string>>& commands) {
+  std::vector<Pipeline> pipelines;
+  pipelines.reserve(commands.size());
+  for (const std::vector<std::string>& command : commands)
+    pipelines.push_back({login, std::vector<std::string_view>(command.begin(), command.end())});
+  return ProbeCopy(machine, port, pipelines);
 }
 
 ProbeResult ProbeNewServer(const Executable& executable,

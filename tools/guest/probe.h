@@ -21,11 +21,18 @@ struct ProbeResult {
   // Fewer than the commands if the server would not reply at once.
   std::vector<resp::Reply> replies;
   std::optional<Failure> failure;  // of the copy
+  std::string output = {};         // its lines, each after a newline
 };
 
 // REQUIRES: the machine runs, and the call does not come from one of its system calls.
 ProbeResult Probe(const Machine& machine, uint16_t port,
                   const std::vector<std::vector<std::string_view>>& commands);
+
+// Like Probe, but sends each command on its own connection, after `login`. The replies are in any
+// order.
+ProbeResult ProbeSeparately(const Machine& machine, uint16_t port,
+                            const std::vector<std::string_view>& login,
+                            const std::vector<std::vector<std::string>>& commands);
 
 // Starts the server alone, and sends it the commands.
 // `install` writes its files, and returns the path of its configuration.

@@ -4,6 +4,7 @@ if(TARGET gossamer_guest)
   target_sources(gossamer_guest_cluster PRIVATE
     binary.cc binary.h
     bus_tap.cc bus_tap.h
+    command_fuzzer.cc command_fuzzer.h
     debugger.cc debugger.h
     guest_clients.cc guest_clients.h
     guest_cluster.cc guest_cluster.h

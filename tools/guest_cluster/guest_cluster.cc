@@ -132,6 +132,7 @@ void GuestCluster::Begin(std::vector<uint32_t> clients_beside) {
   for (auto& news : std::exchange(early_news_, {})) Notify(std::move(news));
   if (world_.scenario->workload) clients_.emplace(world_, &streams_, std::move(clients_beside));
   scheduler_.At(now() + kWriteBackInterval, [this] { WriteBack(); });
+  if (world_.scenario->workload && world_.scenario->workload->mixed) FuzzCommands(0);
   if (breakpoint_) scheduler_.At(breakpoint_->at, [this] { AttachDebugger(); });
 }
 
@@ -161,6 +162,23 @@ void GuestCluster::WriteBack() {
     if (!stalls) nodes_[i].machine.disk().SyncAll();
   }
   scheduler_.At(now() + kWriteBackInterval, [this] { WriteBack(); });
+}
+
+// The nodes take turns, until the first crash.
+void GuestCluster::FuzzCommands(uint32_t node) {
+  scheduler_.At(now() + Seconds(2), [this, node] {
+    if (finished_ || now() > Instant{} + world_.scenario->duration) return;
+    const Node& n = nodes_[node];
+    const auto crash = world_.hosts->live(node) && n.watch->CanProbe()
+                           ? command_fuzzer_.Try(n.machine, (*world_.nodes)[node].port)
+                           : std::nullopt;
+    if (!crash) return FuzzCommands((node + 1) % static_cast<uint32_t>(nodes_.size()));
+    Report({now(),
+            {node},
+            /*hangs=*/false,
+            crash->log.Text(SIGSEGV) + "; only a copy of it, after " + crash->commands,
+            real::WithSourceLines(crash->log.backtrace(), n.machine.MemoryMap())});
+  });
 }
 
 void GuestCluster::AttachDebugger() {

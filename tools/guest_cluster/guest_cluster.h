@@ -16,6 +16,7 @@
 #include "sim/model/host/guests.h"
 #include "tools/guest/host/core_binding.h"
 #include "tools/guest/machine.h"
+#include "tools/guest_cluster/command_fuzzer.h"
 #include "tools/guest_cluster/debugger.h"
 #include "tools/guest_cluster/guest_clients.h"
 #include "tools/guest_cluster/node_watch.h"
@@ -103,6 +104,7 @@ class GuestCluster final : public sim::Guests, private Environment {
   void TrackEmptied(uint32_t node);
   void TrackBlocking(uint32_t node);
   void WriteBack();
+  void FuzzCommands(uint32_t node);
   void AttachDebugger();
   // Runs the task then, unless the node's process has ended.
   void WhileRunning(uint32_t node, Instant at, sim::Scheduler::Task task);
@@ -124,6 +126,7 @@ class GuestCluster final : public sim::Guests, private Environment {
   const std::optional<Breakpoint> breakpoint_;
   CoreBinding core_;
   Debugger debugger_;
+  CommandFuzzer command_fuzzer_{world_.run.seed};
   sim::Scheduler scheduler_;
   sim::ByteStreams streams_;
   sim::Operators operators_;

@@ -198,6 +198,11 @@ void NodeWatch::SetView(NodesConf view) {
 
 // ---- Probes ----
 
+bool NodeWatch::CanProbe() const {
+  const std::optional<Instant> wakes = machine_.running() ? machine_.SleepsUntil() : std::nullopt;
+  return wakes && *wakes > now() + kTimerSlack && !probes_hang_;
+}
+
 ProbeResult NodeWatch::Ask(SlotProbe::Commands commands) const {
   commands.insert(commands.begin(), LoginCommand());
   ProbeResult result = Probe(machine_, (*world_.nodes)[node_].port, commands);
@@ -217,9 +222,7 @@ std::optional<Failure> NodeWatch::Update() {
   std::optional<Failure> failure;
   if (const std::optional<Instant> wakes = machine_.SleepsUntil()) {
     timer_due_at_ = *wakes - kTimerPrecision;
-    // With a timer due, the copy would get ahead of the process.
-    const bool can_probe = *wakes > now() + kTimerSlack && !probes_hang_;
-    if (can_probe && now() >= std::max(probe_due_at_, Instant{})) failure = ProbeView();
+    if (CanProbe() && now() >= std::max(probe_due_at_, Instant{})) failure = ProbeView();
     if (!loop_began_ms_ && !starting_) loop_began_ms_ = wall_ms();
   }
   if (!awaits_view_ && std::exchange(changed_, false)) Publish();
@@ -330,8 +333,7 @@ void NodeWatch::ReadStatus(const std::string& info) {
 }
 
 std::optional<sim::judge::Sample> NodeWatch::Sample(const std::vector<std::string>& keys) const {
-  const std::optional<Instant> wakes = machine_.running() ? machine_.SleepsUntil() : std::nullopt;
-  if (!wakes || *wakes <= now() + kTimerSlack || probes_hang_) return std::nullopt;
+  if (!CanProbe()) return std::nullopt;
   const std::vector<std::string_view> status = {"INFO",  "replication", "persistence", "memory",
                                                 "stats", "sync",        "keyspace"};
   std::vector<std::string_view> digest = {"DEBUG", "DIGEST-VALUE"};

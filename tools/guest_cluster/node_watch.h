@@ -75,6 +75,8 @@ class NodeWatch final : private BusTap::Listener {
   std::optional<Failure> Update();
   // Has Update probe as soon as it can.
   void Invalidate() { probe_due_at_ = now(); }
+  // With a timer due, a copy would get ahead of the process.
+  bool CanProbe() const;
   // Probes its replication state and these keys. Returns nothing if it would not answer now.
   std::optional<sim::judge::Sample> Sample(const std::vector<std::string>& keys) const;
 
