@@ -82,6 +82,7 @@ gossamer_layer(sim_model
   HEADERS
     common/kinds.h
     common/node_info.h
+    common/known_crashes.h
     common/observer.h
     common/run_options.h
     common/select.h

@@ -27,7 +27,7 @@ void BusTap::OnWritten(std::string_view bytes) {
   ByteSpan frame;
   for (ByteSpan rest = BytesOf(bytes); NextFrame(&written_, &rest, &frame);) {
     const bool behind_other = std::exchange(written_at_, now) == now;
-    if (IsHeartbeat(frame)) listener_.OnHeartbeatSent(frame[layout::kState] == 0);
+    if (IsHeartbeat(frame)) listener_.OnHeartbeatSent(frame);
     if (const MessageRef message = DecodeIfNeeded(frame))
       listener_.OnSent(peer_, *message, behind_other);
   }

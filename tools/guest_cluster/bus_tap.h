@@ -19,7 +19,7 @@ class BusTap final : public StreamTap {
    public:
     // `behind_other`: an earlier message was written to the link in the same instant.
     virtual void OnSent(uint32_t peer, const Message& message, bool behind_other) = 0;
-    virtual void OnHeartbeatSent(bool state_ok) = 0;
+    virtual void OnHeartbeatSent(ByteSpan frame) = 0;
     // `message` is null for the other types.
     virtual void OnReceived(uint32_t peer, const Message* message) = 0;
 

@@ -9,6 +9,7 @@
 #include "core/base/integer_text.h"
 #include "core/base/strings.h"
 #include "core/base/words.h"
+#include "core/bus/layout.h"
 #include "core/cluster/protocol/failure_detector.h"
 #include "core/commands/dispatch/call.h"
 #include "sim/model/host/hosts.h"
@@ -107,7 +108,18 @@ bool NodeWatch::HasWonElection() const {
          requested_epoch_ != Epoch{} && own.config_epoch == requested_epoch_;
 }
 
-void NodeWatch::OnHeartbeatSent(bool state_ok) {
+void NodeWatch::OnHeartbeatSent(ByteSpan frame) {
+  // A server that is never idle cannot be probed, but its gossip shows whom it suspects.
+  MessageRef message;
+  if (host().node != nullptr && now() > probe_due_at_ && MaySuspectPeer())
+    Decode(frame, &world_.run.tables->pool, &message);
+  if (const auto* heartbeat = message ? std::get_if<Heartbeat>(&message->body) : nullptr) {
+    for (const GossipEntry& entry : heartbeat->gossip) {
+      if ((entry.flags & flag::kPfail) != 0)
+        NoteSuspicion(world_.run.tables->pool.names().name(entry.node));
+    }
+  }
+  const bool state_ok = frame[layout::kState] == 0;
   // The heartbeat may have been queued before the last change.
   if (state_ok != ok_) probe_due_at_ = std::min(probe_due_at_, probed_at_ + kRetryInterval);
 }
@@ -160,10 +172,16 @@ void NodeWatch::OnLog(std::string_view line) {
     logged_reason_ = logged->event.reason;
   } else if (logged->event.type != EventType::kPfailSet) {
     logged_.push_back(*logged);
-  } else if (view_) {
-    const auto peer = std::ranges::find(view_->nodes, logged->node, &NodesConfNode::name);
-    if (peer != view_->nodes.end()) peer->flags |= flag::kPfail;
+  } else if (view_ && logged->node) {
+    NoteSuspicion(*logged->node);
   }
+}
+
+void NodeWatch::NoteSuspicion(const NodeName& name) {
+  const auto peer = std::ranges::find(view_->nodes, name, &NodesConfNode::name);
+  if (peer == view_->nodes.end()) return;
+  peer->flags |= flag::kPfail;
+  changed_ = true;
 }
 
 void NodeWatch::OnSave(std::string_view text) {

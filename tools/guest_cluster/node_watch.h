@@ -97,7 +97,7 @@ class NodeWatch final : private BusTap::Listener {
   int64_t wall_ms() const { return world_.servers->NowOf(node_).wall.ms(); }
 
   void OnSent(uint32_t peer, const Message& message, bool behind_other) override;
-  void OnHeartbeatSent(bool state_ok) override;
+  void OnHeartbeatSent(ByteSpan frame) override;
   void OnReceived(uint32_t peer, const Message* message) override;
   void BeginElection(const Header& request);
   // Says whether the view shows the node as a primary in the epoch of its election.
@@ -106,6 +106,7 @@ class NodeWatch final : private BusTap::Listener {
   // Logs in first.
   ProbeResult Ask(SlotProbe::Commands commands) const;
   void SetView(NodesConf view);
+  void NoteSuspicion(const NodeName& name);
   bool MaySuspectPeer() const;
   std::optional<Failure> ProbeView();
   std::optional<Failure> ProbeSlots(const std::string& info);

@@ -116,7 +116,8 @@ void DigestValues(Call& call) {
   call.reply.Array(call.words.size() - 2);
   for (const std::string_view name : call.words.subspan(2)) {
     const Key key = call.data.keys.KeyOf(name);
-    const Entry* entry = Peek(call, call.session.database, key);
+    // An expired key counts until it is deleted, so that equal offsets mean equal digests.
+    const Entry* entry = call.data.keys.Find(call.session.database, key);
     call.reply.Simple(TextOf(entry == nullptr ? Sha1Digest{} : DigestOfValue(*entry)));
   }
 }

@@ -9,6 +9,7 @@
 #include <string_view>
 
 #include "sim/check/common/checker.h"
+#include "sim/model/common/known_crashes.h"
 
 namespace gossamer::sim {
 
@@ -24,9 +25,9 @@ class ProgramFailures : public Checker {
 
   void OnProgramFailure(const ProgramFailure& failure) override {
     if (failure.hangs != hangs_) return;
-    ReportUnless(failure.exemption, failure.at, failure.node,
-                 NodeText(failure.node) + " " + failure.text,
-                 hangs_ && LooksUpPrimary(failure) ? "endless_primary_lookup" : "");
+    ReportUnless(
+        failure.exemption, failure.at, failure.node, NodeText(failure.node) + " " + failure.text,
+        hangs_ && LooksUpPrimary(failure) ? "endless_primary_lookup" : KnownCrashOf(failure));
   }
   void OnEnd(Instant /*at*/) override {
     while (probe().runs_programs() && cases().judged < probe().node_count()) Pass();
@@ -35,19 +36,15 @@ class ProgramFailures : public Checker {
  private:
   // The compiler may have inlined the lookup, which cannot end in a ring of replicas.
   bool LooksUpPrimary(const ProgramFailure& failure) const {
-    const auto is_in = [&failure](const char* function) {
-      return std::ranges::any_of(failure.backtrace, [function](const std::string& frame) {
-        return frame.find(function) != std::string::npos;
-      });
-    };
     const PeerTable* const peers = probe().peers(failure.node);
     const auto leads_into_ring = [peers](NodeKey node) {
       for (size_t i = 0; i < peers->size() && node.valid(); ++i)
         node = peers->facts(node).replicaof;
       return node.valid();
     };
-    return is_in("clusterNodeGetPrimary") || (is_in("cluster") && peers != nullptr &&
-                                              std::ranges::any_of(peers->order(), leads_into_ring));
+    return HasFrame(failure, "clusterNodeGetPrimary") ||
+           (HasFrame(failure, "cluster") && peers != nullptr &&
+            std::ranges::any_of(peers->order(), leads_into_ring));
   }
 
   const bool hangs_;

@@ -11,6 +11,7 @@
 #include "core/base/strings.h"
 #include "core/cluster/text/nodes_conf.h"
 #include "sim/clients/key_values.h"
+#include "sim/model/common/known_crashes.h"
 #include "sim/scenario/expect/durable_promise.h"
 
 namespace gossamer::sim {
@@ -319,6 +320,11 @@ void RunLogger::OnIntervention(Instant at, NodeIndex node, Intervention what) {
       what == Intervention::kTerminate ? EntryKind::kShutdown : EntryKind::kKill;
   // A node that shuts down may hand over before it exits.
   if (what == Intervention::kTerminate) log_.Add(EntryKind::kShutdownCommand, at, node.value);
+}
+
+// What a known crash loses is no further finding.
+void RunLogger::OnProgramFailure(const ProgramFailure& failure) {
+  if (!KnownCrashOf(failure).empty()) nodes_[failure.node.value].stop = EntryKind::kKill;
 }
 
 void RunLogger::OnProcess(Instant at, NodeIndex node, ProcessChange change) {

@@ -44,6 +44,7 @@ class RunLogger final : public Observer {
   void OnIntervention(Instant at, NodeIndex node, Intervention what) override;
   void OnProcess(Instant at, NodeIndex node, ProcessChange change) override;
   void OnRestart(Instant at, NodeIndex node, bool with_disk) override;
+  void OnProgramFailure(const ProgramFailure& failure) override;
   void OnCommand(Instant at, NodeIndex node, std::span<const std::string> arguments) override;
   void OnMigration(Instant at, const MigrationRequest& request) override;
 

@@ -69,6 +69,7 @@ ssize_t FaultyRead(int fd, char* bytes, size_t size) {
   }
   if (Has("setting-aborts") && text.find("rdbcompression\r\n$2\r\nno") != std::string::npos)
     std::abort();
+  if (Has("lastsave-aborts") && text.find("lastsave") != std::string::npos) std::abort();
   static int syncs = 0;
   if (text.find("\nPSYNC\r") != std::string::npos) ++syncs;
   if (Has("reads-fail-after-sync") && syncs > 1) Replace("\nLRANGE\r", "\nQRANGE\r", &text);

@@ -78,6 +78,12 @@ class Gate(Case):
         self.assertIn("the base crashes", self.sim(*command, branch).stderr)
         self.assertIn("is empty", self.sim(*command, "", code=2).stderr)
 
+    def test_a_command_that_no_client_sends_crashes_a_copy_and_the_run_goes_on(self):
+        self.scenario(cluster={"shards": 1, "replicas_per_shard": 0}, duration="60s", workload={**CLIENTS, "mixed": {"rate": 1}})
+        report = self.report(self.server("branch", "lastsave-aborts"), code=1)
+        self.assertRegex(report["violations"][0]["text"], "only a copy of it, after `lastsave`$")
+        self.assertEqual((report["live_nodes"], report["clients"]["lost"]), (1, 0))
+
     def test_the_workflow_passes_actionlint(self):
         linter = shutil.which("actionlint")
         if not linter:
@@ -89,7 +95,7 @@ class Gate(Case):
 
     def test_known_bugs_are_named(self):
         for name in ("quorum_after_restart", "saved_suspicion", "former_voter", "vote_before_save", "clock_steps_back",
-                     "failover_at_offset_zero"):
+                     "failover_at_offset_zero", "import_fails_during_pause"):
             output = self.sim("run", REGRESSIONS / f"{name}.yaml", "--binary", servers.find_valkey(binary_test.SIM), code=1).stdout
             self.assertIn(f"known bug {name}", " ".join(output.split()))
 
