@@ -57,6 +57,7 @@ gossamer_layer(sim_check
     safety/bounded_tables.h
     safety/durable_vote.h
     safety/epoch_owner.h
+    safety/late_votes.h
     safety/epochs_monotonic.h
     safety/failover_ends.h
     safety/fit_replica.h

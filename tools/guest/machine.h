@@ -68,6 +68,7 @@ class Machine {
   void Kill();
   // The same, but peers see nothing, and the disk loses what was not synced.
   void LosePower();
+  bool has_lost_power() const { return kernel_.reboots > 0; }
   // While the program is paused, its sockets go on receiving and its timers expire.
   void SetPaused(bool paused);
 

@@ -2,7 +2,7 @@
 
 #include <algorithm>
 #include <cstddef>
-#include <cstdlib>
+#include <map>
 #include <string_view>
 #include <utility>
 
@@ -14,6 +14,8 @@
 
 namespace gossamer::guest {
 namespace {
+
+using Arguments = std::vector<std::string>;
 
 // These end the server on purpose, or compute for long.
 constexpr std::string_view kNeverSent[] = {"debug", "lolwut", "pfselftest", "shutdown"};
@@ -27,75 +29,95 @@ const resp::Reply& ValueOf(const resp::Reply& map, std::string_view key) {
   return *kNone;
 }
 
-void AddKeywords(const resp::Reply& docs, std::vector<std::string>* keywords) {
-  if (!ValueOf(docs, "token").text.empty()) keywords->push_back(ValueOf(docs, "token").text);
-  for (const resp::Reply& argument : ValueOf(docs, "arguments").items)
-    AddKeywords(argument, keywords);
+bool HasFlag(const resp::Reply& flags, std::string_view flag) {
+  return std::ranges::count(flags.items, flag, &resp::Reply::text) > 0;
 }
 
-// Returns lists of one kind each: limits, and the numbers, IDs and other texts of each reply.
-std::vector<std::vector<std::string>> ValuesIn(const std::vector<resp::Reply>& replies) {
-  constexpr size_t kIdBytes = 40;
-  std::vector<std::vector<std::string>> lists = {
-      {"0", "1", "-1", "16383", "16384", "9223372036854775807"}};
-  for (size_t i = 1; i < replies.size(); ++i) {
-    lists.resize(lists.size() + 3);
-    for (const std::string_view value : SplitWords(replies[i].text, " \r\n:,=@-")) {
-      const size_t kind = value.size() == kIdBytes ? 1 : ParseInteger(value) ? 2 : 3;
-      lists[lists.size() - kind].emplace_back(value);
+// Follows the syntax in COMMAND DOCS, with values that the server has printed.
+class ArgumentDraw {
+ public:
+  ArgumentDraw(const std::vector<resp::Reply>& replies, Rng* rng) : rng_(*rng) {
+    constexpr size_t kIdBytes = 40;
+    for (const resp::Reply& reply : replies) {
+      for (const std::string_view value : SplitWords(reply.text, " \r\n:,=@-"))
+        (value.size() == kIdBytes ? ids_
+         : ParseInteger(value)    ? numbers_
+                                  : texts_)
+            .emplace_back(value);
     }
   }
-  std::erase_if(lists, [](const auto& list) { return list.empty(); });
-  return lists;
-}
 
-}  // namespace
+  void Add(const resp::Reply& docs, Arguments* command) {
+    if (HasFlag(ValueOf(docs, "flags"), "optional") && rng_.Chance(1, 2)) return;
+    const std::string& token = ValueOf(docs, "token").text;
+    const std::string& type = ValueOf(docs, "type").text;
+    const std::vector<resp::Reply>& parts = ValueOf(docs, "arguments").items;
+    if (!token.empty()) command->push_back(token);
+    if (type == "oneof" && !parts.empty()) return Add(parts[rng_.Below(parts.size())], command);
+    for (const resp::Reply& part : parts) Add(part, command);
+    if (type.empty() || type == "pure-token" || !parts.empty()) return;
+    const bool is_number = type != "string" || rng_.Chance(1, 4);
+    const Arguments& values = is_number ? numbers_ : rng_.Chance(2, 3) ? ids_ : texts_;
+    command->push_back(values[rng_.Below(values.size())]);
+  }
 
-void CommandFuzzer::AddCommands(const resp::Reply& commands, const resp::Reply& docs) {
-  constexpr size_t kArity = 1;
+ private:
+  Rng& rng_;
+  Arguments ids_ = {"?"};
+  Arguments numbers_ = {"-1", "16384", "2147483648", "9223372036854775807"};
+  Arguments texts_ = {"*"};
+};
+
+// Adds whether each one is administrative, by names such as "cluster|meet".
+void AddCommands(const resp::Reply& table, std::map<std::string, bool>* is_admin) {
+  constexpr size_t kFlags = 2;
   constexpr size_t kKeySpecs = 8;
   constexpr size_t kSubcommands = 9;
-  for (const resp::Reply& command : commands.items) {
+  for (const resp::Reply& command : table.items) {
     const std::vector<resp::Reply>& fields = command.items;
     if (fields.size() <= kSubcommands || !fields[kKeySpecs].items.empty()) continue;
     const std::string& name = fields[0].text;
     if (std::ranges::count(kNeverSent, name) > 0 || name.ends_with("|help")) continue;
-    AddCommands(fields[kSubcommands], ValueOf(ValueOf(docs, name), "subcommands"));
-    if (!fields[kSubcommands].items.empty()) continue;
-    const std::vector<std::string_view> parts = SplitWords(name, "|");
-    commands_.push_back(
-        {{parts.begin(), parts.end()}, std::clamp<int64_t>(fields[kArity].integer, -20, 20)});
-    AddKeywords(ValueOf(docs, name), &commands_.back().keywords);
+    AddCommands(fields[kSubcommands], is_admin);
+    if (fields[kSubcommands].items.empty()) (*is_admin)[name] = HasFlag(fields[kFlags], "admin");
   }
 }
 
-CommandFuzzer::Arguments CommandFuzzer::Draw(const std::vector<Arguments>& values) {
-  const Syntax& syntax = commands_[rng_.Below(commands_.size())];
-  Arguments command = syntax.name;
-  const int64_t more = syntax.arity < 0 && rng_.Chance(1, 2) ? rng_.Between(1, 4) : 0;
-  while (std::ssize(command) < std::abs(syntax.arity) + more) {
-    const bool is_keyword = !syntax.keywords.empty() && rng_.Chance(1, 2);
-    const Arguments& list = is_keyword ? syntax.keywords : values[rng_.Below(values.size())];
-    command.push_back(list[rng_.Below(list.size())]);
+}  // namespace
+
+void CommandFuzzer::LearnCommands(const Machine& machine, uint16_t port) {
+  std::map<std::string, bool> is_admin;
+  for (const resp::Reply& table : Probe(machine, port, {LoginCommand(), {"COMMAND"}}).replies)
+    AddCommands(table, &is_admin);
+  // The documentation of all commands at once is nested too deeply for the parser.
+  std::vector<Arguments> questions;
+  questions.reserve(is_admin.size());
+  for (const auto& [name, admin] : is_admin) questions.push_back({"COMMAND", "DOCS", name});
+  std::map<std::string, resp::Reply> docs;
+  for (resp::Reply& reply : ProbeSeparately(machine, port, LoginCommand(), questions).replies) {
+    if (reply.items.size() == 2) docs[reply.items[0].text] = std::move(reply.items[1]);
   }
-  return command;
+  for (const auto& [name, admin] : is_admin) {
+    const std::vector<std::string_view> parts = SplitWords(name, "|");
+    // Administrative commands depend most on the node's state, and arguments need more tries.
+    const size_t weight = admin && !ValueOf(docs[name], "arguments").items.empty() ? 4 : 1;
+    commands_.insert(commands_.end(), weight, {Arguments(parts.begin(), parts.end()), docs[name]});
+  }
 }
 
 std::optional<CommandFuzzer::Crash> CommandFuzzer::Try(const Machine& machine, uint16_t port) {
   constexpr size_t kCommandsPerCopy = 40;
-  if (commands_.empty()) {
-    const ProbeResult table =
-        Probe(machine, port, {LoginCommand(), {"COMMAND"}, {"COMMAND", "DOCS"}});
-    if (table.replies.size() == 3) AddCommands(table.replies[1], table.replies[2]);
-    if (commands_.empty()) return std::nullopt;
-    // A branch and its base may list them in different orders.
-    std::ranges::sort(commands_, {}, &Syntax::name);
-  }
-  const std::vector<Arguments> values =
-      ValuesIn(Probe(machine, port, {LoginCommand(), {"CLUSTER", "NODES"}, {"INFO", "replication"}})
-                   .replies);
+  if (commands_.empty()) LearnCommands(machine, port);
+  if (commands_.empty()) return std::nullopt;
+  ArgumentDraw draw(
+      Probe(machine, port, {LoginCommand(), {"CLUSTER", "NODES"}, {"INFO", "replication"}}).replies,
+      &rng_);
   std::vector<Arguments> sent(kCommandsPerCopy);
-  for (Arguments& command : sent) command = Draw(values);
+  for (Arguments& command : sent) {
+    const Syntax& syntax = commands_[rng_.Below(commands_.size())];
+    command = syntax.name;
+    draw.Add(syntax.docs, &command);
+  }
   Crash crash;
   const auto crashes = [&](const std::vector<Arguments>& commands) {
     const std::string output = ProbeSeparately(machine, port, LoginCommand(), commands).output;

@@ -31,16 +31,12 @@ class CommandFuzzer {
   std::optional<Crash> Try(const Machine& machine, uint16_t port);
 
  private:
-  using Arguments = std::vector<std::string>;
-
   struct Syntax {
-    Arguments name;
-    int64_t arity = 0;  // negative: at least so many
-    Arguments keywords = {};
+    std::vector<std::string> name;
+    resp::Reply docs;
   };
 
-  void AddCommands(const resp::Reply& commands, const resp::Reply& docs);
-  Arguments Draw(const std::vector<Arguments>& values);
+  void LearnCommands(const Machine& machine, uint16_t port);
 
   Rng rng_;
   std::vector<Syntax> commands_;

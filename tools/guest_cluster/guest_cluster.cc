@@ -11,6 +11,7 @@
 #include "core/base/strings.h"
 #include "core/base/words.h"
 #include "sim/model/common/kinds.h"
+#include "sim/model/common/known_crashes.h"
 #include "sim/model/host/hosts.h"
 #include "sim/model/timeline/node_actions.h"
 #include "sim/scenario/expect/run_length.h"
@@ -29,6 +30,19 @@ constexpr Duration kWriteBackInterval = Seconds(30);
 
 // Servers write it under a temporary name.
 bool IsNodesConf(const std::string& path) { return path.find("nodes.conf") != std::string::npos; }
+
+// Returns what may explain why a server cannot load its append-only files.
+std::string FileDamageOf(Machine* machine) {
+  const std::string directory = "/data/appendonlydir";
+  for (const std::string& name : machine->disk().List(directory)) {
+    const InodePtr file = machine->disk().Find(absl::StrCat(directory, "/", name));
+    if (file == nullptr || !name.ends_with(".incr.aof")) continue;
+    // No command of a workload has a null byte right before the next one.
+    if (file->bytes().find(std::string_view("\0*", 2)) != std::string::npos)
+      return sim::kAofHasHole;
+  }
+  return machine->has_lost_power() ? sim::kAfterPowerLoss : "";
+}
 
 }  // namespace
 
@@ -164,7 +178,7 @@ void GuestCluster::WriteBack() {
   scheduler_.At(now() + kWriteBackInterval, [this] { WriteBack(); });
 }
 
-// The nodes take turns, until the first crash.
+// The nodes take turns.
 void GuestCluster::FuzzCommands(uint32_t node) {
   scheduler_.At(now() + Seconds(2), [this, node] {
     if (finished_ || now() > Instant{} + world_.scenario->duration) return;
@@ -172,7 +186,8 @@ void GuestCluster::FuzzCommands(uint32_t node) {
     const auto crash = world_.hosts->live(node) && n.watch->CanProbe()
                            ? command_fuzzer_.Try(n.machine, (*world_.nodes)[node].port)
                            : std::nullopt;
-    if (!crash) return FuzzCommands((node + 1) % static_cast<uint32_t>(nodes_.size()));
+    FuzzCommands((node + 1) % static_cast<uint32_t>(nodes_.size()));
+    if (!crash) return;
     Report({now(),
             {node},
             /*hangs=*/false,
@@ -418,7 +433,8 @@ void GuestCluster::OnExit(uint32_t node, int wait_status) {
   const Node& n = nodes_[node];
   // A shutdown can come before the program has installed its signal handler.
   if (wait_status == 0 || (wait_status == SIGTERM && n.watch->starting())) return;
-  const std::string text = n.crash.Text(wait_status);
+  std::string text = n.crash.Text(wait_status);
+  if (n.watch->starting() && !n.crash.has_crashed()) text += FileDamageOf(&nodes_[node].machine);
   const std::string excuse = WhyMayExit(node, text);
   const bool had_errors = n.machine.errors().last_error_at() >= n.started_at;
   if (!had_errors && (n.crash.rejects_configuration() || (!begun_ && !n.crash.has_crashed()))) {

@@ -111,13 +111,15 @@ bool NodeWatch::HasWonElection() const {
 void NodeWatch::OnHeartbeatSent(ByteSpan frame) {
   // A server that is never idle cannot be probed, but its gossip shows whom it suspects.
   MessageRef message;
-  if (host().node != nullptr && now() > probe_due_at_ && MaySuspectPeer())
+  if (host().node != nullptr && view_ && now() >= probe_due_at_)
     Decode(frame, &world_.run.tables->pool, &message);
   if (const auto* heartbeat = message ? std::get_if<Heartbeat>(&message->body) : nullptr) {
     for (const GossipEntry& entry : heartbeat->gossip) {
       if ((entry.flags & flag::kPfail) != 0)
         NoteSuspicion(world_.run.tables->pool.names().name(entry.node));
     }
+    // The next view may no longer show it.
+    if (!awaits_view_ && std::exchange(changed_, false)) Publish();
   }
   const bool state_ok = frame[layout::kState] == 0;
   // The heartbeat may have been queued before the last change.
@@ -179,7 +181,7 @@ void NodeWatch::OnLog(std::string_view line) {
 
 void NodeWatch::NoteSuspicion(const NodeName& name) {
   const auto peer = std::ranges::find(view_->nodes, name, &NodesConfNode::name);
-  if (peer == view_->nodes.end()) return;
+  if (peer == view_->nodes.end() || (peer->flags & (flag::kPfail | flag::kFail)) != 0) return;
   peer->flags |= flag::kPfail;
   changed_ = true;
 }
@@ -241,11 +243,12 @@ std::optional<Failure> NodeWatch::Update() {
   if (const std::optional<Instant> wakes = machine_.SleepsUntil()) {
     timer_due_at_ = *wakes - kTimerPrecision;
     if (CanProbe() && now() >= std::max(probe_due_at_, Instant{})) failure = ProbeView();
-    if (!loop_began_ms_ && !starting_) loop_began_ms_ = wall_ms();
+    if (!loop_began_ && !starting_) loop_began_ = world_.servers->NowOf(node_);
   }
   if (!awaits_view_ && std::exchange(changed_, false)) Publish();
   // What the node has just decided still belongs to its start delay.
-  if (loop_began_ms_ && machine_.SleepsUntil() && wall_ms() > *loop_began_ms_ + kStartDelay.ms())
+  if (loop_began_ && machine_.SleepsUntil() && now() > loop_began_->mono + kStartDelay &&
+      wall_ms() > loop_began_->wall.ms() + kStartDelay.ms())
     state().health.safe_to_join = true;
   return failure;
 }

@@ -142,12 +142,12 @@ class NodeWatch final : private BusTap::Listener {
 
   // In the node's wall time, by which Valkey measures timeouts.
   int64_t viewed_ms_ = 0;
-  std::optional<int64_t> loop_began_ms_;  // when its event loop first waited
-  int64_t pause_end_ms_ = 0;              // of CLIENT PAUSE
-  std::vector<int64_t> heard_ms_;         // by peer
+  int64_t pause_end_ms_ = 0;       // of CLIENT PAUSE
+  std::vector<int64_t> heard_ms_;  // by peer
 
   std::set<uint64_t> seen_lines_;  // hashes, since its role or its replication link changed
   Instant probed_at_{kLongAgo};
+  std::optional<Now> loop_began_;  // when its event loop first waited
   Instant probe_due_at_;
   Instant slots_due_at_;
   Instant timer_due_at_;  // of its event loop

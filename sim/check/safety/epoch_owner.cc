@@ -7,6 +7,7 @@
 namespace gossamer::sim {
 
 void EpochOwner::OnEvent(Instant at, NodeIndex node, const Event& event) {
+  if (probe().runs_programs()) late_votes_.OnEvent(node, event);
   const uint64_t epoch = event.epoch.value;
   if (event.type == EventType::kVoteGranted) {
     granted_[epoch].push_back({node, probe().IndexOf(event.subject)});
@@ -20,7 +21,8 @@ void EpochOwner::OnEvent(Instant at, NodeIndex node, const Event& event) {
   if (voters > first.voters) return Exempt("a winner knew only some of the voters");
   Report(at, node,
          absl::StrCat(NodeText(node), " won epoch ", epoch, ", which ", NodeText(first.node),
-                      " had won at ", TimeText(first.at)));
+                      " had won at ", TimeText(first.at)),
+         late_votes_.Of(node) + late_votes_.Of(first.node) > 0 ? "late_votes" : "");
 }
 
 size_t EpochOwner::VotersOf(uint64_t epoch, NodeIndex a, NodeIndex b) const {

@@ -16,6 +16,7 @@
 #include <vector>
 
 #include "sim/check/common/checker.h"
+#include "sim/check/safety/late_votes.h"
 
 namespace gossamer::sim {
 
@@ -40,6 +41,7 @@ class EpochOwner : public Checker {
 
   std::map<uint64_t, Win> owner_;                   // by epoch
   std::map<uint64_t, std::vector<Grant>> granted_;  // by epoch
+  LateVotes late_votes_;
 };
 
 }  // namespace gossamer::sim

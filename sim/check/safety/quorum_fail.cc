@@ -128,6 +128,11 @@ std::string_view QuorumFail::KnownBugOf(Instant at, NodeIndex node, NodeKey subj
     // Reports expire on the wall clock too.
     std::string_view bug = ClockStepBug(at, node);
     if (!votes_[i] && recent) bug = "former_voter";
+    // Its own kernel has kept the report while the node was paused.
+    if (const auto pause = pauses_.find(node); pause != pauses_.end() &&
+                                               pause->second.second > at - validity() &&
+                                               until[i] > pause->second.first)
+      bug = "last_words";
     if (!bug.empty() && --missing == 0) return bug;
   }
   return {};
@@ -188,6 +193,11 @@ void QuorumFail::OnRestart(Instant at, NodeIndex node, bool /*with_disk*/) {
   for (const NodeKey key : peers->order()) {
     if (peers->Has(key, flag::kPfail | flag::kFail)) Suspect(at, node, key);
   }
+}
+
+void QuorumFail::OnProcess(Instant at, NodeIndex node, ProcessChange change) {
+  if (change == ProcessChange::kPaused) pauses_[node] = {at, kNever};
+  if (change == ProcessChange::kResumed) pauses_[node].second = at;
 }
 
 void QuorumFail::OnSecond(Instant at) {

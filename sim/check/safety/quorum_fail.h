@@ -26,6 +26,7 @@ class QuorumFail : public Checker {
   }
   void OnEvent(Instant at, NodeIndex node, const Event& event) override;
   void OnRestart(Instant at, NodeIndex node, bool with_disk) override;
+  void OnProcess(Instant at, NodeIndex node, ProcessChange change) override;
   void OnSecond(Instant at) override;
 
  private:
@@ -66,6 +67,7 @@ class QuorumFail : public Checker {
   // By subject and node: when a former voter began to suspect the subject, as a replica.
   std::map<std::pair<uint32_t, NodeIndex>, Instant> begun_as_replica_;
   std::set<NodeIndex> restarted_primaries_;
+  std::map<NodeIndex, std::pair<Instant, Instant>> pauses_;  // the last one of each node
 };
 
 }  // namespace gossamer::sim

@@ -7,6 +7,7 @@
 namespace gossamer::sim {
 
 void QuorumWin::OnEvent(Instant at, NodeIndex node, const Event& event) {
+  if (probe().runs_programs()) late_votes_.OnEvent(node, event);
   if (event.type == EventType::kVoteGranted) {
     grants_[event.epoch.value].push_back({node, probe().IndexOf(event.subject)});
     if (grants_.size() > kEpochsKept) grants_.erase(grants_.begin());
@@ -32,12 +33,14 @@ void QuorumWin::CheckWinner(Instant at, NodeIndex winner, const Event& event) {
     ReportUnless(miscounted ? OtherRules(winner) : "", at, winner,
                  absl::StrCat(NodeText(winner), " won epoch ", event.epoch.value,
                               " with the votes of ", voters.size(), " distinct voters (it counted ",
-                              event.value, "), needed ", quorum, " of ", size));
+                              event.value, "), needed ", quorum, " of ", size),
+                 voters.size() + late_votes_.Of(winner) >= quorum ? "late_votes" : "");
   } else if (event.value < static_cast<int64_t>(quorum)) {
     Report(
         at, winner,
         absl::StrCat(NodeText(winner), " won epoch ", event.epoch.value, " when it had received ",
-                     event.value, " votes, needed ", quorum, " of ", size));
+                     event.value, " votes, needed ", quorum, " of ", size),
+        late_votes_.Of(winner) > 0 ? "late_votes" : "");
   } else {
     Pass();
   }

@@ -14,6 +14,7 @@
 #include <vector>
 
 #include "sim/check/common/checker.h"
+#include "sim/check/safety/late_votes.h"
 
 namespace gossamer::sim {
 
@@ -36,6 +37,7 @@ class QuorumWin : public Checker {
   void CheckWinner(Instant at, NodeIndex winner, const Event& event);
 
   std::map<uint64_t, std::vector<Grant>> grants_;  // by epoch
+  LateVotes late_votes_;
 };
 
 }  // namespace gossamer::sim

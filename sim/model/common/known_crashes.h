@@ -16,12 +16,24 @@ inline bool HasFrame(const ProgramFailure& failure, std::string_view function) {
   });
 }
 
-// Returns the name of the bug, or an empty string.
+// The text of a failure ends with these facts where they apply.
+inline constexpr char kAofHasHole[] = "; the file has a hole";
+inline constexpr char kAfterPowerLoss[] = "; after a power loss";
+
+// These two return the name of the bug, or an empty string. With the first, a node cannot start
+// again until an operator repairs its files.
+inline std::string_view KnownFileDamageOf(const ProgramFailure& failure) {
+  const auto says = [&](const char* part) { return failure.text.find(part) != std::string::npos; };
+  if (says("Bad file format") && says(kAofHasHole)) return "aof_hole_after_short_write";
+  return says("is not the last file") && says(kAfterPowerLoss) ? "older_aof_torn" : "";
+}
+
 inline std::string_view KnownCrashOf(const ProgramFailure& failure) {
-  const bool writes_in_pause = failure.text.find("!isPausedActions") != std::string::npos;
-  return writes_in_pause && HasFrame(failure, "propagateSyncSlotsFinish")
-             ? "import_fails_during_pause"
-             : "";
+  if (failure.text.find("!isPausedActions") == std::string::npos) return KnownFileDamageOf(failure);
+  if (HasFrame(failure, "propagateSyncSlotsFinish")) return "import_fails_during_pause";
+  const bool resets = failure.text.find("`cluster reset") != std::string::npos ||
+                      failure.text.find("`cluster replicate NO ONE") != std::string::npos;
+  return resets ? "reset_during_pause" : "";
 }
 
 }  // namespace gossamer::sim

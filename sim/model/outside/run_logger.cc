@@ -325,6 +325,8 @@ void RunLogger::OnIntervention(Instant at, NodeIndex node, Intervention what) {
 // What a known crash loses is no further finding.
 void RunLogger::OnProgramFailure(const ProgramFailure& failure) {
   if (!KnownCrashOf(failure).empty()) nodes_[failure.node.value].stop = EntryKind::kKill;
+  if (!KnownFileDamageOf(failure).empty())
+    AddNodeFault(LoggedFault::kLocked, failure.node.value, failure.at, kNever);
 }
 
 void RunLogger::OnProcess(Instant at, NodeIndex node, ProcessChange change) {
