@@ -11,7 +11,7 @@
 version: 1
 name: all_move
 about: All primaries change their address at once, and their elections overlap.
-seed: 43
+seed: 110
 cluster:
   shards: 5
   replicas_per_shard: 2

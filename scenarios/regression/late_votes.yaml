@@ -24,4 +24,4 @@ timeline:
   - {at: 5.782s, for: 1.555s, fault: host-loss, target: {shard: 0}}
   - {at: 6s, for: 4s, fault: host-loss, target: {node: 6}}
 expect:
-  - {invariant: quorum_win}
+  - {invariant: all}

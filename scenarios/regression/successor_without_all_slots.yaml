@@ -7,7 +7,7 @@
 version: 1
 name: successor_without_all_slots
 about: A promoted replica claims the unassigned slots whose keys it has.
-seed: 41003346
+seed: 11
 cluster:
   shards: 3
   replicas_per_shard: 1

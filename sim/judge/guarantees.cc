@@ -108,10 +108,14 @@ bool StartsBetween(const RunLog& log, uint32_t node, Instant from, Instant to) {
   });
 }
 
+bool HasBrokenLink(const Scenario& s) {
+  return std::ranges::any_of(s.overrides,
+                             [](const NodeOverride& one) { return one.link_down_for.has_value(); });
+}
+
 bool HasReliableMachines(const Scenario& s) {
-  const auto breaks_link = [](const NodeOverride& one) { return one.link_down_for.has_value(); };
   return s.start == StartKind::kFormed && s.cpu.preset == "none" && s.loss.value == 0 &&
-         s.bandwidth_bytes_per_s == 0 && std::ranges::none_of(s.overrides, breaks_link) &&
+         s.bandwidth_bytes_per_s == 0 && !HasBrokenLink(s) &&
          s.workload->socket_buffer_bytes >= WorkloadSpec().socket_buffer_bytes;
 }
 
@@ -139,6 +143,9 @@ Guarantees::Guarantees(const Scenario& scenario)
                         spec.socket_buffer_bytes / std::max<int64_t>(step.ms(), 1) * 500;
   reliable = HasReliableMachines(scenario) && keeps_up && !MayReachMemoryLimit(scenario) &&
              !mentions("set cluster-") && std::ranges::none_of(kLimitingDirectives, mentions);
+  replicates = !HasBrokenLink(scenario) && !MayReachMemoryLimit(scenario) && step < Seconds(1) &&
+               scenario.start == StartKind::kFormed && scenario.loss.value == 0 &&
+               std::ranges::none_of(kLimitingDirectives, mentions);
   for (const ClusterOptions& options : AllOptions(scenario)) {
     node_timeout = std::max(node_timeout, options.node_timeout);
     failover_timeout = std::max(failover_timeout, options.manual_failover_timeout);

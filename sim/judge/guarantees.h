@@ -45,6 +45,9 @@ struct Guarantees {
   bool shutdown_waits = false;
   // Neither the network, the processors nor a setting can keep nodes from working in time.
   bool reliable = false;
+  // A real program gets in sync eventually, in spite of a slow disk, latency or small socket
+  // buffers.
+  bool replicates = false;
   Duration node_timeout;      // the longest
   Duration failover_timeout;  // the longest
   Duration step;              // an upper bound for a round trip with an fsync at both ends

@@ -3,17 +3,21 @@
 #include <netinet/in.h>
 #include <sys/wait.h>
 
+#include <algorithm>
 #include <cstddef>
 #include <cstring>
 #include <deque>
-#include <span>
 #include <string>
+#include <utility>
 
 #include "sim/engine/event_queue.h"
 #include "sim/node/resp_client.h"
 
 namespace gossamer::guest {
 namespace {
+
+using Command = std::vector<std::string_view>;
+using Pipeline = std::vector<Command>;
 
 // A world with one machine.
 class LoneWorld final : public Environment, private sim::Servers {
@@ -24,21 +28,36 @@ class LoneWorld final : public Environment, private sim::Servers {
   sim::Scheduler& scheduler() override { return scheduler_; }
   sim::ByteStreams& streams() override { return streams_; }
 
-  void Send(uint16_t port, const std::vector<std::vector<std::string_view>>& commands) {
-    clients_.emplace_back(streams_.Connect(sim::kNoServer, 0, {.own = 1, .peer = port}),
-                          &scheduler_);
-    for (const std::vector<std::string_view>& command : commands) {
-      clients_.back().Send(command, [this](const resp::Reply* reply) {
-        if (reply != nullptr) result_.replies.push_back(*reply);
-      });
-    }
+  void Send(uint16_t port, const Pipeline& commands) {
+    sim::RespClient* const client = Connect(port);
+    for (const Command& command : commands) SendOn(client, command);
+  }
+  // A server refuses some commands while an earlier reply is pending.
+  void SendAfter(uint16_t port, const Command& first, Command second) {
+    sim::RespClient* const client = Connect(port);
+    client->Send(first, [this, client, second = std::move(second)](const resp::Reply* reply) {
+      if (reply != nullptr) SendOn(client, second);
+    });
   }
   void AwaitReplies(Duration limit) {
-    scheduler_.RunAfterEnd(
-        limit, [this] { return !clients_.empty() && clients_.back().unanswered() == 0; });
+    scheduler_.RunAfterEnd(limit, [this] {
+      return !clients_.empty() && std::ranges::none_of(clients_, [](const sim::RespClient& one) {
+        return one.unanswered() > 0;
+      });
+    });
   }
 
  private:
+  sim::RespClient* Connect(uint16_t port) {
+    return &clients_.emplace_back(streams_.Connect(sim::kNoServer, 0, {.own = 1, .peer = port}),
+                                  &scheduler_);
+  }
+  void SendOn(sim::RespClient* client, const Command& command) {
+    client->Send(command, [this](const resp::Reply* reply) {
+      if (reply != nullptr) result_.replies.push_back(*reply);
+    });
+  }
+
   const Servers& servers() const override { return *this; }
   uint32_t IpOf(uint32_t /*node*/) const override { return INADDR_LOOPBACK; }
   uint32_t Resolve(uint32_t /*ip*/, uint16_t /*port*/) const override { return sim::kNoServer; }
@@ -78,9 +97,7 @@ class LoneWorld final : public Environment, private sim::Servers {
   std::deque<sim::RespClient> clients_;
 };
 
-using Pipeline = std::vector<std::vector<std::string_view>>;
-
-ProbeResult ProbeCopy(const Machine& machine, uint16_t port, std::span<const Pipeline> pipelines) {
+ProbeResult ProbeCopy(const Machine& machine, const std::function<void(LoneWorld*)>& send) {
   ProbeResult result;
   LoneWorld world(machine.last_clocks(), &result);
   Machine::Options options = machine.options();
@@ -91,7 +108,7 @@ ProbeResult ProbeCopy(const Machine& machine, uint16_t port, std::span<const Pip
       result.failure = {Failure::Kind::kHost, "cannot create a process"};
       return;
     }
-    for (const Pipeline& pipeline : pipelines) world.Send(port, pipeline);
+    send(&world);
   });
   // A thread that yields or polls waits for less than any timeout does.
   world.AwaitReplies(Millis(5));
@@ -101,17 +118,16 @@ ProbeResult ProbeCopy(const Machine& machine, uint16_t port, std::span<const Pip
 }  // namespace
 
 ProbeResult Probe(const Machine& machine, uint16_t port, const Pipeline& commands) {
-  return ProbeCopy(machine, port, {&commands, 1});
+  return ProbeCopy(machine, [&](LoneWorld* world) { world->Send(port, commands); });
 }
 
 ProbeResult ProbeSeparately(const Machine& machine, uint16_t port,
                             const std::vector<std::string_view>& login,
                             const std::vector<std::vector<std::string>>& commands) {
-  std::vector<Pipeline> pipelines;
-  pipelines.reserve(commands.size());
-  for (const std::vector<std::string>& command : commands)
-    pipelines.push_back({login, std::vector<std::string_view>(command.begin(), command.end())});
-  return ProbeCopy(machine, port, pipelines);
+  return ProbeCopy(machine, [&](LoneWorld* world) {
+    for (const std::vector<std::string>& command : commands)
+      world->SendAfter(port, login, Command(command.begin(), command.end()));
+  });
 }
 
 ProbeResult ProbeNewServer(const Executable& executable,

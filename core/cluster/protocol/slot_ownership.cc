@@ -233,7 +233,8 @@ void FollowInMyShard(Turn& t, NodeKey owner) {
 // Their owner can prevail later, by a new epoch or by the term, while its claim stays the same.
 void YieldToOwner(Turn& t, NodeKey sender, const Header& header) {
   const State& s = t.s;
-  if (s.i_am_replica() || s.i_am_voting() || !s.rules.leases) return;
+  if (s.i_am_replica() || s.i_am_voting() || !s.rules.leases || s.rules.bugs.Has(Bug::kNoDemotion))
+    return;
   const bool by_term = header.HasStatus(status_bit::kHoldsTerm) && !s.holds_sync_term();
   if (by_term && s.peers.IsVoting(sender) && s.SameShard(sender, s.myself))
     return FollowInMyShard(t, sender);

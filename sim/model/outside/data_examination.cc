@@ -74,7 +74,7 @@ void DataExamination::Finish(Timeline* timeline, FinalRead::RunUntil run_until, 
   const judge::Readings readings = read.ReadKeys();
   OutsideVerdicts& verdicts = measured_.outside;
   std::string_view exemption;
-  if (!guarantees_.reliable) exemption = judge::kUnreliable;
+  if (!read.ExpectsSync()) exemption = judge::kUnreliable;
   if (side_.lists && HasMixedVersions(hosts_)) exemption = "different server versions";
   if (!read.complete() || read.aborted()) exemption = "cluster has not recovered";
   verdicts.replica_progress = logger_.replicas().JudgeProgress(end_, exemption);

@@ -157,7 +157,7 @@ void FinalRead::AwaitReplicas() {
   logger_.replicas().BeginCalm();
   logger_.SampleAll(now());
   // Without a promise, this only gives a full sync the chance to be compared.
-  const Duration limit = guarantees_.reliable && complete() ? RecoveryLimit() : Seconds(8);
+  const Duration limit = ExpectsSync() && complete() ? RecoveryLimit() : Seconds(8);
   Await(limit, [this] {
     logger_.Sample(now(), logger_.replicas().LaggingShards());
     return logger_.replicas().LaggingShards().empty();

@@ -37,6 +37,9 @@ class FinalRead {
   bool complete() const { return readings_.healed.size() == keys_.size(); }
   // Asks some nodes for their slot maps.
   HistoryVerdict CompareMaps();
+  bool ExpectsSync() const {
+    return guarantees_.reliable || (side_.lists && guarantees_.replicates);
+  }
   // Polls at growing intervals. Returns whether `done` came true within the limit.
   bool Await(Duration limit, absl::FunctionRef<bool()> done);
   // Returns how long a healed cluster may take to recover.
