@@ -103,8 +103,9 @@ void WriteAudit::OnLoaded(uint32_t node, server::DataNode* data) {
 
 void WriteAudit::OnLoadFailed(uint32_t node, std::string_view why) {
   const Servers& servers = machines_.servers();
-  const bool injected = servers.error_rates(node).of_disk() &&
-                        why.find("Input/output error") != std::string_view::npos;
+  const bool injected =
+      servers.error_rates(node).of_disk() &&
+      (why.find("Input/output error") != std::string_view::npos || why.starts_with("cannot save "));
   if (!servers.disk_full(node) && !injected) unreadable_.emplace_back(node, why);
 }
 

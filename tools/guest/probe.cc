@@ -104,12 +104,10 @@ ProbeResult ProbeCopy(const Machine& machine, const std::function<void(LoneWorld
   options.node = 0;
   Machine copy(options, &world);
   world.scheduler().Instantly([&] {
-    if (!copy.StartCopyOf(machine)) {
+    if (!copy.StartCopyOf(machine))
       result.failure = {Failure::Kind::kHost, "cannot create a process"};
-      return;
-    }
-    send(&world);
   });
+  if (!result.failure) send(&world);
   // A thread that yields or polls waits for less than any timeout does.
   world.AwaitReplies(Millis(5));
   return result;
@@ -118,15 +116,19 @@ ProbeResult ProbeCopy(const Machine& machine, const std::function<void(LoneWorld
 }  // namespace
 
 ProbeResult Probe(const Machine& machine, uint16_t port, const Pipeline& commands) {
-  return ProbeCopy(machine, [&](LoneWorld* world) { world->Send(port, commands); });
+  return ProbeCopy(machine, [&](LoneWorld* world) {
+    world->scheduler().Instantly([&] { world->Send(port, commands); });
+  });
 }
 
 ProbeResult ProbeSeparately(const Machine& machine, uint16_t port,
                             const std::vector<std::string_view>& login,
                             const std::vector<std::vector<std::string>>& commands) {
   return ProbeCopy(machine, [&](LoneWorld* world) {
-    for (const std::vector<std::string>& command : commands)
-      world->SendAfter(port, login, Command(command.begin(), command.end()));
+    for (const std::vector<std::string>& command : commands) {
+      world->scheduler().Instantly(
+          [&] { world->SendAfter(port, login, Command(command.begin(), command.end())); });
+    }
   });
 }
 

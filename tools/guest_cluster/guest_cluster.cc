@@ -181,7 +181,7 @@ void GuestCluster::WriteBack() {
 // The nodes take turns.
 void GuestCluster::FuzzCommands(uint32_t node) {
   scheduler_.At(now() + Seconds(2), [this, node] {
-    if (finished_ || now() > Instant{} + world_.scenario->duration) return;
+    if (finished_ || now() >= Instant{} + world_.scenario->duration) return;
     const Node& n = nodes_[node];
     const auto crash = world_.hosts->live(node) && n.watch->CanProbe()
                            ? command_fuzzer_.Try(n.machine, (*world_.nodes)[node].port)

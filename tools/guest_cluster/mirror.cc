@@ -69,6 +69,10 @@ class Mirroring {
         line.shard_id.value_or(ShardId{line.replicaof.value_or(line.name).bytes}), line.address};
     if (facts != old) s_.peers.ReplaceFacts(key, facts);
     if (line.flags != old_flags) s_.peers.ReplaceFlags(key, line.flags);
+    // A node can find a stranger at the old address, and learn the new one, between two views.
+    const bool moved = line.address.endpoint.ip != old.address.endpoint.ip;
+    if (moved && (~old_flags & line.flags & (flag::kFail | flag::kNoAddr)) == flag::kFail)
+      events_.push_back({EventType::kIdMismatch, key});
     ReportFlags(key, old_flags, line.flags);
     if (facts.replicaof != old.replicaof || ((old_flags ^ line.flags) & flag::kPrimary) != 0)
       ReportRole(key, old.replicaof);

@@ -57,7 +57,7 @@ SIM: dict[str, tuple[str, ...]] = {
     "report": ("text", "scenario", "clients", "model", "measure", "audit"),
     "export": ("scenario", "model", "check", "report"),
     "record": ("engine", "model"),
-    "fuzz": ("scenario", "model", "check", "measure"),
+    "fuzz": ("scenario", "clients", "model", "check", "measure"),
     "compat": ("engine", "scenario", "node", "clients", "model", "measure", "report", "fuzz"),
 }
 FOLDERS = {"core": CORE, "sim": SIM}

@@ -48,7 +48,8 @@ struct Study {
 // Returns the study in `text` after checking every cell of it, or nothing if one has errors; an
 // error that only some cells have names the first of them. The arguments are those of LoadScenario.
 std::optional<Study> LoadStudy(std::string_view text, std::string_view file,
-                               std::vector<Diagnostic>* diagnostics, const TextReader& read = {},
+                               std::vector<Diagnostic>* diagnostics,
+                               const TextReader& read = nullptr,
                                SettingsOf settings = SettingsOf::kModel);
 
 // Returns "victims=100,knob=ping_2s", or nothing without axes.

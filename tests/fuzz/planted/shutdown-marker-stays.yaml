@@ -7,6 +7,8 @@ workload: {clients: 2, rate: 20, keys: 30, persistence: none, server: {save: 360
 duration: 25s
 timeline:
   - {at: 4s, for: 300ms, fault: shutdown, target: {node: 0}}
+  - {at: 8s, action: failover, target: {node: 3}}
+  - {at: 10s, action: failover, target: {node: 0}}
   - {at: 12s, action: command, target: {node: 3}, command: SAVE}
   - {at: 13s, for: 300ms, fault: kill, target: {node: [0, 3]}}
 expect:

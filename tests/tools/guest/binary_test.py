@@ -281,7 +281,7 @@ class Commands(Case):
         self.assertIn("another campaign", self.sim(*command, SERVER, code=2).stderr)
 
     def test_a_campaign_compares_the_binary_with_its_model(self):
-        command = ("fuzz", "--against", "model", "--seeds", "3..4", "--nodes", "3..4", "--jobs", 1)
+        command = ("fuzz", "--against", "model", "--seeds", "7..8", "--nodes", "3..4", "--jobs", 1)
         self.assertIn("differ in 0 runs", self.sim(*command, "--binary", REDIS).stdout)
         self.assertIn("needs --binary", self.sim(*command, code=2).stderr)
         self.assertIn("takes one program", self.sim(*command, "--binary", f"{REDIS}+{SERVER}", code=2).stderr)

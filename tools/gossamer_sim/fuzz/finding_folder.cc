@@ -17,7 +17,6 @@
 #include "sim/report/common/story.h"
 #include "sim/report/text/text_report.h"
 #include "sim/text/text_format.h"
-#include "tools/gossamer_sim/commands/commands.h"
 #include "tools/gossamer_sim/fuzz/fuzz_report.h"
 #include "tools/gossamer_sim/run/run_pool.h"
 #include "tools/gossamer_sim/run/scenario_file.h"
