@@ -320,7 +320,8 @@ void CopyTracker::OnPromotion(const LogEntry& entry) {
   Copy& copy = copies_[entry.node];
   if (IsPlanned(entry, entry.at)) {
     const Copy& predecessor = copies_[entry.status.primary];
-    if (copy.duty != Duty::kMustHave && !entry.status.is_gossamer && LastOffsetOf(entry.status.primary) == 0)
+    if (copy.duty != Duty::kMustHave && !entry.status.is_gossamer &&
+        LastOffsetOf(entry.status.primary) == 0)
       known_bug_ = "failover_at_offset_zero";
     if (predecessor.duty != Duty::kMayLack)
       return Require(entry.node, entry.at, "a planned failover");

@@ -127,10 +127,10 @@ class WriteJudge {
     const std::string when =
         seen.at < evidence_.end ? "at " + traffic::InstantText(seen.at) : "in the final read";
     const std::string text =
-         seen.node == kNoNode
-             ? "a write is lost, as no node serves its key after all faults have ended" + which
-             : absl::StrCat("a write is lost ", ruling.circumstance, which, ", and node ",
-                            seen.node, " lacked it ", when);
+        seen.node == kNoNode
+            ? "a write is lost, as no node serves its key after all faults have ended" + which
+            : absl::StrCat("a write is lost ", ruling.circumstance, which, ", and node ", seen.node,
+                           " lacked it ", when);
     if (ruling.known_bug != nullptr && evidence_.lists)
       return result_.kept_writes.Report(evidence_.end, write.node, text, ruling.known_bug);
     result_.broken_promises.push_back({write.node, text});

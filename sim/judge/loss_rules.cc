@@ -111,7 +111,8 @@ Ruling LossRules::OnMissing(const WriteHistory::Write& write, Observation first,
     if (const char* later = reason == nullptr ? WhyUnprotected(write, seen.at) : nullptr)
       return {later};
     if (reason == nullptr)
-      return {nullptr, seen, std::string("after ") + copies.LastEventOf(seen.node), copies.known_bug()};
+      return {nullptr, seen, std::string("after ") + copies.LastEventOf(seen.node),
+              copies.known_bug()};
   }
   // Without the directive, a node that loses its record turns the mode off.
   if (copies.synchronous() && reason != WriteHistory::kDeleted &&

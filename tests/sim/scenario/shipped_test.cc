@@ -130,7 +130,7 @@ TEST(ScenarioPageTest, ListOfScenariosIsCurrent) {
     const size_t head = text.find(kHead);
     const size_t bug = head + kHead.size();
     const char* const otherwise =
- text.find("\n# Binaries violate: ") == std::string::npos ? "a study" : "a bug of binaries";
+        text.find("\n# Binaries violate: ") == std::string::npos ? "a study" : "a bug of binaries";
     rows += "| " + path + " | " + study->cells.at(0).scenario.about + " | " +
             (head == std::string::npos ? otherwise : text.substr(bug, text.find('\n', bug) - bug)) +
             " |\n";
