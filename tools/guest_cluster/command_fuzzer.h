@@ -22,7 +22,7 @@ class CommandFuzzer {
  public:
   struct Crash {
     real::CrashLog log;
-    std::string commands;  // of which none can be left out
+    std::string commands;  // reduced, but not always minimal
   };
 
   explicit CommandFuzzer(uint64_t seed) : rng_(seed, "command-fuzzer") {}

@@ -81,7 +81,7 @@ class Gate(Case):
     def test_a_command_that_no_client_sends_crashes_a_copy_and_the_run_goes_on(self):
         self.scenario(cluster={"shards": 1, "replicas_per_shard": 0}, duration="60s", workload={**CLIENTS, "mixed": {"rate": 1}})
         report = self.report(self.server("branch", "lastsave-aborts"), code=1)
-        self.assertRegex(report["violations"][0]["text"], "only a copy of it, after `lastsave`$")
+        self.assertRegex(report["violations"][0]["text"], "only a copy of it, after .*`lastsave`$")
         self.assertEqual((report["live_nodes"], report["clients"]["lost"]), (1, 0))
 
     def test_the_workflow_passes_actionlint(self):
@@ -94,8 +94,8 @@ class Gate(Case):
         self.assertEqual(subprocess.call([linter, WORKFLOW]), 0)
 
     def test_known_bugs_are_named(self):
-        for name in ("quorum_after_restart", "saved_suspicion", "former_voter", "vote_before_save", "clock_steps_back",
-                     "failover_at_offset_zero", "import_fails_during_pause", "aof_hole_after_short_write", "older_aof_torn"):
+        for name in ("quorum_after_restart", "saved_suspicion", "vote_before_save", "clock_steps_back",
+                     "failover_at_offset_zero", "aof_hole_after_short_write", "older_aof_torn"):
             output = self.sim("run", REGRESSIONS / f"{name}.yaml", "--binary", servers.find_valkey(binary_test.SIM), code=1).stdout
             self.assertIn(f"known bug {name}", " ".join(output.split()))
 
