@@ -162,7 +162,7 @@ std::optional<sim::Symptom> FuzzCampaign::Judge(Trial* trial, size_t jobs, FuzzB
     return comparison ? comparison->difference : std::nullopt;
   }
   // A campaign of real programs has too few runs to let a frequent finding hide a rare one.
-  std::ranges::stable_partition(symptoms, [this](const sim::Symptom& one) {
+  std::stable_partition(symptoms.begin(), symptoms.end(), [this](const sim::Symptom& one) {
     return programs_ == nullptr || !found_.findings.contains(one.Kind());
   });
   if (base_ != nullptr && !symptoms.empty()) {
