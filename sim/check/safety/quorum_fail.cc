@@ -196,8 +196,14 @@ void QuorumFail::OnRestart(Instant at, NodeIndex node, bool /*with_disk*/) {
 }
 
 void QuorumFail::OnProcess(Instant at, NodeIndex node, ProcessChange change) {
-  if (change == ProcessChange::kPaused) pauses_[node] = {at, kNever};
-  if (change == ProcessChange::kResumed) pauses_[node].second = at;
+  if (change == ProcessChange::kPaused) {
+    pauses_[node] = {at, kNever};
+  } else if (change == ProcessChange::kResumed) {
+    pauses_[node].second = at;
+  } else {
+    // The buffered reports end with the process.
+    pauses_.erase(node);
+  }
 }
 
 void QuorumFail::OnSecond(Instant at) {
