@@ -1,7 +1,7 @@
 # yaml-language-server: $schema=../../tools/schema/scenario.schema.json
 # One node with a slow disk. The power fails just after a rewrite of its append-only file has begun.
 #
-# Valkey and Redis save the manifest with the new file before they sync the previous one. If that is
+# Valkey saves the manifest with the new file before it syncs the previous one. If that is
 # torn, the server exits at its start in spite of aof-load-truncated, since it is not the last file.
 #
 # Binaries violate: no_crash

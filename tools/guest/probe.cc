@@ -65,6 +65,7 @@ class LoneWorld final : public Environment, private sim::Servers {
     result_.output.append("\n").append(line);
   }
   void OnExit(uint32_t /*node*/, int wait_status) override {
+    result_.wait_status = wait_status;
     // An exit may be due to the missing files.
     if (WIFSIGNALED(wait_status))
       result_.failure = {Failure::Kind::kCrash, strsignal(WTERMSIG(wait_status)) + result_.output};

@@ -20,8 +20,9 @@ namespace gossamer::guest {
 struct ProbeResult {
   // Fewer than the commands if the server would not reply at once.
   std::vector<resp::Reply> replies;
-  std::optional<Failure> failure;  // of the copy
-  std::string output = {};         // its lines, each after a newline
+  std::optional<Failure> failure;       // of the copy
+  std::string output = {};              // its lines, each after a newline
+  std::optional<int> wait_status = {};  // if it has exited
 };
 
 // REQUIRES: the machine runs, and the call does not come from one of its system calls.

@@ -1,6 +1,7 @@
 #include "tools/guest_cluster/command_fuzzer.h"
 
 #include <algorithm>
+#include <csignal>
 #include <cstddef>
 #include <map>
 #include <string_view>
@@ -39,11 +40,10 @@ class ArgumentDraw {
   ArgumentDraw(const std::vector<resp::Reply>& replies, Rng* rng) : rng_(*rng) {
     constexpr size_t kIdBytes = 40;
     for (const resp::Reply& reply : replies) {
-      for (const std::string_view value : SplitWords(reply.text, " \r\n:,=@-"))
-        (value.size() == kIdBytes ? ids_
-         : ParseInteger(value)    ? numbers_
-                                  : texts_)
-            .emplace_back(value);
+      for (const std::string_view value : SplitWords(reply.text, " \r\n:,=@-")) {
+        Arguments& others = ParseInteger(value) ? numbers_ : texts_;
+        (value.size() == kIdBytes ? ids_ : others).emplace_back(value);
+      }
     }
   }
 
@@ -120,10 +120,11 @@ std::optional<CommandFuzzer::Crash> CommandFuzzer::Try(const Machine& machine, u
   }
   Crash crash;
   const auto crashes = [&](const std::vector<Arguments>& commands) {
-    const std::string output = ProbeSeparately(machine, port, LoginCommand(), commands).output;
+    const ProbeResult probe = ProbeSeparately(machine, port, LoginCommand(), commands);
     real::CrashLog log;
-    for (const std::string_view line : SplitWords(output, "\n")) log.OnLine(line);
-    if (log.has_crashed()) crash.log = log;
+    for (const std::string_view line : SplitWords(probe.output, "\n")) log.OnLine(line);
+    // As in GuestCluster::OnFailure, a crash report that cannot finish counts as an abort.
+    if (log.has_crashed()) crash = {log, probe.wait_status.value_or(SIGABRT), {}};
     return log.has_crashed();
   };
   if (!crashes(sent)) return std::nullopt;

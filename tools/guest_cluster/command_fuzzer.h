@@ -22,6 +22,7 @@ class CommandFuzzer {
  public:
   struct Crash {
     real::CrashLog log;
+    int wait_status = 0;
     std::string commands;  // reduced, but not always minimal
   };
 

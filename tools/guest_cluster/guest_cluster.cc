@@ -191,7 +191,7 @@ void GuestCluster::FuzzCommands(uint32_t node) {
     Report({now(),
             {node},
             /*hangs=*/false,
-            crash->log.Text(SIGSEGV) + "; only a copy of it, after " + crash->commands,
+            crash->log.Text(crash->wait_status) + "; only a copy of it, after " + crash->commands,
             real::WithSourceLines(crash->log.backtrace(), n.machine.MemoryMap())});
   });
 }

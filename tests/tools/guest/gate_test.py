@@ -81,7 +81,7 @@ class Gate(Case):
     def test_a_command_that_no_client_sends_crashes_a_copy_and_the_run_goes_on(self):
         self.scenario(cluster={"shards": 1, "replicas_per_shard": 0}, duration="60s", workload={**CLIENTS, "mixed": {"rate": 1}})
         report = self.report(self.server("branch", "lastsave-aborts"), code=1)
-        self.assertRegex(report["violations"][0]["text"], "only a copy of it, after .*`lastsave`$")
+        self.assertRegex(report["violations"][0]["text"], "Aborted.*only a copy of it, after .*`lastsave`$")
         self.assertEqual((report["live_nodes"], report["clients"]["lost"]), (1, 0))
 
     def test_the_workflow_passes_actionlint(self):
