@@ -10,6 +10,7 @@
 #include "absl/strings/str_join.h"
 #include "core/base/integer_text.h"
 #include "core/base/strings.h"
+#include "core/base/words.h"
 #include "tools/guest/probe.h"
 #include "tools/guest_cluster/start_files.h"
 
