@@ -241,6 +241,13 @@ void YieldToOwner(Turn& t, NodeKey sender, const Header& header) {
   FollowOwnerOfMyShard(t, sender);
 }
 
+// Returns true if this primary has become the replica of another member of its shard.
+bool FollowSuccessor(Turn& t) {
+  if (t.s.i_am_replica()) return false;
+  for (const NodeKey node : t.s.peers.order()) FollowOwnerOfMyShard(t, node);
+  return t.s.i_am_replica();
+}
+
 // Follows a sender that took all slots of this node or its primary, where the rules say so.
 void FollowNewOwner(Turn& t, NodeKey sender, Epoch epoch, const SlotSetRef& claimed,
                     NodeKey current, const ClaimResult& result) {
@@ -257,7 +264,9 @@ void FollowNewOwner(Turn& t, NodeKey sender, Epoch epoch, const SlotSetRef& clai
   if (s.i_am_primary() && s.rules.bugs.Has(Bug::kNoDemotion)) return;
   const bool emptied = current.valid() && s.peers.slot_count(current) == 0;
   const bool stays = s.rules.bugs.Has(Bug::kReplicaLeftBehind) && s.i_am_replica();
-  if (new_primary && emptied && (same_shard || (MayChangeShard(s) && !stays))) {
+  // A successor may have taken the other slots first. Its claims will not be news again.
+  const bool succeeded = new_primary && emptied && !same_shard && FollowSuccessor(t);
+  if (new_primary && emptied && !succeeded && (same_shard || (MayChangeShard(s) && !stays))) {
     if (result.moved_from_current > 0) AnnounceSuccessor(t, sender);
     BecomeReplicaOf(t, sender, /*close_slots=*/!same_shard, /*full_sync=*/!same_shard);
     t.Todo(todo::kSaveFsync | todo::kUpdateState |
@@ -265,10 +274,6 @@ void FollowNewOwner(Turn& t, NodeKey sender, Epoch epoch, const SlotSetRef& clai
     return;
   }
   FollowOwnerOfMyShard(t, sender);
-  if (new_primary && emptied) {
-    // A successor may have taken the other slots first. Its claims will not be news again.
-    for (const NodeKey node : s.peers.order()) FollowOwnerOfMyShard(t, node);
-  }
   // Before shards had ids, this was the only place where a replica of a replica noticed that it was
   // one.
   if (!s.rules.extension_shard) LeaveSubReplica(t);

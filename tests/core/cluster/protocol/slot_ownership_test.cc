@@ -593,6 +593,14 @@ TEST_F(SlotOwnershipTest, UpdateWithoutSomeSlotsMarksThemGivenUp) {
   EXPECT_TRUE(c.s().slots.unclaimed(8191));
 }
 
+TEST_F(SlotOwnershipTest, APrimaryStaysWithItsSuccessorWhenItsLastSlotHasMigrated) {
+  const NodeKey successor = c.AddReplica("s", c.me());
+  Claim(successor, {{8193, 16383}}, 7);
+  ASSERT_EQ(Mine(), 1u);
+  Claim(b, {{0, 8192}}, 6);
+  EXPECT_EQ(c.s().my_primary(), successor);
+}
+
 // ---- The two views of ownership ----
 
 TEST_F(SlotOwnershipTest, AssignTakesFromManyOwnersAtOnce) {
