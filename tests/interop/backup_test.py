@@ -140,6 +140,20 @@ class BackupTest(case.Case):
         self.use("restore", address(new), "--replace")
         self.assertEqual(new("DBSIZE"), 100)
 
+    def test_missing_keys_are_recovered_from_one_rdb_file(self):
+        nodes = [self.fleet.ours() for _ in range(2)]
+        self.fleet.form(nodes)
+        node = nodes[0]
+        node("MSET", "{b}lost", "old", "{b}changed", "old")
+        node("SET", "{f}deleted", "old")
+        node("SAVE")
+        node("DEL", "{b}lost")
+        node("DEL", "{f}deleted")
+        node("SET", "{b}changed", "new")
+        restore = (BACKUP, "restore", f"{node.directory}/dump.rdb", address(nodes[1]), "--server", case.programs["server"])
+        self.assertIn("restored 1 keys", self.run_program(*restore, "--slots", node("CLUSTER", "KEYSLOT", "b"), "--keep-existing"))
+        self.assertEqual([node("GET", key) for key in ("{b}lost", "{b}changed", "{f}deleted")], ["old", "new", None])
+
     def test_one_lost_shard(self):
         lost, *alive = nodes = [self.fleet.ours() for _ in range(3)]
         self.fleet.form(nodes)

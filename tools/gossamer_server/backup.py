@@ -118,7 +118,7 @@ class Node:
     def __call__(self, *words: bytes | str | int, database: int = 0) -> Any:
         return self.run([words], database)[0]
 
-    def run(self, commands: Sequence[Words], database: int) -> list[Any]:
+    def run(self, commands: Sequence[Words], database: int, accepted_errors: tuple[str, ...] = ()) -> list[Any]:
         pipeline = self._client.pipeline(transaction=False)
         commands = [("SELECT", database), *commands]
         for words in commands:
@@ -128,7 +128,7 @@ class Node:
         except redis.RedisError as error:
             raise Failure(f"{self}: {error}") from error
         for words, reply in zip(commands, replies):
-            if isinstance(reply, Exception):
+            if isinstance(reply, Exception) and not str(reply).startswith(accepted_errors):
                 raise Failure(f"{self}: {describe_error(words, reply)}")
         return replies[1:]
 
@@ -391,6 +391,15 @@ class Snapshot:
             yield node, ((database, [key for key in keys if slot_of(key) in slots]) for database, keys in node.batches())
 
 
+class RdbFile(Snapshot):
+    """One RDB file, such as a node saves before it discards data. It may have keys of any slot and database."""
+
+    def __init__(self, path: Path) -> None:
+        self.path = path
+        self.databases = 1024
+        self.ranges = {path: [[0, SLOTS - 1]]}
+
+
 # ---- Restore and drill ----
 
 def read_keys(node: Node, database: int, keys: list[bytes], *command: str) -> list[tuple[Any, int] | None]:
@@ -399,12 +408,13 @@ def read_keys(node: Node, database: int, keys: list[bytes], *command: str) -> li
     return [None if expiry == -2 else (value, max(expiry, 0)) for value, expiry in zip(replies[::2], replies[1::2])]
 
 
-def restore(snapshot: Snapshot, cluster: Cluster, scratch: Scratch, slots: set[int] | None = None) -> int:
+def restore(snapshot: Snapshot, cluster: Cluster, scratch: Scratch, slots: set[int] | None = None, keep_existing: bool = False) -> int:
     """Returns how many keys it wrote. With `slots`, other slots and existing functions are left unchanged."""
     written = 0
     targets = cluster.owners(slots)
     evicted_before = {node: node.evicted_keys() for node in targets}
-    need_functions = [node for node in targets if not slots or not node("FUNCTION", "LIST")]
+    need_functions = [node for node in targets if not (slots or keep_existing) or not node("FUNCTION", "LIST")]
+    mode = () if keep_existing else ("REPLACE",)
     for file, ranges in snapshot.ranges.items():
         if slots and slots.isdisjoint(slots_in(ranges)):
             continue
@@ -417,8 +427,8 @@ def restore(snapshot: Snapshot, cluster: Cluster, scratch: Scratch, slots: set[i
                     # Alone, as the keys would go to another database if the node has none of that number.
                     node("PING", database=database)
                     dumps = zip(keys, read_keys(source, database, keys, "DUMP"))
-                    commands = [("RESTORE", key, dump[1], dump[0], "ABSTTL", "REPLACE") for key, dump in dumps if dump]
-                    written += len(node.run(commands, database))
+                    commands = [("RESTORE", key, dump[1], dump[0], "ABSTTL", *mode) for key, dump in dumps if dump]
+                    written += sum(not isinstance(reply, Exception) for reply in node.run(commands, database, ("BUSYKEY",)))
     evictions = [f"{node} evicted {number} keys" for node in targets if (number := node.evicted_keys() - evicted_before[node]) > 0]
     if evictions:
         raise Failure(f"keys were lost during the restore: {', '.join(evictions)}; raise maxmemory and restore again with --replace")
@@ -481,15 +491,16 @@ def run_snapshot(options: argparse.Namespace) -> None:
 
 def run_restore(options: argparse.Namespace) -> None:
     began = time.monotonic()
-    snapshot, cluster = Snapshot(options.snapshot), Cluster(entry_of(options))
+    snapshot = RdbFile(options.snapshot) if options.snapshot.is_file() else Snapshot(options.snapshot)
+    cluster = Cluster(entry_of(options))
     targets = cluster.owners(options.slots)
-    if not options.replace:
+    if not options.replace and not options.keep_existing:
         for node in targets:
             if options.slots and node.has_keys_in(options.slots):
-                raise Failure(f"{node} has keys in these slots; expected empty slots, or --replace")
+                raise Failure(f"{node} has keys in these slots; expected empty slots, or --replace or --keep-existing")
             if not options.slots and node.databases():
-                raise Failure(f"{node} has keys; expected an empty cluster, or --replace")
-    keys = restore(snapshot, cluster, Scratch(options.server), options.slots)
+                raise Failure(f"{node} has keys; expected an empty cluster, or --replace or --keep-existing")
+    keys = restore(snapshot, cluster, Scratch(options.server), options.slots, options.keep_existing)
     print(f"restored {keys} keys of {snapshot.path} into {len(targets)} shards in {time.monotonic() - began:.1f} s")
 
 
@@ -551,9 +562,11 @@ def parse_options() -> argparse.Namespace:
     command.add_argument("directory", type=Path, help="where the snapshots of this cluster are kept")
     command.add_argument("--keep", type=count, help="after a success, keeps only this many of the newest snapshots")
     command.set_defaults(run=run_snapshot)
-    command = commands.add_parser("restore", parents=[reads, login], help="writes a snapshot into a cluster")
+    command = commands.add_parser("restore", parents=[reads, login], help="writes a snapshot, or a single RDB file, into a cluster")
     command.add_argument("node", help="HOST:PORT of any node")
-    command.add_argument("--replace", action="store_true", help="restores into a non-empty cluster, overwriting keys with the same names")
+    existing = command.add_mutually_exclusive_group()
+    existing.add_argument("--replace", action="store_true", help="restores into a non-empty cluster, overwriting keys with the same names")
+    existing.add_argument("--keep-existing", action="store_true", help="restores only the keys that the cluster lacks")
     command.add_argument("--slots", type=slot_ranges, metavar="RANGES",
                          help="restores only these slots, such as 0-99,200, and functions only to their primaries that have none; "
                               "needs +cluster|countkeysinslot +function|list")
