@@ -240,11 +240,7 @@ Instant DataNode::Work() {
   const Instant budget_due =
       budget_.Update(data_.keys.snapshot_bytes() + migrations_.ExportBytes());
   append_only_.Write();
-  if (claimable_slots_) {
-    const SlotSet claimable = *claimable_slots_;
-    claimable_slots_.reset();
-    ClaimInheritedSlots(claimable, env_, &data_);
-  }
+  SettleSlots();
   const Instant sync_due = sync_->Step();
   const int64_t needed = std::min({replica_links_.needed(), append_only_.needed(),
                                    migrations_.needed(), data_.commit.kept_from});
@@ -254,6 +250,24 @@ Instant DataNode::Work() {
   if (more) return data_.now.mono;
   return std::min(
       {next_cron_, migrations_due, timeout_due, sync_due, primary_due, budget_due, defrag_due});
+}
+
+// Gossip decides about the keys and the inherited slots of an asynchronous shard, and the record
+// about those of a synchronous one. While the mode is unknown, both wait.
+void DataNode::SettleSlots() {
+  if (sync_->TakeFoundAsynchronous()) DropDepartedKeys();
+  if (sync_->has_record()) claimable_slots_.reset();
+  if (!claimable_slots_ || data_.commit.enabled()) return;
+  const SlotSet claimable = *claimable_slots_;
+  claimable_slots_.reset();
+  ClaimInheritedSlots(claimable, env_, &data_);
+}
+
+void DataNode::DropDepartedKeys() {
+  const SlotSet departed = TakeDepartedSlots(&data_);
+  if (departed.empty()) return;
+  data_.Mark(RarePath::kDepartedKeysDropped);
+  discards_.DropSlots(departed);
 }
 
 // While many replies wait, short turns let the replicas work beside this node and not after it. An
@@ -390,13 +404,8 @@ void DataNode::Obey(const order::Route& route) {
   ReopenWithdrawnImports(*route.routing, &data_);
   const bool promoted = data_.replica && route.routing->primary;
   Reroute(route.routing, &data_, &commands_);
-  // In a synchronous shard, the record decides which slots it has.
-  if (promoted && config_.claims_inherited_slots && !data_.commit.enabled())
-    claimable_slots_ = ClaimableSlots(data_);
-  if (const SlotSet departed = TakeDepartedSlots(&data_); !departed.empty()) {
-    data_.Mark(RarePath::kDepartedKeysDropped);
-    discards_.DropSlots(departed);
-  }
+  if (promoted && config_.claims_inherited_slots) claimable_slots_ = ClaimableSlots(data_);
+  DropDepartedKeys();
   discards_.Step();
   if (config_.tls.replication) data_.primary.port = route.routing->primary_tls_port;
 }
@@ -429,12 +438,10 @@ void DataNode::Obey(const order::ConfirmPause& /*confirm*/) {
 }
 
 void DataNode::Obey(const order::DropSlots& drop) {
-  // In a synchronous shard no claim alone deletes keys; SlotHandover does.
-  if (data_.commit.enabled()) return;
-  // The data have to stay at their offset during the data check, and after a demotion earlier in
-  // this turn, which has offered it for a partial sync. The keys go when the node is a primary
-  // again.
-  if (!MayMoveSlots(data_) || primary_.following()) {
+  // In a synchronous shard no claim alone deletes keys; SlotHandover does. The data also have to
+  // stay at their offset during the data check, and after a demotion earlier in this turn, which
+  // has offered it for a partial sync. The keys go when the node is an asynchronous primary again.
+  if (data_.commit.enabled() || !MayMoveSlots(data_) || primary_.following()) {
     data_.departed_slots |= *drop.slots;
     return;
   }

@@ -114,6 +114,8 @@ class DataNode {
   // Runs `step` once, and again while it returns true and the credit lasts. Returns its last
   // result.
   bool RepeatOnCredit(absl::FunctionRef<bool()> step);
+  void SettleSlots();
+  void DropDepartedKeys();
   void Cron();
   void ExpireKeys();
   // Each does a little, and returns whether there is more to do.
@@ -159,7 +161,7 @@ class DataNode {
   Instant next_cron_;
   Instant next_second_;
   std::optional<Instant> over_limit_at_;    // the last turn, if it left the data above maxmemory
-  std::optional<SlotSet> claimable_slots_;  // from a promotion until the end of its turn
+  std::optional<SlotSet> claimable_slots_;  // from a promotion until SettleSlots
   int64_t polled_until_ = 0;                // an offset in the replication stream
 };
 

@@ -221,6 +221,7 @@ bool ModeSwitch::CreateIfDue() {
   // Tools close a slot for a moment while they repair it, and between the slots of a resharding.
   constexpr Duration kQuietAfterOpenSlot = Seconds(2);
   if (requested() && facts_.data.open_slot) create_at_ = facts_.now + kQuietAfterOpenSlot;
+  if (mode_ == Mode::kRequested && facts_.data.slots_unsettled) return false;
   const bool is_new = mode_ == Mode::kCreating;
   const bool due = is_new
                        ? !facts_.data.busy

@@ -32,14 +32,30 @@ class UnassignedSlots(fixture.Case):
         until(lambda: self.primary.role == "slave", "the failover")
         self.assertRaisesRegex(Reply, "not served", self.replica, "GET", "a")
 
-    def test_a_slot_of_its_primary_is_claimed(self):
+    def assert_slot_of_its_primary_is_claimed(self, sync_replication):
         until_served(self.primary, "SET", "b", "kept")
         until(lambda: self.replica("DBSIZE") == 1, "the key to arrive")
         self.primary.kill()
         until(lambda: "disconnected" in self.replica("CLUSTER", "NODES"), "the last heartbeat")
         self.replica("CLUSTER", "DELSLOTS", cluster.slot_of("b"))
+        self.replica("CONFIG", "SET", "sync-replication", sync_replication)
         self.replica("CLUSTER", "FAILOVER", "TAKEOVER")
         self.assertEqual(until_served(self.replica, "GET", "b"), "kept")
+
+    def test_a_slot_of_its_primary_is_claimed(self):
+        self.assert_slot_of_its_primary_is_claimed("no")
+
+    def test_a_replica_that_expects_synchronous_replication_claims_it_too(self):
+        self.assert_slot_of_its_primary_is_claimed("yes")
+
+    def test_a_restart_that_enables_synchronous_replication_deletes_stray_keys(self):
+        self.leave_a_key_of_the_other_shard()
+        self.other.start()
+        self.primary("SAVE")
+        self.replica.pause()
+        self.primary.kill()
+        self.primary.start(sync_replication="yes", cluster_data_check_timeout=100)
+        until(lambda: self.primary("DBSIZE") == 0, "the key to be deleted")
 
     def test_a_slot_of_a_forgotten_node_is_not_claimed(self):
         self.leave_a_key_of_the_other_shard()

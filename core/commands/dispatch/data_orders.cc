@@ -17,7 +17,7 @@ bool IsOfAnotherShard(const Routing& routing, Slot slot) {
 
 SlotSet ForeignSlotsIf(absl::FunctionRef<bool(Slot)> chosen, const DataState& data) {
   const Routing& routing = *data.routing;
-  if (!routing.in_cluster || data.replica || data.commit.enabled()) return {};
+  if (!routing.in_cluster || data.replica) return {};
   SlotSet slots;
   for (uint32_t number = 0; number < kSlots; ++number) {
     const auto slot = static_cast<Slot>(number);
@@ -182,6 +182,10 @@ uint64_t DropKeysOfSlots(const SlotSet& slots, DataState* data) {
   return keys;
 }
 
+void DiscardSlots(const SlotSet& slots, DiscardReason reason, DataState* data, CommandHost* host) {
+  if (!slots.empty() && !host->DropSlots(slots, reason)) DropAndCount(slots, data);
+}
+
 bool MayMoveSlots(const DataState& data) {
   return !data.unchecked_position || data.Has(Bug::kUncheckedSlotsMove);
 }
@@ -193,14 +197,16 @@ SlotSet ForeignSlots(const DataState& data) {
 
 SlotSet TakeDepartedSlots(DataState* data) {
   if (data->Has(Bug::kDepartedKeysStay) || data->replica || data->departed_slots.empty()) return {};
-  if (!MayMoveSlots(*data)) return {};
+  if (!MayMoveSlots(*data) || data->commit.enabled()) return {};
   const SlotSet departed = std::exchange(data->departed_slots, {});
   // Without slots this node has succeeded nobody, and its keys may still be needed.
   if (!OwnsSlots(*data->routing)) return {};
   return ForeignSlotsIf([&](Slot slot) { return departed.test(slot); }, *data);
 }
 
-uint64_t DropForeignSlots(DataState* data) { return DropAndCount(ForeignSlots(*data), data); }
+uint64_t DropForeignSlots(DataState* data) {
+  return data->commit.enabled() ? 0 : DropAndCount(ForeignSlots(*data), data);
+}
 
 uint64_t DropDepartedSlots(DataState* data) { return DropAndCount(TakeDepartedSlots(data), data); }
 
@@ -244,7 +250,7 @@ void Reroute(std::shared_ptr<const Routing> routing, DataState* data, CommandHos
   data->replica = !now.primary;
   data->primary.ip = now.primary_ip;
   data->primary.port = now.primary_port;
-  RerouteUnclaimedImports(data);
+  RerouteUnclaimedImports(data, host);
   if (now.owner == old->owner && now.my_primary == old->my_primary) return;
   NoteDepartedSlots(*old, data);
   for (size_t slot = 0; slot < data->slot_stats.size(); ++slot) {

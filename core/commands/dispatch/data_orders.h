@@ -53,12 +53,16 @@ void DropSlot(Slot slot, DataState* data);
 // The same for several; returns the number of keys. Many keys are freed in the background, and are
 // propagated as CLUSTER FLUSHSLOT unless a connected replica is older than Valkey 9.0.
 uint64_t DropKeysOfSlots(const SlotSet& slots, DataState* data);
+// The same through the host, which may save the keys first. Only a command that asks for the
+// deletion may bypass it.
+void DiscardSlots(const SlotSet& slots, DiscardReason reason, DataState* data, CommandHost* host);
 // On a primary that has just loaded its files: returns the slots that belong to other nodes and are
 // not being imported. Their keys are from before the slots left, and would be served again if the
 // slots came back.
 SlotSet ForeignSlots(const DataState& data);
 // The same for a replica that has been promoted, but only for the slots that it has seen leave its
-// shard. Other keys may be the only copies of a slot whose arrival it has not heard of yet.
+// shard. Other keys may be the only copies of a slot whose arrival it has not heard of yet. While
+// the shard is or may be synchronous, the slots stay in DataState::departed_slots.
 SlotSet TakeDepartedSlots(DataState* data);
 // These remove the keys of those slots, and return their number.
 uint64_t DropForeignSlots(DataState* data);

@@ -25,12 +25,12 @@ SlotMigration* ImportOf(const DataState& data, const Session& session) {
   return data.migrations.Find([&](const SlotMigration& one) { return one.session == &session; });
 }
 
-void DropForeignKeys(const SlotSet& slots, DataState* data) {
+SlotSet ForeignSlotsWithKeys(const SlotSet& slots, const DataState& data) {
   SlotSet foreign;
   slots.ForEach([&](Slot slot) {
-    if (!IsOfMyShard(*data->routing, slot)) foreign.set(slot);
+    if (!IsOfMyShard(*data.routing, slot) && KeysOfSlot(data, slot) != 0) foreign.set(slot);
   });
-  data->stats.changes += DropKeysOfSlots(foreign, data);
+  return foreign;
 }
 
 // Valkey ignores CAPA with any arguments. It aborts on an ESTABLISH of slots that have keys.
@@ -59,11 +59,7 @@ class ImportStep {
       Say("ACK");
     }
     if (data_.pauses.HoldHistory(data_.now.mono)) return;
-    if (import_.state == MigrationState::kCleaningUp) {
-      if (import_.withdrawn && data_.routing->save_overdue) return;
-      DropForeignKeys(import_.slots, &data_);
-      return Finish(MigrationState::kFailed);
-    }
+    if (import_.state == MigrationState::kCleaningUp) return CleanUp();
     // A new epoch of this node would beat the claim that it has granted to another one.
     const auto granted = [](const SlotMigration& one) {
       return one.state == MigrationState::kGranted;
@@ -80,6 +76,18 @@ class ImportStep {
 
   void Disconnect() {
     if (import_.session != nullptr) host_.End(std::exchange(import_.session, nullptr));
+  }
+
+  void CleanUp() {
+    if (import_.withdrawn && data_.routing->save_overdue) return;
+    // A backup can take long, and each attempt looks at all slots.
+    if (data_.now.mono < import_.next_cleanup) return;
+    import_.next_cleanup = data_.now.mono + Millis(100);
+    // Only the process that ran the import knows that no claim has reached the source.
+    // A record does not, since ACCEPT-LOSS may have dropped the slots from it.
+    const DiscardReason reason =
+        import_.inherited() ? DiscardReason::kNone : DiscardReason::kMigration;
+    if (DiscardForeignKeys(import_.slots, reason, &data_, &host_)) Finish(MigrationState::kFailed);
   }
 
   // A replica removes no keys. Its new primary ends the import, or sends a snapshot without it.
@@ -191,10 +199,16 @@ void ReopenWithdrawnImports(const Routing& next, DataState* data) {
   }
 }
 
+bool DiscardForeignKeys(const SlotSet& slots, DiscardReason reason, DataState* data,
+                        CommandHost* host) {
+  DiscardSlots(ForeignSlotsWithKeys(slots, *data), reason, data, host);
+  return ForeignSlotsWithKeys(slots, *data).empty();
+}
+
 void BeginImport(Call& call, const PendingImport& import, const std::string& source) {
   DataState& data = call.data;
   // Elements would be added to whatever an old snapshot has left in these slots.
-  DropForeignKeys(import.slots, &data);
+  DiscardForeignKeys(import.slots, DiscardReason::kOperator, &data, &call.host);
   data.log.Append(WireCommand(EstablishWords(import, source)));
   SlotMigration migration;
   migration.name = import.name;

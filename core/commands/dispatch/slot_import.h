@@ -18,6 +18,11 @@
 
 namespace gossamer {
 
+// Discards the keys in those of `slots` that are not this shard's. Returns false while some of them
+// wait for a backup.
+bool DiscardForeignKeys(const SlotSet& slots, DiscardReason reason, DataState* data,
+                        CommandHost* host);
+
 // Makes the call's client the source of the import. REQUIRES: the slots are that node's.
 void BeginImport(Call& call, const PendingImport& import, const std::string& source);
 

@@ -1,5 +1,6 @@
 #include "core/commands/dispatch/unclaimed_imports.h"
 
+#include <algorithm>
 #include <optional>
 #include <string>
 #include <vector>
@@ -17,12 +18,6 @@ constexpr Duration kCheckPeriod = Seconds(1);
 bool MayDeleteKeys(const DataState& data) {
   return !data.replica && !data.commit.enabled() && OwnsSlots(*data.routing) &&
          !data.pauses.HoldHistory(data.now.mono);
-}
-
-void DeleteKeys(const SlotSet& slots, UnclaimedImport* import, DataState* data) {
-  if (slots.empty()) return;
-  import->slots -= slots;
-  data->stats.changes += DropKeysOfSlots(slots, data);
 }
 
 SlotSet RefutedSlots(const UnclaimedImport& import, Instant now, CommandHost* host) {
@@ -53,7 +48,7 @@ void NoteUnclaimedImport(const SlotSet& slots, DataState* data, CommandHost* hos
   if (const auto source = host->FindNode(import.source)) import.source_link = source->link;
   for (UnclaimedImport& earlier : data->unclaimed_imports) earlier.slots -= slots;
   data->unclaimed_imports.push_back(import);
-  RerouteUnclaimedImports(data);
+  RerouteUnclaimedImports(data, host);
 }
 
 void DropRefutedImports(DataState* data, CommandHost* host) {
@@ -65,11 +60,21 @@ void DropRefutedImports(DataState* data, CommandHost* host) {
       // A later atomic import has replaced these keys.
       if (data->keys.hidden(slot)) import.slots.reset(slot);
     });
-    DeleteKeys(RefutedSlots(import, now, host), &import, data);
+    const SlotSet refuted = RefutedSlots(import, now, host);
+    import.slots -= refuted;
+    DiscardSlots(refuted, DiscardReason::kMigration, data, host);
   }
 }
 
-void RerouteUnclaimedImports(DataState* data) {
+void DiscardUnclaimedImport(Slot slot, DataState* data, CommandHost* host) {
+  const auto has_slot = [slot](const UnclaimedImport& import) { return import.slots.test(slot); };
+  if (!MayDeleteKeys(*data) || std::ranges::none_of(data->unclaimed_imports, has_slot)) return;
+  SlotSet slots;
+  slots.set(slot);
+  DiscardSlots(slots, DiscardReason::kNone, data, host);
+}
+
+void RerouteUnclaimedImports(DataState* data, CommandHost* host) {
   const Routing& routing = *data->routing;
   for (UnclaimedImport& import : data->unclaimed_imports) {
     SlotSet reopened;
@@ -80,7 +85,7 @@ void RerouteUnclaimedImports(DataState* data) {
         reopened.set(slot);
       }
     });
-    if (MayDeleteKeys(*data)) DeleteKeys(reopened, &import, data);
+    if (MayDeleteKeys(*data)) DiscardSlots(reopened, DiscardReason::kOperator, data, host);
     import.slots -= reopened;
   }
   std::erase_if(data->unclaimed_imports, [](const auto& import) { return import.slots.empty(); });

@@ -19,9 +19,13 @@ void NoteUnclaimedImport(const SlotSet& slots, DataState* data, CommandHost* hos
 // the import. A source that has restarted or been replaced may claim slots without their keys.
 void DropRefutedImports(DataState* data, CommandHost* host);
 
+// An operator is about to import `slot` key by key. If it has keys of an unclaimed import, the host
+// saves and deletes them, and refuses the command meanwhile.
+void DiscardUnclaimedImport(Slot slot, DataState* data, CommandHost* host);
+
 // Forgets slots that have joined this shard. Deletes the keys of slots that are imported again key
 // by key, as the source may have deleted some of them since. To be called for every new routing.
-void RerouteUnclaimedImports(DataState* data);
+void RerouteUnclaimedImports(DataState* data, CommandHost* host);
 
 }  // namespace gossamer
 

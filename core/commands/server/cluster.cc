@@ -11,6 +11,7 @@
 #include "core/commands/dispatch/call.h"
 #include "core/commands/dispatch/data_orders.h"
 #include "core/commands/dispatch/dispatch.h"
+#include "core/commands/dispatch/unclaimed_imports.h"
 #include "core/commands/table/families.h"
 #include "core/commands/util/numbers.h"
 #include "core/commands/util/redis_commands.h"
@@ -192,6 +193,16 @@ bool LacksSavedImport(Call& call) {
   return true;
 }
 
+void PrepareImportingSlot(Call& call) {
+  if (call.session.from_primary || call.words.size() < 5 || !IsWord(call.words[1], "setslot") ||
+      !IsWord(call.words[3], "importing")) {
+    return;
+  }
+  const int64_t slot = ParseInteger(call.words[2]).value_or(-1);
+  if (slot >= 0 && slot < kSlots)
+    DiscardUnclaimedImport(static_cast<Slot>(slot), &call.data, &call.host);
+}
+
 void Cluster(Call& call) {
   if (!InCluster(call)) return;
   // The cluster member starts when the data is loaded.
@@ -205,6 +216,7 @@ void Cluster(Call& call) {
     return call.reply.Error(moving[0]->exports ? "ERR Slot export in progress."
                                                : "ERR Slot import in progress.");
   }
+  PrepareImportingSlot(call);
   if (LacksSavedImport(call) || LacksReplicas(call)) return;
   // What a client changed it sees at once.
   if (call.command.Has(CommandFlag::kAdmin)) data.cluster_views.clear();

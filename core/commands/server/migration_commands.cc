@@ -249,7 +249,9 @@ bool MayImport(Call& call, const SyncFields& fields) {
 void EstablishImport(Call& call) {
   SyncFields fields;
   if (!MayMigrate(call) || !ReadSyncFields(call, &fields) || !MayImport(call, fields)) return;
-  if (call.data.pauses.HoldHistory(call.data.now.mono)) {
+  // Old keys in these slots may be the last copies, which the source need not have.
+  if (call.data.pauses.HoldHistory(call.data.now.mono) ||
+      !DiscardForeignKeys(fields.slots, DiscardReason::kNone, &call.data, &call.host)) {
     call.session.wait = Session::Wait::kWrites;
     return;
   }

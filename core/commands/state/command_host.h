@@ -37,6 +37,15 @@ struct KnownNode {
   bool foreign = false;               // it is known not to run Gossamer
 };
 
+// Why this node's data are not the last copy, or no longer wanted.
+enum class DiscardReason : uint8_t {
+  kNone,
+  kRecord,       // the confirmed record of a synchronous shard
+  kMigration,    // the other end of a migration has the keys
+  kSameHistory,  // the new data continue these, or the primary that this node has left has them
+  kOperator,
+};
+
 class CommandHost {
  public:
   virtual ~CommandHost() = default;
@@ -111,6 +120,10 @@ class CommandHost {
   // Returns the memory of all clients but replicas, if it is not the sum over their sessions
   // because they share replies.
   virtual std::optional<uint64_t> ClientBytes() { return std::nullopt; }
+
+  // Deletes the keys of slots that are not this shard's. Without a reason, it saves them first and
+  // deletes them later. A host without files returns false; see DiscardSlots.
+  virtual bool DropSlots(const SlotSet& /*slots*/, DiscardReason /*reason*/) { return false; }
 };
 
 }  // namespace gossamer

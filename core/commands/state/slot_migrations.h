@@ -94,8 +94,11 @@ struct SlotMigration {
   // The claim was withdrawn. The keys stay while nodes.conf may still hold it.
   bool withdrawn = false;
   Instant awaits_since = {};  // of `answer_at`
+  Instant next_cleanup = {};
 
   bool over() const { return state >= MigrationState::kSuccess; }
+  // True for an import that another node or an earlier process has run.
+  bool inherited() const { return !exports && source.empty(); }
   // Formats the slots, as in `0-99 200-200`.
   std::string RangesText() const;
 };

@@ -68,6 +68,11 @@ CommandReply HostCommands::RunCluster(const ClusterCommand& command,
   return reply;
 }
 
+bool HostCommands::DropSlots(const SlotSet& slots, DiscardReason reason) {
+  parts_.discards->DropSlots(slots, reason);
+  return true;
+}
+
 void HostCommands::RunMigrate(Call& call) {
   call.data.commit.enabled() ? call.reply.Error(kKeyByKeyError) : migrator_.Run(call);
 }

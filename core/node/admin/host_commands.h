@@ -50,7 +50,7 @@ class HostCommands final : public CommandHost {
     DataCheckHost* data_check = nullptr;
     SyncHost* sync = nullptr;
     ActiveDefrag* defrag = nullptr;
-    const DiscardGate* discards = nullptr;
+    DiscardGate* discards = nullptr;
   };
   // To be called before any command runs.
   void Connect(Parts parts) { parts_ = std::move(parts); }
@@ -80,6 +80,7 @@ class HostCommands final : public CommandHost {
   void Discard(std::unique_ptr<Keyspace> keys) override { env_.process.Free(std::move(keys)); }
   void PurgeMemory(Keyspace* keys) override;
   std::optional<uint64_t> ClientBytes() override { return parts_.clients->CountBytes(); }
+  bool DropSlots(const SlotSet& slots, DiscardReason reason) override;
   void BeforeFlush() override;
   void AfterFlushAll() override;
   void RunConfig(Call& call) override;

@@ -12,7 +12,7 @@ namespace {
 
 constexpr char kBackupInfix[] = ".newer-";
 constexpr char kSlotsLost[] =
-    "This node has keys in slots that now belong to another shard, and knows of no migration";
+    "This node has keys in slots that belong to another shard, which may not have them";
 
 std::string GlobLiteral(std::string_view text) {
   std::string pattern;
@@ -30,7 +30,7 @@ DiscardGate::DiscardGate(const ServerConfig& config, DataState* data, DumpSaver*
     : config_(config), data_(*data), saver_(*saver), env_(env) {}
 
 bool DiscardGate::MayDiscard(DiscardReason reason, bool saved, std::string_view cause) {
-  if (reason != DiscardReason::kNone || saved || !IsEnabled()) return true;
+  if (saved || !NeedsBackup(reason)) return true;
   BeginBackup(cause);
   return false;
 }
@@ -70,10 +70,12 @@ SlotSet DiscardGate::WithKeys(SlotSet slots) const {
 }
 
 // The target has all keys of an export once it is granted, and the source keeps those of an import.
+// An inherited import may have ended long ago.
 SlotSet DiscardGate::MigratedSlots() const {
   SlotSet slots;
   for (const SlotMigrations::Ref& one : data_.migrations.under_way()) {
-    if (!one->exports || one->state == MigrationState::kGranted) slots |= one->slots;
+    if (one->exports ? one->state == MigrationState::kGranted : !one->inherited())
+      slots |= one->slots;
   }
   return slots;
 }
@@ -81,15 +83,18 @@ SlotSet DiscardGate::MigratedSlots() const {
 void DiscardGate::DropSlots(const SlotSet& slots, DiscardReason reason) {
   SlotSet lost = WithKeys(slots);
   lost -= MigratedSlots();
-  // A backup that is under way may lack their last writes.
-  saving_.lost_slots -= lost;
-  saved_.lost_slots -= lost;
+  SlotSet held = lost_slots_.value_or(SlotSet());
+  // A backup that is under way may lack the last writes to slots that were served until now.
+  SlotSet served = lost;
+  served -= held;
+  saving_.lost_slots -= served;
+  saved_.lost_slots -= served;
+  if (!NeedsBackup(reason)) lost = {};
   SlotSet now = slots;
-  if (reason == DiscardReason::kNone && IsEnabled() && !lost.empty()) {
-    now -= lost;
-    lost |= lost_slots_.value_or(SlotSet());
-    lost_slots_ = lost;
-  }
+  now -= lost;
+  held -= now;
+  held |= lost;
+  lost_slots_ = held.empty() ? std::nullopt : std::optional(held);
   DeleteKeys(now);
 }
 
@@ -98,7 +103,7 @@ void DiscardGate::DropLostSlots() {
   SlotSet lost = WithKeys(lost_slots_.value_or(SlotSet()));
   SlotSet importing;
   SlotSet(lost).ForEach([&](Slot slot) {
-    if (IsOfMyShard(routing, slot) || data_.keys.hidden(slot)) {
+    if (IsOfMyShard(routing, slot) || (data_.replica && data_.keys.hidden(slot))) {
       lost.reset(slot);
     } else if (routing.importing.contains(slot)) {
       importing.set(slot);
@@ -114,7 +119,8 @@ void DiscardGate::DropLostSlots() {
   if (data_.replica) {
     // A replica deletes only what its primary does, or at its promotion.
     data_.departed_slots |= lost;
-  } else if (data_.pauses.HoldHistory(data_.now.mono)) {
+  } else if (data_.pauses.HoldHistory(data_.now.mono) || !data_.commit.refusal.empty()) {
+    // The log has to stay comparable with those of the other members.
     return;
   } else {
     DeleteKeys(lost);

@@ -13,21 +13,13 @@
 #include <string_view>
 #include <utility>
 
+#include "core/commands/state/command_host.h"
 #include "core/commands/state/data_state.h"
 #include "core/config/server_config.h"
 #include "core/node/environment/environment.h"
 #include "core/node/persistence/dump_saver.h"
 
 namespace gossamer::server {
-
-// Why this node's data are not the last copy, or no longer wanted.
-enum class DiscardReason : uint8_t {
-  kNone,
-  kRecord,       // the confirmed record of a synchronous shard
-  kMigration,    // the other end of a migration has the keys
-  kSameHistory,  // the new data continue these, or the primary that this node has left has them
-  kOperator,
-};
 
 class DiscardGate {
  public:
@@ -69,6 +61,9 @@ class DiscardGate {
 
   // The one decision. `saved`: a backup has the data in question, or there are none.
   bool MayDiscard(DiscardReason reason, bool saved, std::string_view cause);
+  bool NeedsBackup(DiscardReason reason) const {
+    return reason == DiscardReason::kNone && IsEnabled();
+  }
   bool IsEnabled() const;
   bool IsCache() const { return config_.save_points.empty() && !config_.append_only; }
   DataVersion version() const { return {data_.data_sets, data_.log.end()}; }

@@ -71,18 +71,20 @@ void DataCheckHost::End() {
   StopCopy();
   data_.unchecked_position.reset();
   data_.pauses.End(PauseReason::kDataCheck);
+  if (data_.commit.enabled()) return PostponeForeignKeys();
   if (!data_.replica) data_.departed_slots = {};
   discards_.DropSlots(ForeignSlots(data_));
 }
 
+void DataCheckHost::PostponeForeignKeys() {
+  ForeignSlots(data_).ForEach([this](Slot slot) {
+    if (KeysOfSlot(data_, slot) != 0) data_.departed_slots.set(slot);
+  });
+}
+
 void DataCheckHost::OnDemotion() {
   StopCopy();
-  // The end of the check would have deleted these keys. Now a later promotion has to.
-  if (!ended_) {
-    ForeignSlots(data_).ForEach([this](Slot slot) {
-      if (KeysOfSlot(data_, slot) != 0) data_.departed_slots.set(slot);
-    });
-  }
+  if (!ended_) PostponeForeignKeys();
   // A member of a synchronous shard may yet be promoted with the data that it has loaded.
   if (!data_.commit.enabled()) restarted_at_.reset();
   data_.unchecked_position.reset();

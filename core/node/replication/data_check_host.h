@@ -61,6 +61,8 @@ class DataCheckHost {
   // Adopts the data copied from a replica, if the copy is complete.
   void AdoptCopy();
   void End();
+  // Leaves the loaded keys of other nodes' slots until this node is an asynchronous primary.
+  void PostponeForeignKeys();
   // Reports the replicas whose stream another replica has left. The files may be too old to show
   // that.
   void ReportOlderStreams(std::string_view id, int64_t offset,

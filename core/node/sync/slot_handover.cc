@@ -242,6 +242,18 @@ size_t SlotHandover::UnclaimedSlots() const {
   return count;
 }
 
+bool SlotHandover::DelaysDisabling() const {
+  const Record& record = *participant_.record();
+  if (record.phase != Phase::kDisabling) return false;
+  const Routing& routing = *data_.routing;
+  bool unclaimed = false;
+  record.given.ForEach([&](Slot slot) { unclaimed |= routing.owner[slot] == routing.myself; });
+  record.taken.ForEach([&](Slot slot) {
+    unclaimed |= routing.owner[slot] != routing.myself && routing.owner[slot] != Routing::kNobody;
+  });
+  return unclaimed;
+}
+
 // ---- The target ----
 
 Verdict SlotHandover::OnRequest(const Record& source) {

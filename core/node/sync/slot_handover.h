@@ -38,6 +38,9 @@ class SlotHandover {
   absl::Status AcceptLoss(const sync_replication::DataView& data);
   // Counts the slots that another shard has taken, but that gossip still assigns to this node.
   size_t UnclaimedSlots() const;
+  // True while the mode is being turned off, but gossip does not show a handover of this shard yet.
+  // Without the record, the source would serve those slots empty. REQUIRES: a record is in force.
+  bool DelaysDisabling() const;
 
  private:
   using Record = sync_replication::Record;

@@ -251,7 +251,10 @@ sync_replication::DataView SyncHost::ViewOfData() {
       .aof_fails = keeper_.aof_fails(),
       .leaving = data_.commit.leaving,
       .migrating = !migrations.under_way().empty(),
-      .open_slot = !data_.routing->migrating.empty() || !data_.routing->importing.empty()};
+      .open_slot = !data_.routing->migrating.empty() || !data_.routing->importing.empty(),
+      .slots_unsettled = participant_.facts().has_record()
+                             ? handover_.DelaysDisabling()
+                             : data_.commit.enabled() || found_asynchronous_};
 }
 
 void SyncHost::Advance() {
@@ -369,6 +372,7 @@ void SyncHost::ChangeGate(CommitGate::State state, uint64_t term) {
   } else if (gate.state != kWaiting) {
     data_.pauses.Set(PauseReason::kTerm, data_.now.mono + Seconds(1));
   }
+  found_asynchronous_ = state == kOff;
   gate.state = state;
   gate.term = term;
   gate.committed = gate.expired = -1;

@@ -10,6 +10,7 @@
 #include <optional>
 #include <string>
 #include <string_view>
+#include <utility>
 #include <vector>
 
 #include "absl/status/status.h"
@@ -60,6 +61,9 @@ class SyncHost final : private sync_replication::Participant::Host, private Prim
   void GiveUpCopy() { participant_.GiveUpCopy(); }
   // The data have changed in a way that the replication stream does not show.
   void OnDataReplaced();
+  // Returns true once after the commit gate has been turned off. The caller then applies what
+  // gossip has decided about slots in the meantime. No requested record is created before that.
+  bool TakeFoundAsynchronous() { return std::exchange(found_asynchronous_, false); }
   // To be called in every turn, once the append-only file is written. Returns when the next one is
   // due.
   Instant Step() {
@@ -191,6 +195,7 @@ class SyncHost final : private sync_replication::Participant::Host, private Prim
   std::vector<HeldAnswer> held_answers_;
   SlotHandover handover_;
   bool active_ = false;
+  bool found_asynchronous_ = false;
   bool rechecks_ = false;                  // active_ must be reevaluated
   std::shared_ptr<const Routing> viewed_;  // the routing last shown to the participant
   Instant next_view_;

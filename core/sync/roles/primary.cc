@@ -67,9 +67,8 @@ bool Primary::Step(const DataView& data) {
   SaveProposal();
   const bool may_grow = !facts_.owes_lease() || facts_.bugs.Has(Bug::kSyncWaitBeforeGrow);
   leader_.Advance(facts_.view, data, may_grow, facts_.now);
-  if (!leader_.open() && !facts_.owes_lease() && leader_.record().phase == Phase::kDisabling) {
-    return !SaveDisabled();
-  }
+  const bool disables = leader_.record().phase == Phase::kDisabling && !data.slots_unsettled;
+  if (disables && !leader_.open() && !facts_.owes_lease()) return !SaveDisabled();
   if (leader_.record().phase == Phase::kEnabling && UninformedMember() == nullptr) {
     Amend([](Record* next) { next->phase = Phase::kOn; });
   }
@@ -208,6 +207,8 @@ bool Primary::NeedsSuccessor() const {
 std::string Primary::Missing() const {
   if (facts_.data.disk_error)
     return "this primary refuses writes because its last RDB snapshot failed; see the log";
+  if (leader_.record().phase == Phase::kDisabling && facts_.data.slots_unsettled)
+    return "disabling waits until the target of the last migration has claimed its slots";
   const NodeView* const member =
       leader_.record().phase == Phase::kEnabling ? UninformedMember() : nullptr;
   if (member == nullptr) return ExplainTerm(facts_, leader_);

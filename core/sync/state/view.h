@@ -117,6 +117,9 @@ struct DataView {
   bool leaving = false;        // a shutdown is under way
   bool migrating = false;      // an atomic migration is under way, in either direction
   bool open_slot = false;      // a slot is importing or migrating key by key
+  // A change of the mode would leave a decision about slots unfinished: an asynchronous node has
+  // yet to drop or claim some, or gossip does not show a handover that the record has decided.
+  bool slots_unsettled = false;
 };
 
 }  // namespace gossamer::sync_replication

@@ -40,8 +40,13 @@ class MigrationNode final : public CommandRig {
   const SlotMigration& latest() const { return *data.migrations.all().front(); }
   std::string_view state() const { return MigrationStateName(latest().state); }
   std::optional<KnownNode> FindNode(std::string_view /*id*/) override { return known; }
+  bool DropSlots(const SlotSet& /*slots*/, DiscardReason reason) override {
+    discards.push_back(reason);
+    return false;
+  }
 
   KnownNode known;
+  std::vector<DiscardReason> discards;
 
  private:
   uint16_t number_;

@@ -142,6 +142,12 @@ TEST(Migration, AKeyByKeyImportFirstDeletesTheKeysOfAnUnclaimedImport) {
   EXPECT_EQ(x.node("DBSIZE"), "0");
 }
 
+TEST(Migration, TheHostMaySaveThoseKeysBeforeTheSlotIsOpened) {
+  UnclaimedImport x;
+  x.node("CLUSTER SETSLOT 15495 IMPORTING " + MigrationNode::Id(0));
+  EXPECT_THAT(x.node.discards, testing::ElementsAre(DiscardReason::kNone));
+}
+
 // A second ESTABLISH would abort a Valkey replica.
 TEST(Migration, AWithdrawalIsReplicatedAsACommandThatValkeyIgnores) {
   MigrationRig rig;

@@ -6,6 +6,7 @@
 #include <string>
 #include <vector>
 
+#include "core/slots/key_slot.h"
 #include "tests/sim/node/shard_rig.h"
 
 namespace gossamer::sim {
@@ -106,6 +107,58 @@ TEST(DiscardGateTest, APrimarySavesWhatAnOutdatedSuccessorLacks) {
   shard.Expect(3, 0);
   ExpectBackups(&shard, 0, 1);
   shard.Run();
+}
+
+// Node 1 and its replica, node 4, get all keys of the first shard, but not the slots.
+void ImportHalfWay(Shard* shard) {
+  shard->Set("enable-debug-command", "yes");
+  shard->Write(10);
+  shard->Call(0, {"DEBUG", "SLOTMIGRATION", "PREVENT-PAUSE", "1"});
+  shard->Migrate(KeySlot(NodeRig::Key("1")), 1);
+  shard->Wait(Seconds(2));
+}
+
+TEST(DiscardGateTest, ASuccessorSavesTheKeysOfAnImportThatItDidNotRun) {
+  for (const bool synchronous : {false, true}) {
+    Shard shard;
+    shard.Set("sync-replication", synchronous ? "yes" : "no");
+    ImportHalfWay(&shard);
+    shard.Kill({0, 1, 3});
+    shard.Call(4, {"CLUSTER", "FAILOVER", synchronous ? "ACCEPT-LOSS" : "TAKEOVER"});
+    shard.Wait(Seconds(3));
+    ExpectBackups(&shard, 4, 1);
+    const auto imports = shard.Call(4, {"CLUSTER", "GETSLOTMIGRATIONS"});
+    const auto keys = shard.Call(4, {"DBSIZE"});
+    shard.Run();
+    EXPECT_THAT(imports->text, testing::HasSubstr("failed")) << synchronous;
+    EXPECT_EQ(keys->text, "0") << synchronous;
+  }
+}
+
+TEST(DiscardGateTest, ACancelledImportNeedsNoBackup) {
+  Shard shard;
+  ImportHalfWay(&shard);
+  shard.Call(0, {"CLUSTER", "CANCELSLOTMIGRATIONS"});
+  shard.Wait(Seconds(3));
+  ExpectBackups(&shard, 1, 0);
+  const auto imports = shard.Call(1, {"CLUSTER", "GETSLOTMIGRATIONS"});
+  shard.Run();
+  EXPECT_THAT(imports->text, testing::HasSubstr("failed"));
+}
+
+TEST(DiscardGateTest, AnImportWaitsUntilOldKeysOfItsSlotsAreSaved) {
+  Shard shard;
+  const Slot slot = KeySlot(NodeRig::Key("1"));
+  // An abandoned key-by-key migration leaves the only copy of a key on node 1.
+  shard.Do(ActionKind::kCommand, 1, 0, "CLUSTER SETSLOT " + std::to_string(slot) + " IMPORTING");
+  shard.rig.Send(Millis(2750), 1, {{"ASKING"}, {"SET", NodeRig::Key("1"), "x"}});
+  shard.Call(1, {"CLUSTER", "SETSLOT", std::to_string(slot), "STABLE"});
+  shard.Migrate(slot, 1);
+  shard.Wait(Seconds(3));
+  ExpectBackups(&shard, 1, 1);
+  const auto value = shard.Call(1, {"GET", NodeRig::Key("1")});
+  shard.Run();
+  EXPECT_EQ(value->text, "(nil)");
 }
 
 TEST(ForgottenNodeTest, AnOperatorCanAddItAgainAtOnce) {

@@ -61,6 +61,12 @@ class Shard {
     item.command = command;
     Add(item);
   }
+  // Moves a slot of node 0 atomically.
+  void Migrate(Slot slot, int64_t to) {
+    Do(ActionKind::kMigrateSlots, 0, to);
+    rig.scenario.timeline.back().mode = "atomic";
+    rig.scenario.timeline.back().slots = {slot};
+  }
   void Inspect(std::function<void()> task) { rig.At(Next(), std::move(task)); }
   void Wait(Duration time) { at_ += time; }
 
