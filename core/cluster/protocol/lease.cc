@@ -175,7 +175,7 @@ void NoteAnswer(Turn& t, NodeKey peer, const Header& header, Grantor* grantor) {
 void ReleaseClients(Turn& t) {
   if (t.s.leases.clients_wait_until == kLongAgo) return;
   t.s.leases.clients_wait_until = kLongAgo;
-  t.out->Add(Unpause{});
+  if (!PausesForFailover(t.s)) t.out->Add(Unpause{});
   t.Todo(todo::kUpdateState);
 }
 

@@ -6,6 +6,7 @@
 #include "core/base/check.h"
 #include "core/cluster/protocol/elections/candidacy.h"
 #include "core/cluster/protocol/elections/fencing.h"
+#include "core/cluster/protocol/elections/manual_failover.h"
 #include "core/cluster/protocol/grants.h"
 #include "core/cluster/protocol/lease.h"
 #include "core/cluster/protocol/survey.h"
@@ -150,7 +151,7 @@ void BeginSuccession(Turn& t) {
   const bool trusts_votes = s.rules.bugs.Has(Bug::kFirstLeaseFromVotes) && t.ms >= leases.begin;
   if (IsHasty(s) || trusts_votes) leases.end = t.ms + LeaseMs(s);
   const bool awaited = s.manual_failover.active() || (s.health.ok && t.ms >= leases.begin);
-  if (!awaited || HoldsLease(s, t.ms)) return;
+  if (!awaited || HoldsLease(s, t.ms) || PausesForFailover(s)) return;
   // The lease is a round trip away, so clients wait for it instead of getting errors.
   const int64_t wait_ms = std::min(s.options.manual_failover_timeout.ms(), LeaseMs(s));
   leases.clients_wait_until = t.ms + wait_ms;

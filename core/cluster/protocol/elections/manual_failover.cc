@@ -104,13 +104,16 @@ void ExtendPause(Turn& t, int64_t added_ms) {
   t.out->Add(PauseWrites{t.now.mono + Millis(LongestPauseMs(t.s) + added_ms)});
 }
 
+bool PausesForFailover(const State& s) {
+  const ManualFailover& mf = s.manual_failover;
+  const std::optional<Resumption>& resumption = s.leases.resumption;
+  return (mf.active() && mf.replica.valid()) || (resumption && resumption->paused);
+}
+
 void ResetManualFailover(Turn& t) {
-  ManualFailover& mf = t.s.manual_failover;
-  std::optional<Resumption>& resumption = t.s.leases.resumption;
-  const bool paused = (mf.active() && mf.replica.valid()) || (resumption && resumption->paused);
-  if (paused) t.out->Add(Unpause{});
-  resumption.reset();
-  mf = ManualFailover{};
+  if (PausesForFailover(t.s)) t.out->Add(Unpause{});
+  t.s.leases.resumption.reset();
+  t.s.manual_failover = ManualFailover{};
 }
 
 void CheckManualFailoverTimeout(Turn& t) {

@@ -15,6 +15,9 @@ void StartManualFailover(Turn& t, ManualFailoverMode mode);
 void HandleMfStart(Turn& t, NodeKey sender);
 // Postpones the time at which that pause ends by itself, for a resumption that has to wait.
 void ExtendPause(Turn& t, int64_t added_ms);
+// True while this primary keeps writes paused for a planned failover or its resumption. The wait of
+// clients for a first lease uses the same pause, and must neither shorten nor end it.
+bool PausesForFailover(const State& s);
 // Ends the failover on either side. A primary that paused writes for it resumes them.
 void ResetManualFailover(Turn& t);
 // Ends a failover whose time limit has passed. The cron calls it.

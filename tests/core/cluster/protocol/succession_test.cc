@@ -31,6 +31,21 @@ TEST(SuccessorTest, ServesAfterOneRoundTripWhenNoGrantIsLeft) {
   EXPECT_TRUE(x.ok());
 }
 
+TEST(SuccessorTest, ItsFirstLeaseDoesNotEndThePauseOfTheNextFailover) {
+  Shards x(Shards::kReplica);
+  WinWith(&x, 0);
+  x.c.EndBatch();
+  x.c.s().leases.clients_wait_until = x.c.turn().ms + 1000;
+  x.c.Deliver(x.c.AddReplica("next", x.c.me()), MessageType::kMfStart);
+  ASSERT_TRUE(x.c.s().manual_failover.active());
+  for (const NodeKey voter : {x.b, x.d}) {
+    x.Signal(voter, MessageType::kPong, signal_bit::kGranted,
+             x.Last(voter, MessageType::kPing).signal_number());
+  }
+  EXPECT_TRUE(x.leased());
+  EXPECT_TRUE(x.c.All<Unpause>().empty());
+}
+
 TEST(SuccessorTest, GrantsNothingToAPredecessorThatStillClaimsItsSlots) {
   for (const bool with_another_slot : {false, true}) {
     Shards x(Shards::kReplica);
