@@ -374,7 +374,10 @@ DataStatus DataNode::status() const {
   facts.sync_term = sync_->term();
   // The member needs this before its first message, when the participant has no view yet.
   const bool stays_in_shard = sync_->has_copy() && !data_.Has(Bug::kRestartedMemberLeaves);
-  if (!sync_->has_record()) return {facts, electable, stays_in_shard};
+  // A replica that has never heard its primary has a made-up shard ID. If it were elected, the
+  // shard's record could not take the slots back.
+  const bool is_stranger = data_.replica && data_.commit.enabled() && offset == 0;
+  if (!sync_->has_record()) return {facts, electable && !is_stranger, stays_in_shard};
   // A copy in the in-sync set lacks nothing, however long ago it heard from its primary.
   if (sync_->qualified()) facts.data_fresh = data_.now.mono;
   const bool stands = electable && sync_->qualified() && !sync_->DefersToPrimary();

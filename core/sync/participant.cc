@@ -304,7 +304,9 @@ absl::Status Participant::MayFailOver(bool forced) const {
   if (facts_.has_record() && !qualified()) {
     return absl::FailedPreconditionError("This replica is not in the in-sync set: " + Missing());
   }
-  if (forced || (facts_.has_record() ? !facts_.cut_off() && !facts_.disk_fails() : mode_.off()))
+  const bool is_stranger = !facts_.has_record() && !mode_.off() && facts_.log_end <= 0;
+  if (forced && !is_stranger) return absl::OkStatus();
+  if (facts_.has_record() ? !facts_.cut_off() && !facts_.disk_fails() : mode_.off())
     return absl::OkStatus();
   return absl::FailedPreconditionError("This replica could not serve: " + Missing());
 }
