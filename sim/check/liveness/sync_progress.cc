@@ -68,7 +68,11 @@ void SyncProgress::OnClients(Instant at, const ClientResult& clients) {
   std::set<std::string> obstacles;
   for (const WriteStall& stall : clients.durability->stalls) {
     if (stall.repeated_at < deadline) continue;
-    if (const std::string exemption = ExemptionOf(stall); !exemption.empty()) {
+    // A retransmission can outlast sync-replica-timeout, at the end of a run as at any other time.
+    const bool lossy = probe().scenario() != nullptr && probe().scenario()->loss.value != 0;
+    const bool brief = lossy && at - stall.since < Seconds(2);
+    if (const std::string exemption = brief ? "packet loss" : ExemptionOf(stall);
+        !exemption.empty()) {
       if (obstacles.insert(exemption).second) Exempt(exemption);
       continue;
     }

@@ -453,7 +453,10 @@ void RunLogger::OnMigration(Instant at, const MigrationRequest& request) {
     return node.value != kNobody && hosts_.running(node.value) &&
            StateOf(node.value).i_am_primary();
   };
-  if (!is_primary(request.from) || !is_primary(request.to)) return;
+  // The source of an atomic migration keeps connecting to a target that restarts.
+  const bool may_return = request.atomic && request.to.value < log_.status().size() &&
+                          log_.status()[request.to.value].is_primary;
+  if (!is_primary(request.from) || !(is_primary(request.to) || may_return)) return;
   SlotSet slots;
   for (const int64_t slot : request.slots) slots.set(static_cast<Slot>(slot));
   // The source refuses the slots of others, unless an earlier migration brings them in time.
