@@ -34,7 +34,6 @@ std::string AofFiles::PathOf(const AofFile& file) const {
 std::string AofFiles::ManifestPath() const { return PathOf({options_.aof_name + ".manifest", 0}); }
 
 absl::Status AofFiles::Read() {
-  if (read_) return absl::OkStatus();
   const std::string path = ManifestPath();
   // The manifest cannot carry the lock, as it does not exist at first and is replaced later.
   if (!storage_.Lock(PathOf({"." + options_.aof_name + ".lock", 0}))) {
@@ -42,6 +41,7 @@ absl::Status AofFiles::Read() {
                                          " is in use by another server: each server needs its own "
                                          "dir, appenddirname or appendfilename");
   }
+  if (read_) return absl::OkStatus();
   const absl::StatusOr<std::string> text = ReadWhole(&storage_, path);
   if (text.ok()) {
     if (const absl::Status parsed = ParseAofManifest(*text, &manifest_); !parsed.ok()) {

@@ -265,7 +265,8 @@ bool AppendOnlyFile::NoteLeftOut(int64_t end) {
 void AppendOnlyFile::Fail(DataEventType type, const std::string& what, const absl::Status& why) {
   const std::string cause(why.message());
   if (std::exchange(data_.aof.error, cause) != cause) storage_.Warning({type}, what + ": " + cause);
-  if (options_.append_fsync != AppendFsync::kAlways) return;
+  // Until the first rewrite has ended, only memory has the data, and an exit would lose them.
+  if (options_.append_fsync != AppendFsync::kAlways || anew_) return;
   // No reply may say that the write is safe.
   storage_.Warning({DataEventType::kAofFailureIsFatal},
                    "exiting, because appendfsync always can no longer be honored");
@@ -495,7 +496,8 @@ void AppendOnlyFile::OnRewritten(absl::Status status) {
   data_.Mark(RarePath::kAofRewriteFailed);
   storage_.Warning({DataEventType::kAofRewriteFailed, EventVariant(status.code())},
                    "Background AOF rewrite failed: " + std::string(status.message()));
-  facts_.scheduled = true;
+  // While the file is off, a later attempt could replace the files of another server.
+  facts_.scheduled = on_;
   ++facts_.failures;
   // The files lack the data until a rewrite succeeds, so there is no backoff.
   rewrite_not_before_ = data_.now.mono + DelayAfter(anew_ ? 1 : facts_.failures);

@@ -7,6 +7,8 @@ usage: process_test.py <gossamer-server> <gossamer-sim> [unittest arguments]
 import errno
 import pathlib
 import re
+import resource
+import shutil
 import signal
 import subprocess
 import sys
@@ -105,6 +107,20 @@ class Files(Process):
         self.assertEqual(self.contents(), before)
         self.assertEqual(self.start("--appendonly", "yes", "--appendfilename", "other.aof")("DBSIZE"), 0)
 
+    def test_a_rewrite_of_locked_files_fails_and_is_not_repeated(self):
+        self.start("--appendonly", "yes")
+        second = self.start()
+        self.assertRaisesRegex(Reply, "Can't execute", second, "BGREWRITEAOF")
+        self.assertIn("aof_rewrite_scheduled:0", second("INFO", "persistence"))
+
+    def test_the_lock_is_taken_again_after_its_directory_was_removed(self):
+        first = self.start("--appendonly", "yes")
+        first("CONFIG", "SET", "appendonly", "no")
+        shutil.rmtree(pathlib.Path(self.directory, "appendonlydir"))
+        first("CONFIG", "SET", "appendonly", "yes")
+        until(lambda: "aof_rewrites:1" in first("INFO", "persistence"), "the rewrite")
+        self.assertRaisesRegex(Reply, "in use by another server", self.start(), "CONFIG", "SET", "appendonly", "yes")
+
     def test_new_files_follow_the_umask(self):
         self.start("--appendonly", "yes", before=["sh", "-c", 'umask 077 && exec "$@"', "sh"])("SAVE")
         self.assertEqual({file.stat().st_mode & 0o777 for file in self.contents()}, {0o600})
@@ -127,6 +143,15 @@ class RefusedResources(Process):
         self.client("BGSAVE")
         until(lambda: "rdb_changes_since_last_save:0" in self.client("INFO"), "the save")
         self.assertEqual(self.start()("GET", "key"), "value")
+
+    def test_a_disk_error_during_the_first_rewrite_causes_no_exit(self):
+        pid = int(re.search(r"process_id:(\d+)", self.client("INFO"))[1])
+        self.client("CONFIG", "SET", "rdb-key-save-delay", 600_000_000, "appendfsync", "always", "appendonly", "yes")
+        until(lambda: "aof_rewrite_in_progress:1" in self.client("INFO"), "the rewrite to begin")
+        resource.prlimit(pid, resource.RLIMIT_FSIZE, (100_000, resource.RLIM_INFINITY))
+        self.client("SET", "large", "x" * 200_000)
+        self.assertRaisesRegex(Reply, "^MISCONF", self.client, "SET", "other", 1)
+        self.assertEqual(self.client("GET", "key"), "value")
 
     def test_an_error_of_one_connection_does_not_strand_the_next(self):
         for self.faults.accept_error in (errno.ECONNABORTED, errno.EINTR, errno.EPROTO):

@@ -272,6 +272,8 @@ int Main(int argc, char** argv) {
 
 int main(int argc, char** argv) {
   std::signal(SIGPIPE, SIG_IGN);
+  // A write beyond the file size limit then fails like one to a full disk.
+  std::signal(SIGXFSZ, SIG_IGN);
   gossamer::server::OpenStandardDescriptors();
   return gossamer::server::Main(argc, argv);
 }

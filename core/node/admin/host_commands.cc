@@ -337,7 +337,13 @@ void HostCommands::RewriteAppendOnlyFile(Call& call) {
     return call.reply.Error("ERR Background append only file rewriting already in progress");
   }
   // A file must not end within a transaction.
+  const uint64_t failures = parts_.append_only->Facts().failures;
   const bool began = parts_.append_only->Rewrite(!call.session.in_exec);
+  if (parts_.append_only->Facts().failures > failures) {
+    return call.reply.Error(
+        "ERR Can't execute an AOF background rewriting. Please check the server logs for more "
+        "information.");
+  }
   call.reply.Simple(began ? "Background append only file rewriting started"
                           : "Background append only file rewriting scheduled");
 }

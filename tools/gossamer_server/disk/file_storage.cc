@@ -50,6 +50,14 @@ class OpenFile final : public Storage::File {
   }
   absl::Status Sync() override { return OkOrErrno(::fdatasync(descriptor_) == 0); }
 
+  // True if `path` is known to name another file, or none.
+  bool IsGoneFrom(const std::string& path) const {
+    struct stat opened {};
+    struct stat named {};
+    if (::stat(path.c_str(), &named) != 0) return errno == ENOENT;
+    return ::fstat(descriptor_, &opened) == 0 && opened.st_ino != named.st_ino;
+  }
+
  private:
   const int descriptor_;
 };
@@ -155,7 +163,9 @@ absl::Status FileStorage::RemoveDurably(const std::string& path) {
 }
 
 bool FileStorage::Lock(const std::string& path) {
-  if (locks_.contains(path)) return true;
+  // An operator may have removed the directory while it was not in use.
+  const auto held = locks_.find(path);
+  if (held != locks_.end() && !static_cast<OpenFile&>(*held->second).IsGoneFrom(path)) return true;
   MakeDirectory(std::filesystem::path(path).parent_path()).IgnoreError();
   const int descriptor = OpenLocked(path);
   if (descriptor >= 0) {
