@@ -81,6 +81,8 @@ class FieldTable : public Collection {
   bool Erase(std::string_view name);
   // Returns a uniformly random field. REQUIRES: the table is not empty.
   Place Random(Rng* rng) const;
+  // True if Random takes time in proportion to the size.
+  bool random_is_linear() const { return packed() && !has_integers(); }
 
   // Says whether this is a hash with a field that has an expiry.
   bool expires() const {

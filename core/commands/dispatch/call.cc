@@ -4,6 +4,7 @@
 #include <array>
 #include <vector>
 
+#include "core/base/strings.h"
 #include "core/commands/state/access_clock.h"
 #include "core/commands/util/numbers.h"
 #include "core/persistence/command_writer.h"
@@ -126,10 +127,25 @@ uint64_t MostStringBytes(const Call& call) {
   return static_cast<uint64_t>(std::max(options.max_bulk_bytes, replayed));
 }
 
+// True if the client's name for this command is the original name of another one.
+static bool HasAnothersName(const Call& call) {
+  const std::string_view typed = call.words[0];
+  if (IsWord(typed, call.command.name)) return false;
+  const Command* const row = call.data.commands.FindRow(Lower(typed));
+  return row != nullptr && row != call.data.commands.Find(typed);
+}
+
 void LogAs(Call& call, std::span<const std::string_view> words) {
   call.logged = true;
   // A replica passes on what it gets from its primary, byte for byte.
   if (call.session.replays() || call.data.replica) return;
+  // A replay prefers original names, since rewritten commands have those.
+  std::vector<std::string_view> renamed;
+  if (words[0].data() == call.words[0].data() && HasAnothersName(call)) {
+    renamed.assign(words.begin(), words.end());
+    renamed[0] = call.data.commands.OriginalName(words[0]);
+    words = renamed;
+  }
   if (!call.session.tells_replicas) {
     call.data.unreplicated = true;
     if (!call.session.tells_file) return;

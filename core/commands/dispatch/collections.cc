@@ -132,7 +132,9 @@ std::vector<FieldTable::Place> DrawFields(const FieldTable& table, int64_t count
   const auto wanted = static_cast<uint64_t>(repeats ? -count : count);
   std::vector<FieldTable::Place> drawn;
   // A few of many are drawn until they will do. Otherwise all are listed first.
-  if (repeats ? live * 3 > table.size() || wanted < live : wanted < (live + 2) / 3) {
+  const bool few = repeats ? live * 3 > table.size() || wanted < live : wanted < (live + 2) / 3;
+  constexpr uint64_t kMaxLinearDraws = 4;
+  if (few && (wanted <= kMaxLinearDraws || !table.random_is_linear())) {
     std::set<FieldTable::Place> seen;
     while (drawn.size() < wanted) {
       const FieldTable::Place field = table.Random(rng);

@@ -36,7 +36,7 @@ Request Prepare(const DataState& data, const Session& session,
                 std::span<const std::string_view> words) {
   const Command* command = data.commands.Find(words[0]);
   // The stream has changes under their usual names, whatever clients have to call them.
-  if (command == nullptr && session.replays()) {
+  if (session.replays() && (command == nullptr || !IsWord(words[0], command->name))) {
     const Command* row =
         data.commands.FindRow(IsRedisStreamDeletion(words[0]) ? "xdel" : Lower(words[0]));
     if (IsRedisSlotTrim(words[0]) && data.keys.shape().by_slot) {

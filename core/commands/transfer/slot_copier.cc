@@ -132,7 +132,9 @@ void SlotCopier::OnLogged(std::span<const std::string_view> words, std::string_v
   }
   const Command* command = data_.commands.Find(words[0]);
   // What this node says in its own words is not renamed.
-  if (command == nullptr) command = data_.commands.FindRow(Lower(words[0]));
+  if (command == nullptr || !IsWord(words[0], command->name)) {
+    if (const Command* row = data_.commands.FindRow(Lower(words[0]))) command = row;
+  }
   if (command != nullptr && command->container && words.size() > 1) {
     command = data_.commands.FindSubcommand(*command, words[1]);
   }

@@ -161,6 +161,7 @@ void ForCommon(std::vector<const FieldTable*> sets, Visit visit) {
   // The smallest is gone through.
   std::sort(sets.begin(), sets.end(),
             [](const FieldTable* a, const FieldTable* b) { return a->size() < b->size(); });
+  sets.erase(std::unique(sets.begin(), sets.end()), sets.end());
   sets[0]->ForEachWhile([&](const Field& member) {
     const std::string_view name = member.name.view();
     const auto has = [name](const FieldTable* set) { return Contains(set, name); };
@@ -172,7 +173,7 @@ size_t SizeOf(const FieldTable* set) { return set == nullptr ? 0 : set->size(); 
 
 // Large sets are asked for each member. The members of small ones are erased from the result.
 void SubtractSets(const std::vector<const FieldTable*>& sets, FieldTable* result) {
-  if (sets[0] == nullptr) return;
+  if (sets[0] == nullptr || std::ranges::count(sets, sets[0]) > 1) return;
   std::vector<const FieldTable*> others(sets.begin() + 1, sets.end());
   std::erase(others, nullptr);
   const auto small = std::partition(others.begin(), others.end(), [&](const FieldTable* set) {

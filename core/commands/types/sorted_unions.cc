@@ -4,6 +4,7 @@
 #include <cmath>
 #include <memory>
 #include <optional>
+#include <span>
 #include <utility>
 #include <vector>
 
@@ -150,7 +151,8 @@ int64_t Intersect(const std::vector<Source>& sources, const Combination& wanted,
     double score = least.ScoreOf(member);
     for (const Source& source : sources) {
       if (&source == &least) continue;
-      const std::optional<Field> found = source.table->Find(member.name.view());
+      const std::optional<Field> found =
+          source.table == least.table ? member : source.table->Find(member.name.view());
       if (!found) return true;
       score = Combine(score, source.Weighted(*found), wanted.aggregate);
     }
@@ -160,16 +162,27 @@ int64_t Intersect(const std::vector<Source>& sources, const Combination& wanted,
   return count;
 }
 
-void Subtract(const std::vector<Source>& sources, TableBuilder* result) {
-  if (sources[0].table == nullptr) return;
-  sources[0].table->ForEach([&](const Field& member) {
-    const std::string_view name = member.name.view();
-    const bool elsewhere =
-        std::any_of(sources.begin() + 1, sources.end(), [name](const Source& source) {
-          return source.table != nullptr && source.table->Contains(name);
-        });
-    if (!elsewhere) result->AddScore(name, sources[0].ScoreOf(member));
-  });
+// Members are looked up in the large sets. Those of small sets are erased afterwards, so that many
+// small sets do not cost a lookup each.
+void Subtract(const std::vector<Source>& sources, TableBuilder* builder, SortedTable* result) {
+  const Source& first = sources[0];
+  std::vector<const FieldTable*> large;
+  std::vector<const FieldTable*> small;
+  for (const Source& other : std::span(sources).subspan(1)) {
+    if (other.table != nullptr)
+      (other.size() * 4 > first.size() ? large : small).push_back(other.table);
+  }
+  if (first.table != nullptr && std::ranges::count(large, first.table) == 0) {
+    first.table->ForEach([&](const Field& member) {
+      const std::string_view name = member.name.view();
+      if (std::ranges::none_of(large,
+                               [name](const FieldTable* set) { return set->Contains(name); }))
+        builder->AddScore(name, first.ScoreOf(member));
+    });
+  }
+  builder->Finish();
+  for (const FieldTable* set : small)
+    set->ForEach([result](const Field& member) { result->EraseMember(member.name.view()); });
 }
 
 // ZUNION, ZINTER, ZDIFF, ZINTERCARD and those that store.
@@ -192,14 +205,16 @@ void ZCombine(Call& call) {
   const bool unites = call.command.name.starts_with("zunion");
   TableBuilder builder(result.get(), (unites ? sources->back() : sources->front()).size(),
                        [&wanted](double a, double b) { return Combine(a, b, wanted.aggregate); });
-  if (unites) {
-    Unite(*sources, &builder);
-  } else if (IsDifference(call)) {
-    Subtract(*sources, &builder);
+  if (IsDifference(call)) {
+    Subtract(*sources, &builder, result.get());
   } else {
-    Intersect(*sources, wanted, &builder);
+    if (unites) {
+      Unite(*sources, &builder);
+    } else {
+      Intersect(*sources, wanted, &builder);
+    }
+    builder.Finish();
   }
-  builder.Finish();
   if (IsStore(call)) {
     call.reply.Integer(static_cast<int64_t>(result->size()));
     return StoreCollection(call, call.keys[0], ValueType::kSortedSet, std::move(result));

@@ -153,6 +153,15 @@ TEST(CommandTable, ARenamedCommandLosesItsOriginalName) {
   EXPECT_EQ(rig("KEYS *"), "ERR unknown command 'KEYS', with args beginning with: '*' ");
 }
 
+TEST(CommandTable, AReplayedWriteKeepsItsMeaningWhenAnotherCommandHasItsName) {
+  CommandRig rig({.by_slot = false}, {{"set", "oldset"}, {"setnx", "set"}});
+  EXPECT_EQ(rig("SET a 1"), "1");
+  EXPECT_THAT(rig.Logged(), testing::StartsWith("setnx a 1"));
+  rig.session.from_primary = true;
+  EXPECT_EQ(rig("SET a 2"), "OK");
+  EXPECT_EQ(rig("GET a"), "\"2\"");
+}
+
 int FewestArguments(const ArgumentSyntax& syntax) {
   if (syntax.optional) return 0;
   int count = syntax.parts.empty() && syntax.type != "pure-token" ? 1 : 0;

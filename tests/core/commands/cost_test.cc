@@ -59,6 +59,22 @@ TEST(CostTest, SixBitValuesAgreeOnEveryInstructionSet) {
   }
 }
 
+TEST(CostTest, ADifferenceErasesSmallSetsAndSearchesLargeOnes) {
+  CommandRig rig;
+  for (int i = 0; i < 300; ++i) {
+    const std::string member = std::to_string(i);
+    rig.Run({"ZADD", "all", member, member});
+    rig.Run({"SADD", i < 10 ? "small" : i < 298 ? "large" : "rest", member});
+  }
+  EXPECT_EQ(rig("ZDIFF 4 all small missing large WITHSCORES"), R"(["298", "298", "299", "299"])");
+  EXPECT_EQ(rig("ZDIFFSTORE target 4 all small large rest"), "0");
+  EXPECT_EQ(rig("ZDIFF 2 all all"), "[]");
+  EXPECT_EQ(rig("SDIFF large small large"), "[]");
+  EXPECT_EQ(rig("SINTERCARD 3 large large large"), "288");
+  EXPECT_EQ(rig("ZINTERSTORE twice 2 all all WEIGHTS 1 2"), "300");
+  EXPECT_EQ(rig("ZSCORE twice 7"), "\"21\"");
+}
+
 TEST(CostTest, DenseRegistersAreTheSameInBulk) {
   Rng rng(1, "registers");
   const auto written = std::make_unique<Registers>();
