@@ -1,5 +1,6 @@
 #include "core/commands/table/command_table.h"
 
+#include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
 #include <algorithm>
