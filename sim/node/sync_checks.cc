@@ -10,8 +10,10 @@ namespace {
 using sync_replication::Holder;
 using sync_replication::Phase;
 
+// A primary and its successor can both end a generation, in its last term. Either record will do.
 std::pair<uint64_t, uint64_t> OrderOf(const sync_replication::Record& record) {
-  return {record.term, record.version};
+  const bool ended = record.phase == sync_replication::Phase::kDisabled;
+  return {record.term, ended ? 0 : record.version};
 }
 
 uint64_t GenerationOf(const sync_replication::Record& record) {
