@@ -193,11 +193,16 @@ bool LacksSavedImport(Call& call) {
   return true;
 }
 
+// Before SETSLOT IMPORTING, discards the keys that an unclaimed import has left in the slot.
 void PrepareImportingSlot(Call& call) {
-  if (call.session.from_primary || call.words.size() < 5 || !IsWord(call.words[1], "setslot") ||
-      !IsWord(call.words[3], "importing")) {
+  if (call.data.unclaimed_imports.empty() || call.session.from_primary || call.words.size() < 5 ||
+      !IsWord(call.words[1], "setslot") || !IsWord(call.words[3], "importing")) {
     return;
   }
+  // A command that is refused, such as one with a mistyped node ID, must delete nothing.
+  ClusterCommand command = CommandOf(call);
+  command.only_checks = true;
+  if (!call.host.RunCluster(command, CountKeys(call)).ok()) return;
   const int64_t slot = ParseInteger(call.words[2]).value_or(-1);
   if (slot >= 0 && slot < kSlots)
     DiscardUnclaimedImport(static_cast<Slot>(slot), &call.data, &call.host);

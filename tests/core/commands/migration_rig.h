@@ -44,7 +44,12 @@ class MigrationNode final : public CommandRig {
     discards.push_back(reason);
     return false;
   }
+  CommandReply RunCluster(const ClusterCommand& command,
+                          const std::vector<SlotKeys>& keys) override {
+    return refuses ? CommandReply::Error("refused") : CommandRig::RunCluster(command, keys);
+  }
 
+  bool refuses = false;  // every CLUSTER command
   KnownNode known;
   std::vector<DiscardReason> discards;
 

@@ -148,6 +148,13 @@ TEST(Migration, TheHostMaySaveThoseKeysBeforeTheSlotIsOpened) {
   EXPECT_THAT(x.node.discards, testing::ElementsAre(DiscardReason::kNone));
 }
 
+TEST(Migration, ARefusedSetSlotDeletesNoKeys) {
+  UnclaimedImport x;
+  x.node.refuses = true;
+  EXPECT_EQ(x.node("CLUSTER SETSLOT 15495 IMPORTING " + MigrationNode::Id(0)), "ERR refused");
+  EXPECT_EQ(x.node("DBSIZE"), "1");
+}
+
 // A second ESTABLISH would abort a Valkey replica.
 TEST(Migration, AWithdrawalIsReplicatedAsACommandThatValkeyIgnores) {
   MigrationRig rig;
