@@ -336,8 +336,8 @@ void HostCommands::RewriteAppendOnlyFile(Call& call) {
   if (parts_.append_only->Facts().rewriting) {
     return call.reply.Error("ERR Background append only file rewriting already in progress");
   }
-  // A file must not end within a transaction.
   const uint64_t failures = parts_.append_only->Facts().failures;
+  // A file must not end within a transaction.
   const bool began = parts_.append_only->Rewrite(!call.session.in_exec);
   if (parts_.append_only->Facts().failures > failures) {
     return call.reply.Error(
