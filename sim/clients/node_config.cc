@@ -2,6 +2,8 @@
 
 #include <cstdint>
 
+#include "sim/scenario/types/default_user.h"
+
 namespace gossamer::sim {
 namespace {
 
@@ -40,7 +42,7 @@ server::ServerConfig NodeConfig(const WorkloadSpec& spec, const ClusterOptions& 
   if (!rules.data_thread) config.stall_timeout_ms = 1;
   // The loader has tried them.
   for (const auto& [name, value] : spec.server)
-    server::SetDirective(name, value, &config).IgnoreError();
+    SetScenarioDirective(name, value, &config).IgnoreError();
   return config;
 }
 

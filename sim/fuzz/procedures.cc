@@ -9,6 +9,8 @@
 #include "absl/strings/str_cat.h"
 #include "core/slots/slot_set.h"
 #include "sim/fuzz/runbook.h"
+#include "sim/scenario/types/added_nodes.h"
+#include "sim/scenario/types/default_user.h"
 
 namespace gossamer::sim {
 namespace {
@@ -113,12 +115,15 @@ void Disable(Runbook* r) {
 void RotatePassword(Runbook* r) {
   Scenario& s = r->builder().scenario();
   s.workload->server.insert({{"requirepass", "first"}, {"primaryauth", "first"}});
+  const std::string old = PasswordsOf(s).back();
   const std::string password = absl::StrCat("secret", s.timeline.size());
+  r->EditAllFiles({{"user", absl::StrCat(kDefaultUserRules, " >", old, " >", password)}});
   r->SendToAll("ACL SETUSER default >" + password);
+  r->EditAllFiles({{"primaryauth", password}});
   r->SendToAll("CONFIG SET primaryauth " + password);
-  r->EditAllFiles({{"requirepass", password}, {"primaryauth", password}});
-  // A node that has restarted meanwhile has its old primaryauth again.
-  r->SendToAll(absl::StrCat("CONFIG SET requirepass ", password, " primaryauth ", password));
+  r->EditAllFiles(
+      {{"user", absl::StrCat(kDefaultUserRules, " >", password)}, {"requirepass", password}});
+  r->SendToAll("CONFIG SET requirepass " + password);
 }
 
 // ---- cluster.md ----

@@ -17,6 +17,11 @@ bool CanAuthenticate(const server::ServerConfig& config) {
   return config.primary_auth != kWrongPrimaryAuth;
 }
 
+bool CanLogIn(const server::ServerConfig& from, const AclUsers& users) {
+  const auto user = users.Find(from.primary_user.empty() ? "default" : from.primary_user);
+  return user != nullptr && user->Accepts(from.primary_auth);
+}
+
 }  // namespace
 
 ShardProspects::ShardProspects(const Machines& machines, const RecordHistory& history,
@@ -32,6 +37,7 @@ ShardProspects::ShardProspects(const Machines& machines, const RecordHistory& hi
     if (routing.myself == Routing::kNobody) continue;
     Running node{i, &routing, &process->config(), process->data().sync_status(), {}};
     node.store = &process->data().sync().participant().store();
+    node.users = &process->data().data().users;
     const State& s = member->state();
     for (const NodeKey peer : s.peers.order()) {
       const auto place =
@@ -48,8 +54,9 @@ ShardProspects::ShardProspects(const Machines& machines, const RecordHistory& hi
 }
 
 bool ShardProspects::CanUse(const Running& from, const Running& node) const {
-  return !servers_.disk_full(node.index) &&
-         (from.index == node.index || servers_.Reachable(from.index, node.index));
+  if (servers_.disk_full(node.index)) return false;
+  return from.index == node.index ||
+         (servers_.Reachable(from.index, node.index) && CanLogIn(*from.config, *node.users));
 }
 
 std::set<std::string> ShardProspects::AllShards() const {
@@ -182,7 +189,9 @@ std::string ShardProspects::PrimaryObstacle(const Running& primary,
   for (const Running* member : MembersOf(record.shard)) {
     if (!CanAuthenticate(*member->config)) continue;
     wanted = std::max<int64_t>(wanted, member->config->sync.min_replicas);
-    if (CanUse(primary, *member) && (member->config->sync.eligible || HoldsCopy(*member, record)))
+    const bool follows = member == &primary || CanLogIn(*member->config, *primary.users);
+    if (follows && CanUse(primary, *member) &&
+        (member->config->sync.eligible || HoldsCopy(*member, record)))
       ++copies;
   }
   if (copies <= wanted) return "fewer replicas run than a write needs";

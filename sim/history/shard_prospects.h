@@ -13,6 +13,7 @@
 #include <vector>
 
 #include "absl/functional/function_ref.h"
+#include "core/commands/acl/acl_users.h"
 #include "core/commands/state/routing.h"
 #include "core/config/server_config.h"
 #include "core/slots/slot_set.h"
@@ -44,6 +45,7 @@ class ShardProspects {
     sync_replication::Status status;
     std::map<uint16_t, std::string> owners;  // their shards, by their number in `routing`
     const sync_replication::Store* store = nullptr;
+    const AclUsers* users = nullptr;
   };
 
   using Test = absl::FunctionRef<bool(const Running&)>;

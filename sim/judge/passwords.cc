@@ -4,11 +4,14 @@
 
 #include "core/base/strings.h"
 #include "sim/scenario/expect/durable_promise.h"
+#include "sim/scenario/types/default_user.h"
 
 namespace gossamer::sim::judge {
 
 void Passwords::OnStart(uint32_t node, std::map<std::string, std::string> directives) {
-  nodes_[node] = {{directives["requirepass"]}, directives["primaryauth"]};
+  std::vector<std::string> accepted = DefaultUserPasswords(directives);
+  if (accepted.empty()) accepted = {""};
+  nodes_[node] = {{accepted.begin(), accepted.end()}, directives["primaryauth"]};
 }
 
 void Passwords::OnCommand(uint32_t node, std::span<const std::string> arguments) {

@@ -7,6 +7,7 @@
 #include "core/cluster/settings/config_options.h"
 #include "core/config/directives.h"
 #include "core/config/server_config.h"
+#include "sim/scenario/types/default_user.h"
 
 namespace gossamer::sim {
 namespace {
@@ -36,11 +37,13 @@ constexpr std::string_view kHostPrefixes[] = {"aclfile",
 constexpr std::string_view kAccessControl[] = {"user", "rename-command", "protected-mode"};
 
 // Returns why a directive that the server knows cannot be set here, or an empty text.
-std::string_view WhyNotSimulated(std::string_view name) {
+std::string_view WhyNotSimulated(std::string_view name, std::string_view value = {}) {
   if (FindOption(name) != nullptr) return "is a cluster option: expected under cluster.config";
   if (server::FindDirective(name) == nullptr) return "has no effect in gossamer-server";
+  if (name == "user" && !PasswordsInUserDirective(value).empty()) return "";
   if (std::ranges::count(kAccessControl, name) != 0) {
-    return "would lock out the simulated clients, which log in only with requirepass";
+    return "would lock out the simulated clients, which log in only with requirepass, or with "
+           "a user of the form 'default on ~* &* +@all >PASSWORD...'";
   }
   const auto of_host = [name](std::string_view prefix) { return name.starts_with(prefix); };
   return std::ranges::any_of(kHostPrefixes, of_host) ? "has no effect in a simulation" : "";
@@ -59,9 +62,9 @@ void LoadDirective(const TreeNode& key, const TreeNode& value, SettingsOf settin
     server::ServerConfig trial;
     std::string current;
     const bool known = server::DirectiveText(name, trial, &current);
-    const std::string_view why = WhyNotSimulated(name);
+    const std::string_view why = WhyNotSimulated(name, text);
     if (known && !why.empty()) return ErrorAt(sink, key, name + " " + std::string(why));
-    const absl::Status set = server::SetDirective(name, text, &trial);
+    const absl::Status set = SetScenarioDirective(name, text, &trial);
     if (!known) return ErrorAt(sink, key, std::string(set.message()));
     if (!set.ok()) return ErrorAt(sink, value, name + ": " + std::string(set.message()));
   }

@@ -2,6 +2,8 @@
 
 #include <algorithm>
 
+#include "sim/scenario/types/default_user.h"
+
 namespace gossamer::sim {
 
 std::vector<AddedNode> AddedNodes(const Scenario& scenario) {
@@ -42,8 +44,9 @@ bool HasProcedure(const Scenario& scenario) {
 std::vector<std::string> PasswordsOf(const Scenario& scenario) {
   std::vector<std::string> passwords;
   const auto add = [&passwords](const std::map<std::string, std::string>& directives) {
-    const auto found = directives.find("requirepass");
-    if (found != directives.end() && !found->second.empty()) passwords.push_back(found->second);
+    for (const std::string& password : DefaultUserPasswords(directives)) {
+      if (std::ranges::count(passwords, password) == 0) passwords.push_back(password);
+    }
   };
   if (scenario.workload) add(scenario.workload->server);
   for (const TimelineItem& item : scenario.timeline) add(item.server);

@@ -33,7 +33,7 @@ bool MayEmptyShards(const Scenario& scenario);
 
 // Says whether some item is a step of a procedure.
 bool HasProcedure(const Scenario& scenario);
-// Returns every requirepass that a configuration file has at some time. The clients know them all.
+// Returns every password that a configuration file has at some time. The clients know them all.
 std::vector<std::string> PasswordsOf(const Scenario& scenario);
 
 }  // namespace gossamer::sim
