@@ -153,6 +153,7 @@ struct OutsideVerdicts {
   HistoryVerdict slot_maps;
   HistoryVerdict replica_progress;
   HistoryVerdict operation_progress;
+  HistoryVerdict restored_data;  // of binaries
 };
 
 struct ClientResult {

@@ -161,7 +161,8 @@ void RenewAddresses(Scenario* s) {
   }
 }
 
-// No checker looks into the files of a real program, so only a restart shows what they hold.
+// Only a restart shows what a real program saves at a shutdown, and how it starts from its files.
+// It would also revive a replica that is stuck, so most runs have none.
 void RestartAtEnd(TimelineBuilder* b) {
   for (const TimelineItem& item : b->scenario().timeline)
     b->MoveTo(std::max(b->now(), item.latest() + item.length.value_or(Duration{})));
@@ -362,7 +363,7 @@ void TimelineDraw::Fill() {
   if (for_programs_ && b.profile() != Profile::kSync && on_.test(ClassOf(Feature::kPods)))
     RenewAddresses(&s_);
   const bool persists = has_keys && s_.workload->persistence != WorkloadSpec::Persistence::kNone;
-  if (for_programs_ && persists && b.Chance(1, 2)) RestartAtEnd(&b);
+  if (for_programs_ && persists && b.Chance(1, 4)) RestartAtEnd(&b);
   Finish(&s_);
 }
 

@@ -143,8 +143,9 @@ Guarantees::Guarantees(const Scenario& scenario)
                         spec.socket_buffer_bytes / std::max<int64_t>(step.ms(), 1) * 500;
   reliable = HasReliableMachines(scenario) && keeps_up && !MayReachMemoryLimit(scenario) &&
              !mentions("set cluster-") && std::ranges::none_of(kLimitingDirectives, mentions);
-  replicates = !HasBrokenLink(scenario) && !MayReachMemoryLimit(scenario) && step < Seconds(1) &&
-               scenario.start == StartKind::kFormed && scenario.loss.value == 0 &&
+  connects = !HasBrokenLink(scenario) && step < Seconds(1) &&
+             scenario.start == StartKind::kFormed && scenario.loss.value == 0;
+  replicates = connects && !MayReachMemoryLimit(scenario) &&
                std::ranges::none_of(kLimitingDirectives, mentions);
   for (const ClusterOptions& options : AllOptions(scenario)) {
     node_timeout = std::max(node_timeout, options.node_timeout);

@@ -4,6 +4,7 @@
 #include <map>
 
 #include "absl/strings/str_cat.h"
+#include "sim/judge/guarantees.h"
 
 namespace gossamer::sim::judge {
 namespace {
@@ -25,10 +26,10 @@ bool MayHaveLostAddresses(const RunLog& log) {
 }  // namespace
 
 void ReplicaChecks::Compare(Instant at, std::span<const Sample> samples) {
-  now_ = at;
   std::map<std::string_view, const Sample*> primaries;  // by replication ID
   for (const Sample& sample : samples) {
     if (sample.is_primary) primaries[sample.replication_id] = &sample;
+    answered_.insert(sample.node);
     waiting_.erase(sample.node);
     if (sample.awaits_term) waiting_.insert(sample.node);
   }
@@ -67,39 +68,55 @@ void ReplicaChecks::CompareForks(Instant at, const Sample& primary, const Sample
                    primary.node, " only to ", primary.fork_offset));
 }
 
+void ReplicaChecks::BeginCalm(Instant at, Connections open) {
+  calm_at_ = at;
+  connections_ = std::move(open);
+  synced_.clear();
+  answered_.clear();
+}
+
 bool ReplicaChecks::Lags(uint32_t node) const {
   return log_.status()[node].running && !log_.status()[node].is_primary && !synced_.contains(node);
 }
 
-std::string_view ReplicaChecks::WhyCannotSync(uint32_t replica) const {
+bool ReplicaChecks::IsIdle(uint32_t replica) const {
+  return answered_.contains(replica) &&
+         !connections_.contains({replica, log_.status()[replica].primary});
+}
+
+std::string_view ReplicaChecks::WhyMayLag(uint32_t replica, Progress expected) const {
   using enum Hazard;
   const uint32_t primary = log_.status()[replica].primary;
   if (primary == kNoNode || !log_.status()[primary].running || waiting_.contains(primary))
     return "primary is down";
   using enum Fault::Kind;
-  if (log_.Disturbed(replica, primary, now_, now_, {kStopped, kSlowed, kDisk, kLocked}))
+  const Instant healed_by = calm_at_ + kLongestAftereffect;
+  if (log_.Disturbed(replica, primary, healed_by, kNever, {kStopped, kSlowed, kDisk, kLocked}))
     return "fault cannot be healed";
   if (log_.LostMember(log_.status()[primary].shard) || log_.LostMember(log_.ShardAt(primary, {})))
     return "node replaced";
   if (MayHaveLostAddresses(log_)) return "nodes may have lost each other's addresses";
-  return hazards_.ForNode({kReset, kPrimaryForgotten, kCorruptMessage}, HazardLog::kAnyNode, {},
-                          kNever);
+  const std::string_view hazard = hazards_.ForNode({kReset, kPrimaryForgotten, kCorruptMessage},
+                                                   HazardLog::kAnyNode, {}, kNever);
+  if (!hazard.empty() || expected == Progress::kSync) return hazard;
+  return expected == Progress::kConnection && IsIdle(replica) ? "" : kUnreliable;
 }
 
-std::set<uint32_t> ReplicaChecks::LaggingShards() const {
+std::set<uint32_t> ReplicaChecks::LaggingShards(Progress expected) const {
   std::set<uint32_t> shards;
   for (uint32_t node = 0; node < log_.status().size(); ++node) {
-    if (Lags(node) && WhyCannotSync(node).empty()) shards.insert(log_.status()[node].shard);
+    if (Lags(node) && WhyMayLag(node, expected).empty()) shards.insert(log_.status()[node].shard);
   }
   return shards;
 }
 
-HistoryVerdict ReplicaChecks::JudgeProgress(Instant at, std::string_view exemption) const {
+HistoryVerdict ReplicaChecks::JudgeProgress(Instant at, Progress expected,
+                                            std::string_view exemption) const {
   HistoryVerdict verdict;
   verdict.judged = synced_.size();
   for (uint32_t node = 0; node < log_.status().size(); ++node) {
     if (!Lags(node)) continue;
-    std::string_view reason = WhyCannotSync(node);
+    std::string_view reason = WhyMayLag(node, expected);
     if (reason.empty()) reason = exemption;
     verdict.Count(reason);
     if (!reason.empty()) continue;

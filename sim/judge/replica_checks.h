@@ -18,8 +18,16 @@
 
 namespace gossamer::sim::judge {
 
+// What a scenario's resources and settings let one expect of a replica.
+enum class Progress : uint8_t { kNone, kConnection, kSync };
+
 class ReplicaChecks {
  public:
+  using Connections = std::set<std::pair<uint32_t, uint32_t>>;  // from a node to a client port
+
+  // A fault whose effect ends within this time of BeginCalm exempts no replica.
+  static constexpr Duration kLongestAftereffect = Seconds(30);
+
   // `keys` are the names behind Sample::digests. The pointers outlive it.
   ReplicaChecks(std::vector<std::string> keys, const RunLog* log, const HazardLog* hazards)
       : keys_(std::move(keys)), log_(*log), hazards_(*hazards) {}
@@ -28,26 +36,31 @@ class ReplicaChecks {
   void Compare(Instant at, std::span<const Sample> samples);
   const HistoryVerdict& data_verdict() const { return data_; }
 
-  // Forgets which replicas have been in sync.
-  void BeginCalm() { synced_.clear(); }
-  // Returns the shards with a replica that could have been in sync since then, but was not.
-  std::set<uint32_t> LaggingShards() const;
+  // Forgets which replicas have been in sync, and all connections but the open ones.
+  void BeginCalm(Instant at, Connections open);
+  void OnConnection(uint32_t from, uint32_t to) { connections_.emplace(from, to); }
+  // Returns the shards with a replica that could have made that progress since then, but has not.
+  std::set<uint32_t> LaggingShards(Progress expected) const;
   // If `exemption` is not empty, replicas that are not in sync are exempt for that reason.
-  HistoryVerdict JudgeProgress(Instant at, std::string_view exemption) const;
+  HistoryVerdict JudgeProgress(Instant at, Progress expected, std::string_view exemption) const;
 
  private:
   void CompareForks(Instant at, const Sample& primary, const Sample& replica);
   bool Lags(uint32_t node) const;
-  std::string_view WhyCannotSync(uint32_t replica) const;
+  // Says whether it has loaded its data, but not connected to its primary.
+  bool IsIdle(uint32_t replica) const;
+  std::string_view WhyMayLag(uint32_t replica, Progress expected) const;
 
   const std::vector<std::string> keys_;
   const RunLog& log_;
   const HazardLog& hazards_;
-  Instant now_;  // of the last samples
+  Instant calm_at_;
+  Connections connections_;
   HistoryVerdict data_;
   std::set<uint32_t> diverged_;  // each is reported once
   std::set<uint32_t> synced_;
-  std::set<uint32_t> waiting_;  // see Sample::awaits_term
+  std::set<uint32_t> answered_;  // since BeginCalm
+  std::set<uint32_t> waiting_;   // see Sample::awaits_term
 };
 
 }  // namespace gossamer::sim::judge

@@ -4,6 +4,7 @@ gossamer_layer(sim_node
     byte_streams.cc byte_streams.h
     data_checks.cc data_checks.h
     data_thread.h
+    info_field.h
     machines.cc machines.h
     node_bus_port.cc node_bus_port.h
     node_clients.cc node_clients.h

@@ -296,6 +296,17 @@ void ByteStreams::LoseMachine(uint32_t machine) {
   }
 }
 
+std::set<std::pair<uint32_t, uint32_t>> ByteStreams::OpenConnections() const {
+  std::set<std::pair<uint32_t, uint32_t>> open;
+  for (const Stream& stream : streams_) {
+    const Socket& opener = stream.ends[0];
+    if (!stream.in_use || stream.on_bus || opener.machine_ == kNoServer) continue;
+    if (!opener.closed_ && opener.state_ == Socket::State::kOpen)
+      open.emplace(opener.machine_, opener.peer_machine());
+  }
+  return open;
+}
+
 void ByteStreams::Reset(const Between& between) {
   for (Stream& stream : streams_) {
     if (!stream.in_use || !between(stream.ends[0].machine_, stream.ends[1].machine_)) continue;

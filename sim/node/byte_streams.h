@@ -18,6 +18,7 @@
 #include <map>
 #include <memory>
 #include <optional>
+#include <set>
 #include <string>
 #include <string_view>
 #include <utility>
@@ -189,6 +190,8 @@ class ByteStreams {
   void set_connection_observer(std::function<void(uint32_t from, uint32_t to)> observer) {
     connection_observer_ = std::move(observer);
   }
+  // Returns the nodes of those connections that are still open at the connecting end.
+  std::set<std::pair<uint32_t, uint32_t>> OpenConnections() const;
 
  private:
   friend class Socket;

@@ -43,9 +43,9 @@ absl::Status Machine::Start(const Executable& executable, std::span<const std::s
   return absl::OkStatus();
 }
 
-bool Machine::StartCopyOf(const Machine& original) {
+bool Machine::StartCopyOf(const Machine& original, bool with_disk) {
   GOSSAMER_CHECK(!running());
-  if (!kernel_.AddCopyOf(original.kernel_)) return false;
+  if (!kernel_.AddCopyOf(original.kernel_, with_disk)) return false;
   std::vector<FilePtr>& files = kernel_.processes.front().files;
   files[STDOUT_FILENO] = files[STDERR_FILENO] = NewOutput();
   return true;

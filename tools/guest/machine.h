@@ -38,6 +38,7 @@ class Machine {
   Machine(const Options& options, Environment* environment);
 
   FileSystem& disk() { return kernel_.disk; }
+  const FileSystem& disk() const { return kernel_.disk; }
   const ErrorSource& errors() const { return kernel_.errors; }
   bool running() const { return !kernel_.processes.empty(); }
   const Options& options() const { return options_; }
@@ -58,7 +59,7 @@ class Machine {
   absl::Status Start(const Executable& executable, std::span<const std::string> arguments);
   // Continues a copy of the program that `original` runs; see FileCopies. Returns false if the host
   // has no room for it. REQUIRES: none runs here.
-  bool StartCopyOf(const Machine& original);
+  bool StartCopyOf(const Machine& original, bool with_disk);
   // Lets the program run at once, until it blocks. REQUIRES: it runs.
   void RunThreads();
   // REQUIRES: it runs, and the signal does not stop a process.

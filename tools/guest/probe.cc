@@ -98,14 +98,15 @@ class LoneWorld final : public Environment, private sim::Servers {
   std::deque<sim::RespClient> clients_;
 };
 
-ProbeResult ProbeCopy(const Machine& machine, const std::function<void(LoneWorld*)>& send) {
+ProbeResult ProbeCopy(const Machine& machine, bool with_disk,
+                      const std::function<void(LoneWorld*)>& send) {
   ProbeResult result;
   LoneWorld world(machine.last_clocks(), &result);
   Machine::Options options = machine.options();
   options.node = 0;
   Machine copy(options, &world);
   world.scheduler().Instantly([&] {
-    if (!copy.StartCopyOf(machine))
+    if (!copy.StartCopyOf(machine, with_disk))
       result.failure = {Failure::Kind::kHost, "cannot create a process"};
   });
   if (!result.failure) send(&world);
@@ -116,8 +117,9 @@ ProbeResult ProbeCopy(const Machine& machine, const std::function<void(LoneWorld
 
 }  // namespace
 
-ProbeResult Probe(const Machine& machine, uint16_t port, const Pipeline& commands) {
-  return ProbeCopy(machine, [&](LoneWorld* world) {
+ProbeResult Probe(const Machine& machine, uint16_t port, const Pipeline& commands,
+                  ProbeFiles files) {
+  return ProbeCopy(machine, files == ProbeFiles::kCopied, [&](LoneWorld* world) {
     world->scheduler().Instantly([&] { world->Send(port, commands); });
   });
 }
@@ -125,7 +127,7 @@ ProbeResult Probe(const Machine& machine, uint16_t port, const Pipeline& command
 ProbeResult ProbeSeparately(const Machine& machine, uint16_t port,
                             const std::vector<std::string_view>& login,
                             const std::vector<std::vector<std::string>>& commands) {
-  return ProbeCopy(machine, [&](LoneWorld* world) {
+  return ProbeCopy(machine, /*with_disk=*/false, [&](LoneWorld* world) {
     for (const std::vector<std::string>& command : commands) {
       world->scheduler().Instantly(
           [&] { world->SendAfter(port, login, Command(command.begin(), command.end())); });

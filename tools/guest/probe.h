@@ -1,5 +1,5 @@
 // Probe() sends commands to a server without changing its run. It forks a copy of the process, with
-// a stopped clock, no files and one connection, and kills the copy when that has replied.
+// a stopped clock and one connection, and kills the copy when that has replied.
 //
 // Thread safety: that of the Machine.
 #ifndef GOSSAMER_TOOLS_GUEST_PROBE_H_
@@ -25,9 +25,13 @@ struct ProbeResult {
   std::optional<int> wait_status = {};  // if it has exited
 };
 
+// Copying the files takes time in proportion to their size. An fsync never returns.
+enum class ProbeFiles : uint8_t { kNone, kCopied };
+
 // REQUIRES: the machine runs, and the call does not come from one of its system calls.
 ProbeResult Probe(const Machine& machine, uint16_t port,
-                  const std::vector<std::vector<std::string_view>>& commands);
+                  const std::vector<std::vector<std::string_view>>& commands,
+                  ProbeFiles files = ProbeFiles::kNone);
 
 // Like Probe, but sends each command on its own connection, after `login`. The replies are in any
 // order.

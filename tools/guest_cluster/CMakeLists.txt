@@ -2,6 +2,7 @@
 add_library(gossamer_guest_cluster STATIC programs.h)
 if(TARGET gossamer_guest)
   target_sources(gossamer_guest_cluster PRIVATE
+    aof_check.cc aof_check.h
     binary.cc binary.h
     bus_tap.cc bus_tap.h
     command_fuzzer.cc command_fuzzer.h

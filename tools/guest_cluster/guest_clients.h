@@ -30,6 +30,8 @@ class GuestClients {
   }
   // The caller adds ClientSide::sample.
   sim::ClientSide client_side();
+  // Returns the keys whose digests do not depend on a node's clock.
+  std::vector<std::string> ComparedKeys() const;
 
  private:
   class Backend;
@@ -37,7 +39,6 @@ class GuestClients {
   // Returns the last map that the node has sent, and asks for a new one.
   std::shared_ptr<const sim::ClientMap> RecentMap(uint32_t node);
   void StartMixedClients();
-  std::vector<std::string> ComparedKeys() const;
   sim::ClientResult Stop();
 
   const sim::GuestWorld& world_;

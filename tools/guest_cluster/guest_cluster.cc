@@ -33,10 +33,8 @@ bool IsNodesConf(const std::string& path) { return path.find("nodes.conf") != st
 
 // Returns what may explain why a server cannot load its append-only files.
 std::string FileDamageOf(Machine* machine) {
-  const std::string directory = "/data/appendonlydir";
-  for (const std::string& name : machine->disk().List(directory)) {
-    const InodePtr file = machine->disk().Find(absl::StrCat(directory, "/", name));
-    if (file == nullptr || !name.ends_with(".incr.aof")) continue;
+  for (const std::string& path : IncrementalAofs(machine->disk())) {
+    const InodePtr file = machine->disk().Find(path);
     // No command of a workload has a null byte right before the next one.
     if (file->bytes().find(std::string_view("\0*", 2)) != std::string::npos)
       return sim::kAofHasHole;
@@ -144,7 +142,11 @@ void GuestCluster::EnableSync(uint32_t node) {
 void GuestCluster::Begin(std::vector<uint32_t> clients_beside) {
   begun_ = true;
   for (auto& news : std::exchange(early_news_, {})) Notify(std::move(news));
-  if (world_.scenario->workload) clients_.emplace(world_, &streams_, std::move(clients_beside));
+  if (world_.scenario->workload) {
+    clients_.emplace(world_, &streams_, std::move(clients_beside));
+    aof_check_.emplace(clients_->ComparedKeys());
+    for (uint32_t i = 0; i < nodes_.size(); ++i) CheckAofRepeatedly(i, Seconds(4));
+  }
   scheduler_.At(now() + kWriteBackInterval, [this] { WriteBack(); });
   if (world_.scenario->workload && world_.scenario->workload->mixed) FuzzCommands(0);
   if (breakpoint_) scheduler_.At(breakpoint_->at, [this] { AttachDebugger(); });
@@ -166,6 +168,13 @@ sim::ClientSide GuestCluster::client_side() {
   sim::ClientSide side = clients_->client_side();
   side.sample = [this, keys = side.compared_keys](uint32_t node) {
     return nodes_[node].watch->Sample(keys);
+  };
+  side.stop = [this, stop = side.stop](const sim::HazardLog& hazards) {
+    sim::ClientResult result = stop(hazards);
+    for (uint32_t i = 0; i < nodes_.size(); ++i) CheckAof(i);
+    result.outside.restored_data = aof_check_->verdict();
+    aof_check_.reset();
+    return result;
   };
   return side;
 }
@@ -193,6 +202,20 @@ void GuestCluster::FuzzCommands(uint32_t node) {
             /*hangs=*/false,
             crash->log.Text(crash->wait_status) + "; only a copy of it, after " + crash->commands,
             real::WithSourceLines(crash->log.backtrace(), n.machine.MemoryMap())});
+  });
+}
+
+void GuestCluster::CheckAof(uint32_t node) {
+  const Node& n = nodes_[node];
+  if (world_.hosts->live(node) && n.watch->CanProbe())
+    aof_check_->Check(now(), n.machine, (*world_.nodes)[node].port);
+}
+
+void GuestCluster::CheckAofRepeatedly(uint32_t node, Duration interval) {
+  WhileRunning(node, now() + interval, [=, this] {
+    if (!aof_check_) return;
+    CheckAof(node);
+    CheckAofRepeatedly(node, interval * 2);
   });
 }
 
@@ -242,6 +265,7 @@ void GuestCluster::OnRestart(uint32_t node, bool with_disk) {
   // A new node chooses its ID now.
   status.ok() ? n.machine.RunThreads() : EndRun(node, status);
   n.watch->Boot();
+  if (aof_check_) CheckAofRepeatedly(node, Seconds(1));
 }
 
 bool GuestCluster::BeginShutdown(uint32_t node) {

@@ -16,6 +16,7 @@
 #include "sim/model/host/guests.h"
 #include "tools/guest/host/core_binding.h"
 #include "tools/guest/machine.h"
+#include "tools/guest_cluster/aof_check.h"
 #include "tools/guest_cluster/command_fuzzer.h"
 #include "tools/guest_cluster/debugger.h"
 #include "tools/guest_cluster/guest_clients.h"
@@ -105,6 +106,9 @@ class GuestCluster final : public sim::Guests, private Environment {
   void TrackBlocking(uint32_t node);
   void WriteBack();
   void FuzzCommands(uint32_t node);
+  void CheckAof(uint32_t node);
+  // The interval doubles, so that the total cost is proportional to the final size of the files.
+  void CheckAofRepeatedly(uint32_t node, Duration interval);
   void AttachDebugger();
   // Runs the task then, unless the node's process has ended.
   void WhileRunning(uint32_t node, Instant at, sim::Scheduler::Task task);
@@ -127,6 +131,7 @@ class GuestCluster final : public sim::Guests, private Environment {
   CoreBinding core_;
   Debugger debugger_;
   CommandFuzzer command_fuzzer_{world_.run.seed};
+  std::optional<AofCheck> aof_check_;  // while the clients run
   sim::Scheduler scheduler_;
   sim::ByteStreams streams_;
   sim::Operators operators_;

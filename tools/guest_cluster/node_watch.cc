@@ -13,12 +13,15 @@
 #include "core/cluster/protocol/failure_detector.h"
 #include "core/commands/dispatch/call.h"
 #include "sim/model/host/hosts.h"
+#include "sim/node/info_field.h"
 #include "tools/guest_cluster/mirror.h"
 #include "tools/guest_cluster/start_files.h"
 #include "tools/real_server/log_line.h"
 
 namespace gossamer::guest {
 namespace {
+
+using sim::InfoField;
 
 // A primary reports the cluster as down for so long after its start, including two crons.
 constexpr Duration kStartDelay = Millis(2200);
@@ -28,13 +31,6 @@ constexpr Duration kRetryInterval = Millis(100);
 // Timeouts of epoll_wait are whole milliseconds, and expire a little late.
 constexpr Duration kTimerSlack = Micros(200);
 constexpr Duration kTimerPrecision = Millis(1) + kTimerSlack;
-
-std::string InfoField(const std::string& info, const std::string& name) {
-  const size_t at = info.find("\n" + name + ":");
-  if (at == std::string::npos) return {};
-  const size_t value = at + name.size() + 2;
-  return info.substr(value, info.find('\r', value) - value);
-}
 
 // INFO has this field only while min-replicas-to-write applies.
 constexpr char kGoodReplicas[] = "min_slaves_good_slaves";

@@ -25,6 +25,7 @@ void ClientHistory::OnClients(Instant /*at*/, const ClientResult& clients) {
   HistoryVerdict verdict = clients.mixed ? clients.mixed->of(rule_) : HistoryVerdict();
   if (rule_ == HistoryRule::kConfirmedWrites) verdict.Add(clients.outside.wait_counts);
   if (rule_ == HistoryRule::kReplicaData) verdict.Add(clients.outside.replica_data);
+  if (rule_ == HistoryRule::kRestoredData) verdict.Add(clients.outside.restored_data);
   Adopt(verdict);
 }
 

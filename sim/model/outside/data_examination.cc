@@ -74,10 +74,10 @@ void DataExamination::Finish(Timeline* timeline, FinalRead::RunUntil run_until, 
   const judge::Readings readings = read.ReadKeys();
   OutsideVerdicts& verdicts = measured_.outside;
   std::string_view exemption;
-  if (!read.ExpectsSync()) exemption = judge::kUnreliable;
   if (side_.lists && HasMixedVersions(hosts_)) exemption = "different server versions";
   if (!read.complete() || read.aborted()) exemption = "cluster has not recovered";
-  verdicts.replica_progress = logger_.replicas().JudgeProgress(end_, exemption);
+  verdicts.replica_progress =
+      logger_.replicas().JudgeProgress(end_, read.ExpectedProgress(), exemption);
   verdicts.slot_maps.Add(read.CompareMaps());
   read.Await(read.RecoveryLimit(), [&] {
     verdicts.operation_progress =
@@ -96,8 +96,8 @@ void DataExamination::Conclude(const judge::Readings& readings, RunResult* resul
   result->emptied_shards.assign(emptied.begin(), emptied.end());
   // Reports end with the measured run.
   OutsideVerdicts& verdicts = measured_.outside;
-  for (HistoryVerdict* verdict :
-       {&verdicts.wait_counts, &verdicts.replica_data, &verdicts.slot_maps}) {
+  for (HistoryVerdict* verdict : {&verdicts.wait_counts, &verdicts.replica_data,
+                                  &verdicts.slot_maps, &verdicts.restored_data}) {
     for (HistoryVerdict::Violation& violation : verdict->violations)
       violation.at = std::min(violation.at, end_);
   }

@@ -153,15 +153,26 @@ void FinalRead::ReadAgain() {
   if (aborted_) readings_.healed.merge(earlier);
 }
 
+judge::Progress FinalRead::ExpectedProgress() const {
+  using enum judge::Progress;
+  if (guarantees_.reliable || (side_.lists && guarantees_.replicates)) return kSync;
+  return side_.lists && guarantees_.connects ? kConnection : kNone;
+}
+
 void FinalRead::AwaitReplicas() {
-  logger_.replicas().BeginCalm();
+  judge::ReplicaChecks& replicas = logger_.replicas();
+  const auto await = [&](judge::Progress progress, Duration limit) {
+    Await(limit, [&] {
+      logger_.Sample(now(), replicas.LaggingShards(progress));
+      return replicas.LaggingShards(progress).empty();
+    });
+  };
+  replicas.BeginCalm(now(), side_.streams->OpenConnections());
   logger_.SampleAll(now());
-  // Without a promise, this only gives a full sync the chance to be compared.
-  const Duration limit = ExpectsSync() && complete() ? RecoveryLimit() : Seconds(8);
-  Await(limit, [this] {
-    logger_.Sample(now(), logger_.replicas().LaggingShards());
-    return logger_.replicas().LaggingShards().empty();
-  });
+  // Even without a promise, a full sync gets the chance to be compared.
+  await(judge::Progress::kSync, Seconds(8));
+  if (complete())
+    await(ExpectedProgress(), judge::ReplicaChecks::kLongestAftereffect + RecoveryLimit());
 }
 
 judge::Readings FinalRead::ReadKeys() {

@@ -37,9 +37,7 @@ class FinalRead {
   bool complete() const { return readings_.healed.size() == keys_.size(); }
   // Asks some nodes for their slot maps.
   HistoryVerdict CompareMaps();
-  bool ExpectsSync() const {
-    return guarantees_.reliable || (side_.lists && guarantees_.replicates);
-  }
+  judge::Progress ExpectedProgress() const;
   // Polls at growing intervals. Returns whether `done` came true within the limit.
   bool Await(Duration limit, absl::FunctionRef<bool()> done);
   // Returns how long a healed cluster may take to recover.

@@ -124,6 +124,7 @@ RunLogger::RunLogger(const Scenario& scenario, const std::vector<NodeInfo>& node
   if (scenario.layout != nullptr) AddOpenSlots(*scenario.layout);
   side.streams->set_connection_observer([this](uint32_t from, uint32_t to) {
     log_.AddConnection(side_.streams->scheduler().now(), from, to);
+    replicas_.OnConnection(from, to);
   });
 }
 

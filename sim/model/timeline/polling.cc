@@ -5,6 +5,7 @@
 #include "absl/strings/str_split.h"
 #include "sim/clients/operators.h"
 #include "sim/model/timeline/node_actions.h"
+#include "sim/node/info_field.h"
 
 namespace gossamer::sim {
 namespace {
@@ -15,24 +16,17 @@ constexpr Duration kRetryPause = Seconds(1);
 constexpr Duration kFailoverRetryPause = Seconds(6);
 constexpr Duration kInfoPatience = Seconds(5);
 
-std::string InfoValue(const std::string& info, const std::string& name) {
-  const size_t line = info.find("\n" + name + ":");
-  if (line == std::string::npos) return {};
-  const size_t begin = line + name.size() + 2;
-  return info.substr(begin, info.find('\r', begin) - begin);
-}
-
 // SOURCE: tools/manual/server/sync_replication.md, "Set up a cluster".
 std::string WhyNotReady(const std::string& info, const State& s) {
   size_t replicas = 0;
   s.peers.ForEachReplica(s.myself, [&replicas](NodeKey /*replica*/) { ++replicas; });
   // Without a replica or a third node, sync_missing always asks for one.
   std::string missing =
-      replicas > 0 && s.peers.order().size() >= 3 ? InfoValue(info, "sync_missing") : "";
+      replicas > 0 && s.peers.order().size() >= 3 ? InfoField(info, "sync_missing") : "";
   if (!missing.empty()) return missing;
-  if (InfoValue(info, "sync_state") != "serving") return "does not serve synchronously";
-  if (InfoValue(info, "sync_record_confirmed") != "1") return "its record is not confirmed";
-  const std::string in_sync = InfoValue(info, "sync_in_sync_nodes");
+  if (InfoField(info, "sync_state") != "serving") return "does not serve synchronously";
+  if (InfoField(info, "sync_record_confirmed") != "1") return "its record is not confirmed";
+  const std::string in_sync = InfoField(info, "sync_in_sync_nodes");
   s.peers.ForEachReplica(s.myself, [&](NodeKey replica) {
     if (in_sync.find(s.peers.name(replica).str()) == std::string::npos)
       missing = "a replica is not in sync";
@@ -42,12 +36,12 @@ std::string WhyNotReady(const std::string& info, const State& s) {
 
 std::string WhySeatsNotMoved(const std::string& info, const State& s) {
   const std::vector<std::string> seats =
-      absl::StrSplit(InfoValue(info, "sync_committee_nodes"), ',');
+      absl::StrSplit(InfoField(info, "sync_committee_nodes"), ',');
   for (const std::string& id : seats) {
     const std::optional<NodeName> name = NodeName::Parse(id);
     if (name && !s.peers.Find(*name).valid()) return "a removed node is on its committee";
   }
-  return InfoValue(info, "sync_record_confirmed") == "0" ? "its record is not confirmed" : "";
+  return InfoField(info, "sync_record_confirmed") == "0" ? "its record is not confirmed" : "";
 }
 
 }  // namespace
@@ -105,10 +99,10 @@ std::string Polling::Missing(NodeIndex index) {
   AskForInfo(index);
   if (node.info.empty()) return "does not answer INFO sync";
   if (condition == kSyncOff)
-    return InfoValue(node.info, "sync_enabled") == "0" ? "" : "shows sync_enabled:1";
+    return InfoField(node.info, "sync_enabled") == "0" ? "" : "shows sync_enabled:1";
   if (condition == kSeatsMoved) return s.i_am_voting() ? WhySeatsNotMoved(node.info, s) : "";
   if (s.i_am_primary()) return WhyNotReady(node.info, s);
-  return InfoValue(node.info, "sync_is_in_sync") == "1" ? "" : "is not in sync";
+  return InfoField(node.info, "sync_is_in_sync") == "1" ? "" : "is not in sync";
 }
 
 std::optional<Duration> Polling::Continue() {

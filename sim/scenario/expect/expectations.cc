@@ -350,6 +350,7 @@ bool JudgesPrograms(std::string_view invariant) {
                                                "kept_writes",
                                                "confirmed_writes",
                                                "replica_data",
+                                               "restored_data",
                                                "slot_maps",
                                                "replica_progress",
                                                "operation_progress",

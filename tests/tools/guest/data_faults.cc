@@ -1,10 +1,12 @@
 // A library that gives an unmodified server gross faults, which are listed in the variable FAULT.
 // The dynamic loader preloads it, and it changes what the server reads and writes.
 #include <fcntl.h>
+#include <netinet/in.h>
 #include <sys/syscall.h>
 #include <unistd.h>
 
 #include <array>
+#include <cerrno>
 #include <cstddef>
 #include <cstdint>
 #include <cstdlib>
@@ -36,6 +38,7 @@ int FaultyOpen(const char* path, int flags, int mode) asm("open64");
 int FaultyClose(int fd) asm("close");
 ssize_t FaultyWrite(int fd, const char* bytes, size_t size) asm("write");
 ssize_t FaultyRead(int fd, char* bytes, size_t size) asm("read");
+int FaultyConnect(int fd, const sockaddr_in* address, socklen_t size) asm("connect");
 
 int FaultyOpen(const char* path, int flags, int mode) {
   const auto fd = static_cast<int>(syscall(SYS_openat, AT_FDCWD, path, flags, mode));
@@ -48,12 +51,26 @@ int FaultyClose(int fd) {
   return static_cast<int>(syscall(SYS_close, fd));
 }
 
+int FaultyConnect(int fd, const sockaddr_in* address, socklen_t size) {
+  constexpr int kFirstBusPort = 10000;
+  static int links = 0;
+  if (Has("replica-never-reconnects") && ntohs(address->sin_port) < kFirstBusPort && ++links > 2) {
+    errno = ENETUNREACH;
+    return -1;
+  }
+  return static_cast<int>(syscall(SYS_connect, fd, address, size));
+}
+
 ssize_t FaultyWrite(int fd, const char* bytes, size_t size) {
   std::string text(bytes, size);
   if (text.find("\nPSYNC\r") != std::string::npos) UseOf(fd) = Use::kLinkToPrimary;
   if ((Has("aof-unwritten") && UseOf(fd) == Use::kAppendOnlyFile) ||
       (Has("replica-never-syncs") && UseOf(fd) == Use::kLinkToPrimary)) {
     return static_cast<ssize_t>(size);
+  }
+  if (UseOf(fd) == Use::kAppendOnlyFile) {
+    if (Has("aof-ignores-deletes")) Replace("\nDEL\r", "\nTTL\r", &text);
+    if (Has("aof-unreadable")) Replace("\nRPUSH\r", "\nQPUSH\r", &text);
   }
   if (Has("wait-always-succeeds") && text == ":0\r\n") text = ":1\r\n";
   return syscall(SYS_write, fd, text.data(), size);

@@ -80,6 +80,26 @@ class Judge(Case):
     def test_a_replica_gets_in_sync(self):
         self.check("replica-never-syncs", "replica_progress", "node 1 has no link to node 0")
 
+    def test_a_limit_or_an_earlier_clock_step_does_not_excuse_a_replica_that_never_connects(self):
+        resets = [{"at": at, "fault": "reset-connection", "target": {"node": 1}} for at in ("2s", "4s")]
+        self.check("replica-never-reconnects", "replica_progress", "node 1 has no link", *resets, server={"repl-timeout": 12})
+        step = {"at": "1s", "for": "100ms", "fault": "clock-skew", "target": {"node": 0}, "offset": "-30s"}
+        self.check("replica-never-reconnects", "replica_progress", "node 1 has no link", step, *resets)
+
+    def test_a_replica_that_waits_for_a_delayed_snapshot_is_exempt(self):
+        commands = [{"at": "1s", "action": "command", "target": {"node": 0}, "command": "CONFIG SET repl-diskless-sync-delay 900"},
+                    {"at": "2s", "action": "restart", "target": {"node": 1}}]
+        self.scenario(*commands, cluster={"shards": 1, "replicas_per_shard": 1}, duration="5s",
+                      workload={**CLIENTS, "persistence": "none"}, expect=[{"invariant": "replica_progress"}])
+        self.assertEqual(judged(self.report(REDIS, code=3), "replica_progress"), 0)
+
+    def test_append_only_files_are_compared_with_the_data_without_a_restart(self):
+        self.check("aof-unwritten", "restored_data", "DEBUG LOADAOF changes key:", replicas=0, persistence="aof-no",
+                   server={"appenddirname": "logs"})
+        self.check("aof-unreadable", "restored_data", "DEBUG LOADAOF fails", replicas=0, persistence="aof-always")
+        self.check("aof-ignores-deletes", "restored_data", "DEBUG LOADAOF changes {", replicas=0, persistence="aof-everysec",
+                   mixed={"tags": 3, "rate": 20, "commands": ["expiry", "scripts"]})
+
     def test_a_planned_failover_finishes(self):
         self.check("failover-ignored", "operation_progress", "a planned failover does not finish", FAILOVER)
 

@@ -10,6 +10,7 @@
 #include <utility>
 
 #include "tools/guest/kernel/file.h"
+#include "tools/guest/kernel/file_copies.h"
 #include "tools/guest/kernel/file_system.h"
 #include "tools/guest/kernel/kernel.h"
 
@@ -28,8 +29,9 @@ class DiskFile final : public File {
   bool writable() const { return (flags & O_ACCMODE) != O_RDONLY; }
   mode_t type() const override { return inode_->is_directory() ? S_IFDIR : S_IFREG; }
 
-  // A successful write would make the copy forget the disk error of its original.
-  FilePtr Copy(FileCopies* /*copies*/) const override {
+  FilePtr Copy(FileCopies* copies) const override {
+    if (copies->disk_owner != nullptr) return CopyTo(copies->disk_owner);
+    // A successful write would make the copy forget the disk error of its original.
     class Full final : public File {
       int64_t Write(std::string_view /*bytes*/) override { return -ENOSPC; }
     };
@@ -79,6 +81,14 @@ class DiskFile final : public File {
   size_t offset = 0;  // of a directory: the number of entries that were read
 
  private:
+  FilePtr CopyTo(Kernel* kernel) const {
+    InodePtr inode = kernel->disk.FindInode(inode_->number());
+    if (inode == nullptr) return nullptr;
+    const auto copy = std::make_shared<DiskFile>(path_, std::move(inode), kernel);
+    copy->offset = offset;
+    return copy;
+  }
+
   int64_t Advance(int64_t result) {
     if (result > 0) offset += static_cast<size_t>(result);
     return result;

@@ -1,6 +1,6 @@
 // FileCopies makes the open files for a copy of a process. Files that connect its threads, and
-// listening sockets, are copied. All others are replaced by files that never have input and discard
-// their output. Thread safety: none.
+// listening sockets, are copied, and those on the disk if that is. All others are replaced by files
+// that never have input and discard their output. Thread safety: none.
 #ifndef GOSSAMER_TOOLS_GUEST_KERNEL_FILE_COPIES_H_
 #define GOSSAMER_TOOLS_GUEST_KERNEL_FILE_COPIES_H_
 
@@ -16,12 +16,14 @@
 
 namespace gossamer::guest {
 
+class Kernel;
 struct TcpStack;
 
 class FileCopies {
  public:
-  // Both are those of the copy's machine.
-  FileCopies(File::Wake the_wake, TcpStack* the_tcp) : wake(std::move(the_wake)), tcp(the_tcp) {}
+  // All are those of the copy's machine.
+  FileCopies(File::Wake the_wake, TcpStack* the_tcp, Kernel* the_disk_owner)
+      : wake(std::move(the_wake)), tcp(the_tcp), disk_owner(the_disk_owner) {}
 
   // Returns the same copy for each call with one file.
   FilePtr Of(const File& original) {
@@ -35,6 +37,7 @@ class FileCopies {
 
   const File::Wake wake;
   TcpStack* const tcp;
+  Kernel* const disk_owner;  // null if the disk was not copied
 
  private:
   class Disconnected final : public File {

@@ -58,6 +58,28 @@ FileSystem::FileSystem() {
   }
 }
 
+FileSystem FileSystem::Clone() const {
+  FileSystem clone;
+  clone.inodes_ = inodes_;
+  std::map<uint64_t, InodePtr> copies;  // a file may have several names
+  for (const auto& [path, inode] : names_) {
+    InodePtr& copy = copies[inode->number()];
+    if (copy == nullptr) {
+      copy = std::make_shared<Inode>(inode->number(), inode->is_directory());
+      copy->Write(0, inode->bytes());
+    }
+    clone.names_[path] = copy;
+  }
+  clone.SyncAll();
+  return clone;
+}
+
+InodePtr FileSystem::FindInode(uint64_t number) const {
+  const auto found = std::ranges::find_if(
+      names_, [number](const auto& name) { return name.second->number() == number; });
+  return found == names_.end() ? nullptr : found->second;
+}
+
 InodePtr FileSystem::Find(const std::string& path) const {
   const auto found = names_.find(path);
   return found == names_.end() ? nullptr : found->second;

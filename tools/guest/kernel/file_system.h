@@ -64,8 +64,12 @@ class FileSystem {
 
   FileSystem();
 
+  // Returns a file system with the same files and inode numbers, all of them synced.
+  FileSystem Clone() const;
+
   // Returns null if there is no such file.
   InodePtr Find(const std::string& path) const;
+  InodePtr FindInode(uint64_t number) const;
   // Returns what is left of the file after the worst power loss.
   std::string DurableBytes(const std::string& path) const;
   // Returns the names in a directory, sorted, without "." and "..".

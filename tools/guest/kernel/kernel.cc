@@ -45,13 +45,14 @@ void Kernel::AddThread(Process* process, Channel* channel, uint64_t exit_futex) 
   wake();
 }
 
-bool Kernel::AddCopyOf(const Kernel& original) {
+bool Kernel::AddCopyOf(const Kernel& original, bool with_disk) {
   const Process& from = original.processes.front();
   std::unique_ptr<HostProcess> host = from.host->Copy();
   if (host == nullptr) return false;
   Process& copy = processes.emplace_back(
       Process{.pid = from.pid, .host = std::move(host), .open_files = from.open_files});
-  FileCopies copies(wake, &tcp);
+  if (with_disk) disk = original.disk.Clone();
+  FileCopies copies(wake, &tcp, with_disk ? this : nullptr);
   for (const FilePtr& file : from.files) copy.files.push_back(file ? copies.Of(*file) : nullptr);
   auto channel = copy.host->channels().begin();
   for (const Thread& thread : original.threads) {

@@ -108,7 +108,7 @@ class Kernel {
   void AddThread(Process* process, Channel* channel, uint64_t exit_futex);
   // Adds a copy of another kernel's program, whose timers never expire. Returns false if the host
   // has no room for it.
-  bool AddCopyOf(const Kernel& original);
+  bool AddCopyOf(const Kernel& original, bool with_disk);
   void End(Process* process, int wait_status);
   void EndAll();
   // Sends it to the first thread that does not block it.

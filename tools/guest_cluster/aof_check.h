@@ -1,0 +1,39 @@
+// An AofCheck judges `restored_data` for a binary: a copy of the server reloads a copy of its
+// append-only files, and must then have the same values as before.
+//
+// The run is not changed. Thread safety: none.
+#ifndef GOSSAMER_TOOLS_GUEST_CLUSTER_AOF_CHECK_H_
+#define GOSSAMER_TOOLS_GUEST_CLUSTER_AOF_CHECK_H_
+
+#include <cstdint>
+#include <set>
+#include <string>
+#include <utility>
+#include <vector>
+
+#include "core/base/time.h"
+#include "sim/clients/client_result.h"
+#include "tools/guest/machine.h"
+
+namespace gossamer::guest {
+
+// Returns the paths of the files that a server appends to, whatever its appenddirname is.
+std::vector<std::string> IncrementalAofs(const FileSystem& disk);
+
+class AofCheck {
+ public:
+  explicit AofCheck(std::vector<std::string> keys) : keys_(std::move(keys)) {}
+
+  // Does nothing without append-only files. REQUIRES: the machine can be probed.
+  void Check(Instant at, const Machine& machine, uint16_t port);
+  const sim::HistoryVerdict& verdict() const { return verdict_; }
+
+ private:
+  const std::vector<std::string> keys_;
+  sim::HistoryVerdict verdict_;
+  std::set<uint32_t> reported_;  // nodes
+};
+
+}  // namespace gossamer::guest
+
+#endif  // GOSSAMER_TOOLS_GUEST_CLUSTER_AOF_CHECK_H_
