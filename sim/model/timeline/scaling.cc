@@ -4,6 +4,7 @@
 #include <map>
 #include <string>
 
+#include "sim/clients/operators.h"
 #include "sim/model/timeline/node_actions.h"
 
 namespace gossamer::sim {
@@ -14,14 +15,43 @@ constexpr Duration kScalingPoll = Millis(100);
 constexpr Duration kDrainedPause = Seconds(1);
 constexpr Duration kDrainedPatience = Seconds(60);
 constexpr Duration kStopAfterReset = Seconds(2);
+constexpr char kMinReplicas[] = "min-replicas-to-write";
 
 bool HasMet(const State& observer, NodeKey key) {
   return key.valid() && observer.peers.Contains(key) && !observer.peers.Has(key, flag::kHandshake);
 }
 
+std::string MinReplicasToWrite(const WorkloadSpec& workload) {
+  const auto directive = workload.server.find(kMinReplicas);
+  return directive != workload.server.end() ? directive->second
+                                            : std::to_string(workload.min_replicas_to_write);
+}
+
+// SOURCE: tools/manual/server/cluster.md, on emptying a node that has no replicas.
+void Flush(NodeIndex node, const Scenario& scenario, HostAccess* cluster,
+           std::vector<std::string>* refusals) {
+  Operators* const operators = cluster->operators();
+  const std::string limit = operators != nullptr ? MinReplicasToWrite(*scenario.workload) : "0";
+  if (limit == "0") return cluster->SendCommand(node, {"FLUSHALL"}, refusals);
+  const auto note = [=](uint32_t /*node*/, const std::string& why) {
+    NoteRefusal(node, why, refusals);
+  };
+  const auto restore = [=] {
+    cluster->SendCommand(node, {"CONFIG", "SET", kMinReplicas, limit}, refusals);
+  };
+  const auto note_and_restore = [=](uint32_t index, const std::string& why) {
+    note(index, why);
+    restore();
+  };
+  operators->SendCommand(node.value, {"CONFIG", "SET", kMinReplicas, "0"}, note, [=] {
+    operators->SendCommand(node.value, {"FLUSHALL"}, note_and_restore, restore);
+  });
+}
+
 }  // namespace
 
-Scaling::Scaling(const std::vector<NodeIndex>& others, HostAccess* cluster, Incident* incident)
+Scaling::Scaling(const Scenario& scenario, const std::vector<NodeIndex>& others,
+                 HostAccess* cluster, Incident* incident)
     : cluster_(cluster), incident_(incident), progress_(incident->progress.emplace()) {
   const TimelineItem& item = *incident->item;
   for (const NodeIndex node : incident->victims) {
@@ -32,7 +62,7 @@ Scaling::Scaling(const std::vector<NodeIndex>& others, HostAccess* cluster, Inci
         continue;
       }
       // Only an empty node can join.
-      if (item.pod.copy_of) cluster->SendCommand(node, {"FLUSHALL"}, &incident->refusals);
+      if (item.pod.copy_of) Flush(node, scenario, cluster, &incident->refusals);
       joining_.emplace_back(node, Joining(node, /*as_replica=*/!primary, cluster->now()));
     }
     if (item.Is(ActionKind::kRemoveNode)) leaving_.push_back(node);
