@@ -1,5 +1,6 @@
 #include "tools/guest_cluster/aof_check.h"
 
+#include <algorithm>
 #include <cstddef>
 #include <string_view>
 
@@ -10,6 +11,18 @@
 
 namespace gossamer::guest {
 namespace {
+
+// Looks into each subdirectory of the working directory.
+std::vector<std::string> FilesEndingIn(std::string_view suffix, const FileSystem& disk) {
+  std::vector<std::string> paths;
+  for (const std::string& entry : disk.List(FileSystem::kHome)) {
+    const std::string directory = absl::StrCat(FileSystem::kHome, "/", entry);
+    for (const std::string& name : disk.List(directory)) {
+      if (name.ends_with(suffix)) paths.push_back(absl::StrCat(directory, "/", name));
+    }
+  }
+  return paths;
+}
 
 struct Reload {
   enum class Result : uint8_t { kUnknown, kLoaded, kFailed };
@@ -62,17 +75,29 @@ std::string_view WhyMayDiffer(const Reload& reload, const Machine& machine) {
   return machine.errors().last_file_error_at() > Instant{kLongAgo} ? "disk error" : "";
 }
 
+// SOURCE: tools/manual/evidence/bugs.md.
+std::string KnownBugOf(const Machine& machine, uint16_t port) {
+  // A rewrite sets this field of the snapshot to 1.
+  constexpr std::string_view kSnapshotOfSync(
+      "\x08"
+      "aof-base\xc0\x00",
+      11);
+  const bool reuses_snapshot =
+      std::ranges::any_of(FilesEndingIn(".base.rdb", machine.disk()), [&](const std::string& path) {
+        return machine.disk().Find(path)->bytes().find(kSnapshotOfSync) != std::string::npos;
+      });
+  if (!reuses_snapshot) return "";
+  const ProbeResult probe =
+      Probe(machine, port, {LoginCommand(), {"CONFIG", "GET", "dual-channel-replication-enabled"}});
+  const bool dual_channel = probe.replies.size() == 2 && probe.replies[1].items.size() == 2 &&
+                            probe.replies[1].items[1].text == "yes";
+  return dual_channel ? "dual_channel_skips_aof" : "";
+}
+
 }  // namespace
 
 std::vector<std::string> IncrementalAofs(const FileSystem& disk) {
-  std::vector<std::string> paths;
-  for (const std::string& entry : disk.List(FileSystem::kHome)) {
-    const std::string directory = absl::StrCat(FileSystem::kHome, "/", entry);
-    for (const std::string& name : disk.List(directory)) {
-      if (name.ends_with(".incr.aof")) paths.push_back(absl::StrCat(directory, "/", name));
-    }
-  }
-  return paths;
+  return FilesEndingIn(".incr.aof", disk);
 }
 
 void AofCheck::Check(Instant at, const Machine& machine, uint16_t port) {
@@ -82,9 +107,9 @@ void AofCheck::Check(Instant at, const Machine& machine, uint16_t port) {
   const std::string_view exemption = WhyMayDiffer(reload, machine);
   verdict_.Count(exemption);
   if (!exemption.empty()) return;
-  const auto report = [&](std::string text) {
+  const auto report = [&](std::string text, std::string known_bug = {}) {
     reported_.insert(node);
-    verdict_.Report(at, node, std::move(text));
+    verdict_.Report(at, node, std::move(text), std::move(known_bug));
   };
   if (reload.result == Reload::Result::kFailed) {
     return report(
@@ -94,10 +119,10 @@ void AofCheck::Check(Instant at, const Machine& machine, uint16_t port) {
   }
   for (size_t i = 0; i < keys_.size(); ++i) {
     if (reload.before[i].text == reload.after[i].text) continue;
-    return report(
-        absl::StrCat("a node's append-only files differ from its data; DEBUG LOADAOF "
-                     "changes ",
-                     keys_[i], " on a copy of node ", node));
+    return report(absl::StrCat("a node's append-only files differ from its data; DEBUG LOADAOF "
+                               "changes ",
+                               keys_[i], " on a copy of node ", node),
+                  KnownBugOf(machine, port));
   }
 }
 
