@@ -63,10 +63,12 @@ std::string JudgedText(const HistoryVerdict& verdict, std::string_view what) {
                       " excused");
 }
 
-void AddMixedLines(const MixedResult& mixed, std::vector<ClientLine>* lines) {
+void AddMixedLines(const MixedResult& mixed, bool of_binaries, std::vector<ClientLine>* lines) {
   lines->push_back({"mixed commands", absl::StrCat(CountText(mixed.commands), ", ",
                                                    CountText(mixed.refused), " of them refused, ",
                                                    CountText(mixed.unanswered), " unanswered")});
+  // These checks look inside simulated nodes.
+  if (of_binaries) return;
   std::string cases;
   for (size_t i = 0; i < kHistoryRules; ++i) {
     const HistoryVerdict& verdict = mixed.verdicts[i];
@@ -113,7 +115,7 @@ std::vector<ClientLine> ClientLines(const RunReport& report) {
                                                  "; the write had been acknowledged for up to ",
                                                  SecondsText(c.stalest), " s")});
   }
-  if (c.mixed) AddMixedLines(*c.mixed, &lines);
+  if (c.mixed) AddMixedLines(*c.mixed, report.programs != nullptr, &lines);
   if (c.durability) {
     lines.push_back({"no_lost_write", JudgedText(c.durability->no_lost_write, "write")});
     lines.push_back({"strict linearizable", JudgedText(c.durability->linearizable, "case")});

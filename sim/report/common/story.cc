@@ -169,6 +169,7 @@ void AddTransitions(const RunReport& run, Transition kind, std::span<const NodeC
 void AddSteps(const RunReport& run, Story* story) {
   const std::span<const ClusterHistory::Step> steps = run.history.steps;
   for (const ClusterHistory::Step& step : steps.first(std::min(steps.size(), kMaxStorySteps))) {
+    if (step.nodes.empty() && step.sides.empty()) continue;  // it has hit no node
     const std::string label = StepLabel(run, step);
     StoryEntry entry = {step.at, label};
     const size_t count = step.nodes.size();
