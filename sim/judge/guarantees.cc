@@ -8,7 +8,9 @@
 
 #include "absl/strings/str_replace.h"
 #include "absl/strings/str_split.h"
+#include "core/base/integer_text.h"
 #include "core/base/strings.h"
+#include "core/config/server_config.h"
 #include "sim/scenario/expect/durable_promise.h"
 #include "sim/scenario/expect/run_length.h"
 #include "sim/scenario/types/node_options.h"
@@ -24,16 +26,32 @@ constexpr std::string_view kLimitingDirectives[] = {
     "sync-delay",        "maxmemory-clients", "maxclients",        "sync-eligible",
     "min-sync-replicas", "rename-command",    "proto-max-bulk-len"};
 
+// Configuration files often repeat the defaults, which limit nothing.
+bool IsHarmless(const std::string& name, const std::string& value) {
+  constexpr int64_t kValkeySyncDelaySeconds = 5;
+  if (name == "repl-diskless-sync-delay")
+    return ParseInteger(value).value_or(INT64_MAX) <= kValkeySyncDelaySeconds;
+  server::ServerConfig config;
+  std::string usual;
+  std::string given;
+  return server::DirectiveText(name, config, &usual) &&
+         server::SetDirective(name, value, &config).ok() &&
+         server::DirectiveText(name, config, &given) && given == usual;
+}
+
 // Returns the server's directives and the commands of the timeline, in lower case and without those
 // that set no limit.
 std::string SettingsText(const Scenario& scenario) {
   std::string text;
-  for (const auto& [name, value] : scenario.workload->server)
-    text.append(name).append(" ").append(value).append("\n");
+  const auto add = [&text](const std::map<std::string, std::string>& directives) {
+    for (const auto& [name, value] : directives) {
+      if (!IsHarmless(name, value)) text.append(name).append(" ").append(value).append("\n");
+    }
+  };
+  add(scenario.workload->server);
   for (const TimelineItem& item : scenario.timeline) {
     text.append(item.command).append("\n");
-    for (const auto& [name, value] : item.server)
-      text.append(name).append(" ").append(value).append("\n");
+    add(item.server);
   }
   return absl::StrReplaceAll(Lower(text), {{"min-sync-replicas 0\n", "\n"},
                                            {"sync-witnesses 5\n", "\n"},
