@@ -147,7 +147,10 @@ std::string CommandMix::Substitute(std::string_view argument, uint32_t tag) {
 
 Arguments CommandMix::DrawFrom(const Templates& templates, uint32_t tag) {
   Arguments arguments;
-  for (const std::string_view argument : SplitWords(templates[rng_.Below(templates.size())])) {
+  std::string_view command = templates[rng_.Below(templates.size())];
+  if (command.starts_with("HSETEX") && tags_with_kept_fields_.contains(tag))
+    command = "HSET $hash $f $v";
+  for (const std::string_view argument : SplitWords(command)) {
     arguments.push_back(Substitute(argument, tag));
   }
   return arguments;

@@ -4,6 +4,7 @@
 #define GOSSAMER_SIM_CLIENTS_COMMAND_MIX_H_
 
 #include <cstdint>
+#include <set>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -35,6 +36,8 @@ class CommandMix {
   CommandMix(const WorkloadSpec& spec, uint64_t seed);
 
   Pipeline Draw();
+  // No field of the hash with this tag gets an expiry time.
+  void KeepFields(uint32_t tag) { tags_with_kept_fields_.insert(tag); }
 
  private:
   using Templates = std::vector<std::string_view>;
@@ -54,6 +57,7 @@ class CommandMix {
   Templates queueable_;  // in a transaction
   Templates blocking_;
   uint64_t values_ = 0;
+  std::set<uint32_t> tags_with_kept_fields_;
 };
 
 }  // namespace gossamer::sim::traffic

@@ -45,6 +45,7 @@ class MixedClients {
   // Has some commands be called from a script. The history has them as if they were sent directly,
   // although a script does not block and converts replies.
   void UseScripts() { uses_scripts_ = true; }
+  void KeepFields(uint32_t tag) { mix_.KeepFields(tag); }
   // No further pipeline begins.
   void Stop() { stopped_ = true; }
 

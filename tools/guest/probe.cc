@@ -23,7 +23,8 @@ using Pipeline = std::vector<Command>;
 class LoneWorld final : public Environment, private sim::Servers {
  public:
   // With `clocks`, the machine's clocks stand still at that time.
-  LoneWorld(std::optional<Now> clocks, ProbeResult* result) : clocks_(clocks), result_(*result) {}
+  LoneWorld(std::optional<Now> clocks, bool has_disk, ProbeResult* result)
+      : clocks_(clocks), has_disk_(has_disk), result_(*result) {}
 
   sim::Scheduler& scheduler() override { return scheduler_; }
   sim::ByteStreams& streams() override { return streams_; }
@@ -81,7 +82,9 @@ class LoneWorld final : public Environment, private sim::Servers {
     return clocks_.value_or(Now{scheduler_.now(), {kSomeDateUs + scheduler_.now().us}});
   }
   bool disk_full(uint32_t /*node*/) const override { return false; }
-  Instant SyncedAt(uint32_t /*node*/) const override { return clocks_ ? kNever : scheduler_.now(); }
+  Instant SyncedAt(uint32_t /*node*/) const override {
+    return has_disk_ ? scheduler_.now() : kNever;
+  }
   uint32_t IndexOf(NodeKey /*key*/) const override { return sim::kNoServer; }
   uint32_t NodeAt(std::string_view /*address*/) const override { return sim::kNoServer; }
   uint32_t SourceOf(uint32_t /*node*/) const override { return sim::kNoServer; }
@@ -91,6 +94,7 @@ class LoneWorld final : public Environment, private sim::Servers {
   }
 
   const std::optional<Now> clocks_;
+  const bool has_disk_;
   ProbeResult& result_;
   sim::EventQueue queue_{1};
   sim::Scheduler scheduler_{&queue_, /*kind=*/1};
@@ -101,7 +105,7 @@ class LoneWorld final : public Environment, private sim::Servers {
 ProbeResult ProbeCopy(const Machine& machine, bool with_disk,
                       const std::function<void(LoneWorld*)>& send) {
   ProbeResult result;
-  LoneWorld world(machine.last_clocks(), &result);
+  LoneWorld world(machine.last_clocks(), with_disk, &result);
   Machine::Options options = machine.options();
   options.node = 0;
   Machine copy(options, &world);
@@ -139,7 +143,7 @@ ProbeResult ProbeNewServer(const Executable& executable,
                            const std::function<std::string(FileSystem*)>& install, uint16_t port,
                            const std::vector<std::vector<std::string_view>>& commands) {
   ProbeResult result;
-  LoneWorld world(std::nullopt, &result);
+  LoneWorld world(std::nullopt, /*has_disk=*/true, &result);
   Machine machine({}, &world);
   const std::string arguments[] = {install(&machine.disk())};
   if (const absl::Status started = machine.Start(executable, arguments); !started.ok())

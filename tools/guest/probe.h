@@ -25,7 +25,7 @@ struct ProbeResult {
   std::optional<int> wait_status = {};  // if it has exited
 };
 
-// Copying the files takes time in proportion to their size. An fsync never returns.
+// Copying the files takes time in proportion to their size.
 enum class ProbeFiles : uint8_t { kNone, kCopied };
 
 // REQUIRES: the machine runs, and the call does not come from one of its system calls.

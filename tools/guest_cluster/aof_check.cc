@@ -2,6 +2,8 @@
 
 #include <algorithm>
 #include <cstddef>
+#include <optional>
+#include <span>
 #include <string_view>
 
 #include "absl/strings/str_cat.h"
@@ -12,16 +14,90 @@
 namespace gossamer::guest {
 namespace {
 
-// Looks into each subdirectory of the working directory.
-std::vector<std::string> FilesEndingIn(std::string_view suffix, const FileSystem& disk) {
-  std::vector<std::string> paths;
+using Command = std::vector<std::string_view>;
+using Server = AofCheck::Server;
+
+// ---- Files ----
+
+// Looks into each subdirectory of the working directory, since appenddirname can be set.
+std::vector<InodePtr> FilesEndingIn(std::string_view suffix, const FileSystem& disk) {
+  std::vector<InodePtr> files;
   for (const std::string& entry : disk.List(FileSystem::kHome)) {
     const std::string directory = absl::StrCat(FileSystem::kHome, "/", entry);
     for (const std::string& name : disk.List(directory)) {
-      if (name.ends_with(suffix)) paths.push_back(absl::StrCat(directory, "/", name));
+      if (name.ends_with(suffix)) files.push_back(disk.Find(absl::StrCat(directory, "/", name)));
     }
   }
-  return paths;
+  return files;
+}
+
+bool AnyContains(const std::vector<InodePtr>& files, std::string_view bytes) {
+  return std::ranges::any_of(files, [bytes](const InodePtr& file) {
+    return file->bytes().find(bytes) != std::string::npos;
+  });
+}
+
+// ---- The server's state ----
+
+// Returns all texts and numbers of the reply.
+std::string TextOf(const resp::Reply& reply) {
+  std::string text = absl::StrCat(reply.text, ":", reply.integer, " ");
+  for (const resp::Reply& item : reply.items) text += TextOf(item);
+  return text;
+}
+
+// Returns the reply of a copy as text, or an empty string.
+std::string Ask(const Server& server, const Command& command) {
+  const ProbeResult probe = Probe(server.machine, server.port, {LoginCommand(), command});
+  return probe.replies.size() == 2 ? TextOf(probe.replies[1]) : "";
+}
+
+bool IsOn(const Server& server, std::string_view directive) {
+  return Ask(server, {"CONFIG", "GET", directive}).find("yes:") != std::string::npos;
+}
+
+// SOURCE: tools/manual/evidence/bugs.md.
+std::string KnownCauseOfDifference(const Server& server) {
+  const FileSystem& disk = server.machine.disk();
+  // A rewrite sets this field of the snapshot to 1.
+  constexpr std::string_view kSnapshotOfSync("aof-base\xc0\x00", 10);
+  if (AnyContains(FilesEndingIn(".base.rdb", disk), kSnapshotOfSync) &&
+      IsOn(server, "dual-channel-replication-enabled"))
+    return "dual_channel_skips_aof";
+  if (!FilesEndingIn(".base.aof", disk).empty() &&
+      Ask(server, {"CLUSTER", "GETSLOTMIGRATIONS"}).find("IMPORT:") != std::string::npos)
+    return "rewrite_skips_import";
+  const std::string resets =
+      sim::InfoField(Ask(server, {"INFO", "commandstats"}), "cmdstat_cluster|reset");
+  return resets.empty() ? "" : "reset_keeps_aof";
+}
+
+// ---- Reloading ----
+
+// Replaying commands does not restore the counters of a group exactly.
+std::string GroupsOf(const resp::Reply& reply) {
+  std::string text;
+  for (const resp::Reply& group : reply.items) {
+    for (size_t i = 0; i + 1 < group.items.size(); i += 2) {
+      const std::string& field = group.items[i].text;
+      if (field == "name" || field == "pending" || field == "last-delivered-id")
+        text += TextOf(group.items[i + 1]);
+    }
+  }
+  return text;
+}
+
+// Reading an expired key deletes it, so the digests come last.
+std::vector<Command> Reads(const std::vector<std::string>& keys) {
+  std::vector<Command> reads;
+  Command digest = {"DEBUG", "DIGEST-VALUE"};
+  for (const std::string& key : keys) {
+    reads.push_back({"PEXPIRETIME", key});
+    reads.push_back({"XINFO", "GROUPS", key});
+    digest.push_back(key);
+  }
+  reads.push_back(std::move(digest));
+  return reads;
 }
 
 struct Reload {
@@ -29,101 +105,114 @@ struct Reload {
 
   Result result = Result::kUnknown;
   std::string info = {};
-  std::vector<resp::Reply> before = {};  // the digests of the keys
-  std::vector<resp::Reply> after = {};
+  // What has changed in the first key that differs, and that key.
+  std::optional<std::pair<std::string, std::string>> difference = {};
 };
 
-Reload ReloadCopy(const Machine& machine, uint16_t port, const std::vector<std::string>& keys) {
-  using enum Reload::Result;
-  const std::vector<std::string_view> info = {"INFO", "persistence"};
-  std::vector<std::string_view> digest = {"DEBUG", "DIGEST-VALUE"};
-  digest.insert(digest.end(), keys.begin(), keys.end());
-  // The copy must not evict keys in between, nor wait for its stopped clock.
-  ProbeResult probe = Probe(machine, port,
-                            {LoginCommand(),
-                             {"CONFIG", "SET", "maxmemory", "0", "key-load-delay", "0"},
-                             info,
-                             digest,
-                             {"DEBUG", "LOADAOF"},
-                             digest},
-                            ProbeFiles::kCopied);
-  std::vector<resp::Reply>& replies = probe.replies;
-  // Older servers exit if they cannot load a file. A crash may be due to state that a start lacks.
-  if (probe.wait_status && !probe.failure) {
-    replies = Probe(machine, port, {LoginCommand(), info}).replies;
-    return replies.size() < 2 ? Reload() : Reload{kFailed, std::move(replies[1].text)};
+// `before` and `after` are the replies to Reads.
+Reload Compare(const std::vector<std::string>& keys, std::span<const resp::Reply> before,
+               std::span<const resp::Reply> after, std::string info) {
+  if (before.back().items.size() != keys.size() || after.back().items.size() != keys.size())
+    return {};
+  Reload reload{Reload::Result::kLoaded, std::move(info)};
+  for (size_t i = 0; i < keys.size() && !reload.difference; ++i) {
+    if (before.back().items[i].text != after.back().items[i].text) {
+      reload.difference = {"values", keys[i]};
+    } else if (before[2 * i].kind != after[2 * i].kind) {
+      continue;  // the slot is served only before or after
+    } else if (before[2 * i].integer != after[2 * i].integer) {
+      reload.difference = {"expiry times", keys[i]};
+    } else if (GroupsOf(before[2 * i + 1]) != GroupsOf(after[2 * i + 1])) {
+      reload.difference = {"consumer groups", keys[i]};
+    }
   }
-  if (replies.size() < 6) return {};
-  if (replies[4].text.starts_with("ERR Error trying to load"))
-    return {kFailed, std::move(replies[2].text)};
-  const bool loaded = replies[4].text == "OK" && replies[3].items.size() == keys.size() &&
-                      replies[5].items.size() == keys.size();
-  return {loaded ? kLoaded : kUnknown, std::move(replies[2].text), std::move(replies[3].items),
-          std::move(replies[5].items)};
+  return reload;
 }
 
-std::string_view WhyMayDiffer(const Reload& reload, const Machine& machine) {
+// A crash of the copy may be due to state that a new process lacks.
+bool NewServerCrashes(const Server& server) {
+  const auto install = [&server](FileSystem* disk) {
+    *disk = server.machine.disk().Clone();
+    return kConfigPath;
+  };
+  const ProbeResult probe = ProbeNewServer(server.executable, install, server.port, {{"PING"}});
+  return probe.failure && probe.failure->kind == Failure::Kind::kCrash;
+}
+
+Reload ReloadCopy(const Server& server, const std::vector<std::string>& keys) {
+  const Command info = {"INFO", "persistence", "replication"};
+  const std::vector<Command> reads = Reads(keys);
+  // The copy must not evict or expire keys in between, nor wait for its stopped clock.
+  std::vector<Command> commands = {LoginCommand(),
+                                   {"CONFIG", "SET", "maxmemory", "0", "key-load-delay", "0"},
+                                   {"DEBUG", "SET-ACTIVE-EXPIRE", "0"},
+                                   {"READONLY"},
+                                   info};
+  const size_t first_read = commands.size();
+  commands.insert(commands.end(), reads.begin(), reads.end());
+  commands.push_back({"DEBUG", "LOADAOF"});
+  commands.insert(commands.end(), reads.begin(), reads.end());
+  const ProbeResult probe = Probe(server.machine, server.port, commands, ProbeFiles::kCopied);
+  // Older servers exit if they cannot load a file.
+  if (probe.wait_status && (!probe.failure || NewServerCrashes(server)))
+    return {Reload::Result::kFailed, Ask(server, info)};
+  if (probe.replies.size() < commands.size()) return {};
+  const std::span<const resp::Reply> replies = probe.replies;
+  const std::string& loaded = replies[first_read + reads.size()].text;
+  // A copy without files still shows a write error that this one has overcome.
+  if (loaded.starts_with("ERR Error trying to load"))
+    return {Reload::Result::kFailed, Ask(server, info)};
+  if (loaded != "OK") return {};
+  return Compare(keys, replies.subspan(first_read, reads.size()), replies.last(reads.size()),
+                 replies[first_read - 1].text);
+}
+
+std::string_view WhyMayDiffer(const Reload& reload, const Server& server) {
   const auto is = [&reload](const char* name, const char* value) {
     return sim::InfoField(reload.info, name) == value;
   };
-  if (reload.result == Reload::Result::kUnknown) return "the server cannot reload its files now";
-  if (!is("aof_enabled", "1")) return "appendonly is off";
+  if (reload.result == Reload::Result::kUnknown || !is("loading", "0"))
+    return "the server cannot reload its files now";
+  if (!is("aof_enabled", "1")) {
+    if (!IsOn(server, "appendonly")) return "appendonly is off";
+    if (is("master_link_status", "down")) return "unfinished full sync";
+  }
   // INFO does not show whether it is the first rewrite, before which the files are incomplete.
-  if (!is("aof_rewrite_in_progress", "0") || !is("aof_rewrite_scheduled", "0") ||
-      !is("aof_last_bgrewrite_status", "ok"))
+  if (!is("aof_rewrite_in_progress", "0") || !is("aof_rewrite_scheduled", "0"))
     return "unfinished rewrite";
-  return machine.errors().last_file_error_at() > Instant{kLongAgo} ? "disk error" : "";
-}
-
-// SOURCE: tools/manual/evidence/bugs.md.
-std::string KnownBugOf(const Machine& machine, uint16_t port) {
-  // A rewrite sets this field of the snapshot to 1.
-  constexpr std::string_view kSnapshotOfSync(
-      "\x08"
-      "aof-base\xc0\x00",
-      11);
-  const bool reuses_snapshot =
-      std::ranges::any_of(FilesEndingIn(".base.rdb", machine.disk()), [&](const std::string& path) {
-        return machine.disk().Find(path)->bytes().find(kSnapshotOfSync) != std::string::npos;
-      });
-  if (!reuses_snapshot) return "";
-  const ProbeResult probe =
-      Probe(machine, port, {LoginCommand(), {"CONFIG", "GET", "dual-channel-replication-enabled"}});
-  const bool dual_channel = probe.replies.size() == 2 && probe.replies[1].items.size() == 2 &&
-                            probe.replies[1].items[1].text == "yes";
-  return dual_channel ? "dual_channel_skips_aof" : "";
+  const bool had_error = server.machine.errors().last_file_error_at() > Instant{kLongAgo};
+  return had_error || !is("aof_last_write_status", "ok") ? "disk error" : "";
 }
 
 }  // namespace
 
-std::vector<std::string> IncrementalAofs(const FileSystem& disk) {
-  return FilesEndingIn(".incr.aof", disk);
+bool AofHasHole(const FileSystem& disk) {
+  return AnyContains(FilesEndingIn(".incr.aof", disk), std::string_view("\0*", 2));
 }
 
-void AofCheck::Check(Instant at, const Machine& machine, uint16_t port) {
-  const uint32_t node = machine.options().node;
-  if (reported_.contains(node) || IncrementalAofs(machine.disk()).empty()) return;
-  const Reload reload = ReloadCopy(machine, port, keys_);
-  const std::string_view exemption = WhyMayDiffer(reload, machine);
+void AofCheck::Check(Instant at, const Server& server) {
+  const uint32_t node = server.machine.options().node;
+  const FileSystem& disk = server.machine.disk();
+  if (reported_.contains(node) || FilesEndingIn(".incr.aof", disk).empty()) return;
+  const Reload reload = ReloadCopy(server, keys_);
+  const std::string_view exemption = WhyMayDiffer(reload, server);
   verdict_.Count(exemption);
-  if (!exemption.empty()) return;
-  const auto report = [&](std::string text, std::string known_bug = {}) {
-    reported_.insert(node);
-    verdict_.Report(at, node, std::move(text), std::move(known_bug));
-  };
-  if (reload.result == Reload::Result::kFailed) {
-    return report(
-        absl::StrCat("a node cannot load its append-only files; DEBUG LOADAOF fails on "
-                     "a copy of node ",
-                     node));
+  if (!exemption.empty() || (reload.result == Reload::Result::kLoaded && !reload.difference))
+    return;
+  reported_.insert(node);
+  const char* const role = sim::InfoField(reload.info, "role") == "master" ? "primary" : "replica";
+  if (reload.difference) {
+    const auto& [what, key] = *reload.difference;
+    verdict_.Report(at, node,
+                    absl::StrCat("a ", role, " has other ", what, " than its append-only files; ",
+                                 "DEBUG LOADAOF changes ", key, " on a copy of node ", node),
+                    KnownCauseOfDifference(server));
+    return;
   }
-  for (size_t i = 0; i < keys_.size(); ++i) {
-    if (reload.before[i].text == reload.after[i].text) continue;
-    return report(absl::StrCat("a node's append-only files differ from its data; DEBUG LOADAOF "
-                               "changes ",
-                               keys_[i], " on a copy of node ", node),
-                  KnownBugOf(machine, port));
-  }
+  verdict_.Report(at, node,
+                  absl::StrCat("a ", role, " cannot load its append-only files; DEBUG LOADAOF ",
+                               "fails on a copy of node ", node),
+                  AofHasHole(disk) ? "aof_hole_after_short_write" : "");
 }
 
 }  // namespace gossamer::guest

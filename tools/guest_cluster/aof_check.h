@@ -1,5 +1,5 @@
 // An AofCheck judges `restored_data` for a binary: a copy of the server reloads a copy of its
-// append-only files, and must then have the same values as before.
+// append-only files, and must then have the same values, expiry times and consumer groups.
 //
 // The run is not changed. Thread safety: none.
 #ifndef GOSSAMER_TOOLS_GUEST_CLUSTER_AOF_CHECK_H_
@@ -17,15 +17,21 @@
 
 namespace gossamer::guest {
 
-// Returns the paths of the files that a server appends to, whatever its appenddirname is.
-std::vector<std::string> IncrementalAofs(const FileSystem& disk);
+// Says whether there are null bytes between two commands of a workload.
+bool AofHasHole(const FileSystem& disk);
 
 class AofCheck {
  public:
+  struct Server {
+    const Machine& machine;
+    const Executable& executable;
+    uint16_t port = 0;
+  };
+
   explicit AofCheck(std::vector<std::string> keys) : keys_(std::move(keys)) {}
 
   // Does nothing without append-only files. REQUIRES: the machine can be probed.
-  void Check(Instant at, const Machine& machine, uint16_t port);
+  void Check(Instant at, const Server& server);
   const sim::HistoryVerdict& verdict() const { return verdict_; }
 
  private:

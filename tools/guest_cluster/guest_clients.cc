@@ -88,6 +88,16 @@ void GuestClients::StartMixedClients() {
   mixed_.emplace(spec_, world_.run.seed, &streams_, std::bind_front(&GuestClients::RecentMap, this),
                  &history_.commands, std::move(listener));
   mixed_->UseScripts();
+  for (uint32_t tag = 0; tag < spec_.mixed->tags; ++tag) {
+    if (!FieldsExpire(tag)) mixed_->KeepFields(tag);
+  }
+}
+
+// Each node hides expired fields by its own clock, so only half of the hashes get any.
+bool GuestClients::FieldsExpire(uint32_t tag) const {
+  const std::vector<std::string>& families = spec_.mixed->commands;
+  return (families.empty() || std::ranges::count(families, "expiry") > 0) &&
+         (tag + world_.run.seed) % 2 == 0;
 }
 
 std::vector<std::string> GuestClients::ComparedKeys() const {
@@ -96,12 +106,9 @@ std::vector<std::string> GuestClients::ComparedKeys() const {
   for (uint32_t key = 0; key < std::min<int64_t>(spec_.keys, sim::kComparedKeys); ++key)
     keys.push_back(sim::KeyText(key));
   if (!spec_.mixed) return keys;
-  // Each node hides expired fields by its own clock.
-  const bool fields_expire =
-      spec_.mixed->commands.empty() || std::ranges::count(spec_.mixed->commands, "expiry") > 0;
   for (uint32_t key = 0; key < spec_.mixed->tags * kKeysPerTag; ++key) {
     const bool is_hash = key % kKeysPerTag == static_cast<uint32_t>(sim::traffic::KeyKind::kHash);
-    if (!is_hash || !fields_expire) keys.push_back(sim::traffic::KeyName(key));
+    if (!is_hash || !FieldsExpire(key / kKeysPerTag)) keys.push_back(sim::traffic::KeyName(key));
   }
   return keys;
 }

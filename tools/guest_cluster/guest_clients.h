@@ -39,6 +39,7 @@ class GuestClients {
   // Returns the last map that the node has sent, and asks for a new one.
   std::shared_ptr<const sim::ClientMap> RecentMap(uint32_t node);
   void StartMixedClients();
+  bool FieldsExpire(uint32_t tag) const;
   sim::ClientResult Stop();
 
   const sim::GuestWorld& world_;

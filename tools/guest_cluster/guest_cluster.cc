@@ -33,12 +33,7 @@ bool IsNodesConf(const std::string& path) { return path.find("nodes.conf") != st
 
 // Returns what may explain why a server cannot load its append-only files.
 std::string FileDamageOf(Machine* machine) {
-  for (const std::string& path : IncrementalAofs(machine->disk())) {
-    const InodePtr file = machine->disk().Find(path);
-    // No command of a workload has a null byte right before the next one.
-    if (file->bytes().find(std::string_view("\0*", 2)) != std::string::npos)
-      return sim::kAofHasHole;
-  }
+  if (AofHasHole(machine->disk())) return sim::kAofHasHole;
   return machine->has_lost_power() ? sim::kAfterPowerLoss : "";
 }
 
@@ -208,7 +203,7 @@ void GuestCluster::FuzzCommands(uint32_t node) {
 void GuestCluster::CheckAof(uint32_t node) {
   const Node& n = nodes_[node];
   if (world_.hosts->live(node) && n.watch->CanProbe())
-    aof_check_->Check(now(), n.machine, (*world_.nodes)[node].port);
+    aof_check_->Check(now(), {n.machine, n.binary->executable, (*world_.nodes)[node].port});
 }
 
 void GuestCluster::CheckAofRepeatedly(uint32_t node, Duration interval) {

@@ -31,6 +31,15 @@ bool HasOlderData(const Hosts& hosts, const judge::RunLog& log, uint32_t node) {
   return false;
 }
 
+// What an operator has changed without propagating it is in no file either.
+void ExemptUnreplicatedChanges(const judge::RunLog& log, HistoryVerdict* verdict) {
+  const size_t exempt = std::erase_if(verdict->violations, [&log](const auto& one) {
+    return log.Disturbed(one.node, one.node, one.at, one.at, {judge::Fault::Kind::kDiverging});
+  });
+  verdict->judged -= exempt;
+  for (size_t i = 0; i < exempt; ++i) verdict->Count("unreplicated changes by an operator");
+}
+
 }  // namespace
 
 void CountStaleReads(const WriteHistory& history, const Clients& clients, ClientResult* result) {
@@ -63,7 +72,9 @@ std::vector<uint32_t> DataExamination::Judge(const judge::Readings& readings, Wr
 
 ClientResult DataExamination::Stop() {
   end_ = side_.streams->scheduler().now();
-  ClientResult preliminary = measured_ = side_.stop(hazards_);
+  measured_ = side_.stop(hazards_);
+  ExemptUnreplicatedChanges(logger_.log(), &measured_.outside.restored_data);
+  ClientResult preliminary = measured_;
   WriteHistory history = side_.history->writes;
   Judge(side_.peek(/*with_files=*/false), &history, &preliminary);
   return preliminary;

@@ -367,7 +367,8 @@ void RunLogger::OnCommandSent(Instant at, const Incident& incident) {
   const std::vector<std::string> arguments = ArgumentsOf(incident);
   if (IsCommand(arguments, "config resetstat")) SampleAll(at);
   for (const NodeIndex node : incident.victims) {
-    if (IsAnyCommand(arguments, kDivergingCommands))
+    if (IsAnyCommand(arguments, kDivergingCommands) ||
+        Lower(incident.item->command).find(".set_repl") != std::string::npos)
       AddNodeFault(LoggedFault::kDiverging, node.value, at, kNever);
     if (side_.lists) nodes_[node.value].unanswered = &incident;
     if (IsCommand(arguments, "debug sleep") && arguments.size() > 2) {

@@ -70,6 +70,8 @@ ssize_t FaultyWrite(int fd, const char* bytes, size_t size) {
   }
   if (UseOf(fd) == Use::kAppendOnlyFile) {
     if (Has("aof-ignores-deletes")) Replace("\nDEL\r", "\nTTL\r", &text);
+    if (Has("aof-ignores-expiry-times")) Replace("\nPEXPIREAT\r", "\nSISMEMBER\r", &text);
+    if (Has("aof-renames-groups")) Replace("\ng\r", "\nh\r", &text);
     if (Has("aof-unreadable")) Replace("\nRPUSH\r", "\nQPUSH\r", &text);
   }
   if (Has("wait-always-succeeds") && text == ":0\r\n") text = ":1\r\n";
@@ -82,6 +84,7 @@ ssize_t FaultyRead(int fd, char* bytes, size_t size) {
   std::string text(bytes, static_cast<size_t>(got));
   if (UseOf(fd) == Use::kLinkToPrimary) {
     if (Has("replica-ignores-writes")) Replace("\nRPUSH\r", "\nTOUCH\r", &text);
+    if (Has("replica-ignores-hdel")) Replace("\nHDEL\r", "\nHGET\r", &text);
     if (Has("replica-ignores-expiry")) Replace("\nDEL\r", "\nTTL\r", &text);
   }
   if (Has("setting-aborts") && text.find("rdbcompression\r\n$2\r\nno") != std::string::npos)

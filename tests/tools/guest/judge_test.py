@@ -100,6 +100,23 @@ class Judge(Case):
         self.check("aof-ignores-deletes", "restored_data", "DEBUG LOADAOF changes {", replicas=0, persistence="aof-everysec",
                    mixed={"tags": 3, "rate": 20, "commands": ["expiry", "scripts"]})
 
+    def test_expiry_times_and_consumer_groups_are_compared_with_the_files(self):
+        for fault, family, text in (("aof-ignores-expiry-times", "expiry", "than its"), ("aof-renames-groups", "streams", "other consumer groups")):
+            self.check(fault, "restored_data", text, replicas=0, persistence="aof-always", mixed={"tags": 3, "rate": 20, "commands": [family]})
+
+    def test_hashes_are_compared_beside_expiring_fields(self):
+        self.check("replica-ignores-hdel", "replica_data", "values in {", mixed={"tags": 4, "rate": 100, "commands": ["hashes", "expiry"]})
+
+    def test_default_values_are_no_limits(self):
+        self.check("replica-never-syncs", "replica_progress", "has no link",
+                   server={"repl-diskless-sync-delay": 5, "repl-timeout": 60, "client-output-buffer-limit": "normal 0 0 0"})
+
+    def test_what_an_operator_does_not_propagate_may_be_missing_in_the_files(self):
+        self.scenario({"at": "3s", "action": "command", "target": {"node": 0}, "command": "DEBUG POPULATE 200"}, duration="5s",
+                      cluster={"shards": 1, "replicas_per_shard": 0}, workload={**CLIENTS, "keys": 200, "persistence": "aof-always"},
+                      expect=[{"invariant": "restored_data"}])
+        self.assertIn("exempt from restored_data: 1 (unreplicated", self.sim("run", "s.json", "--binary", REDIS, code=3).stdout)
+
     def test_a_planned_failover_finishes(self):
         self.check("failover-ignored", "operation_progress", "a planned failover does not finish", FAILOVER)
 
