@@ -37,6 +37,17 @@ bool AnyContains(const std::vector<InodePtr>& files, std::string_view bytes) {
   });
 }
 
+bool HasUnfinishedTransaction(const InodePtr& file) {
+  constexpr std::string_view kMulti = "*1\r\n$5\r\nMULTI\r\n";
+  const std::string& bytes = file->bytes();
+  for (size_t at = bytes.find(kMulti); at != std::string::npos;) {
+    const size_t exec = bytes.find("*1\r\n$4\r\nEXEC\r\n", at);
+    at = bytes.find(kMulti, at + 1);
+    if (exec == std::string::npos || at < exec) return true;
+  }
+  return false;
+}
+
 // ---- The server's state ----
 
 // Returns all texts and numbers of the reply.
@@ -54,22 +65,6 @@ std::string Ask(const Server& server, const Command& command) {
 
 bool IsOn(const Server& server, std::string_view directive) {
   return Ask(server, {"CONFIG", "GET", directive}).find("yes:") != std::string::npos;
-}
-
-// SOURCE: tools/manual/evidence/bugs.md.
-std::string KnownCauseOfDifference(const Server& server) {
-  const FileSystem& disk = server.machine.disk();
-  // A rewrite sets this field of the snapshot to 1.
-  constexpr std::string_view kSnapshotOfSync("aof-base\xc0\x00", 10);
-  if (AnyContains(FilesEndingIn(".base.rdb", disk), kSnapshotOfSync) &&
-      IsOn(server, "dual-channel-replication-enabled"))
-    return "dual_channel_skips_aof";
-  if (!FilesEndingIn(".base.aof", disk).empty() &&
-      Ask(server, {"CLUSTER", "GETSLOTMIGRATIONS"}).find("IMPORT:") != std::string::npos)
-    return "rewrite_skips_import";
-  const std::string resets =
-      sim::InfoField(Ask(server, {"INFO", "commandstats"}), "cmdstat_cluster|reset");
-  return resets.empty() ? "" : "reset_keeps_aof";
 }
 
 // ---- Reloading ----
@@ -135,7 +130,8 @@ bool NewServerCrashes(const Server& server) {
     *disk = server.machine.disk().Clone();
     return kConfigPath;
   };
-  const ProbeResult probe = ProbeNewServer(server.executable, install, server.port, {{"PING"}});
+  const ProbeResult probe =
+      ProbeNewServer(server.binary.executable, install, server.port, {{"PING"}});
   return probe.failure && probe.failure->kind == Failure::Kind::kCrash;
 }
 
@@ -184,6 +180,35 @@ std::string_view WhyMayDiffer(const Reload& reload, const Server& server) {
   return had_error || !is("aof_last_write_status", "ok") ? "disk error" : "";
 }
 
+// ---- Known bugs ----
+
+// Valkey has since 9.1.2.
+bool RemovesTornTransactions(const real::Program& program) {
+  if (program.kind != real::ProgramKind::kValkey) return program.ours();
+  return std::pair(program.major, program.minor) >= std::pair(9, 1) && program.version != "9.1.0" &&
+         program.version != "9.1.1";
+}
+
+// SOURCE: tools/manual/evidence/bugs.md.
+std::string KnownCause(const Reload& reload, const Server& server) {
+  const FileSystem& disk = server.machine.disk();
+  if (!RemovesTornTransactions(server.binary.program) && server.machine.has_lost_power() &&
+      std::ranges::any_of(FilesEndingIn(".incr.aof", disk), HasUnfinishedTransaction))
+    return "torn_transaction";
+  if (!reload.difference) return AofHasHole(disk) ? "aof_hole_after_short_write" : "";
+  // A rewrite sets this field of the snapshot to 1.
+  constexpr std::string_view kSnapshotOfSync("aof-base\xc0\x00", 10);
+  if (AnyContains(FilesEndingIn(".base.rdb", disk), kSnapshotOfSync) &&
+      IsOn(server, "dual-channel-replication-enabled"))
+    return "dual_channel_skips_aof";
+  if (!FilesEndingIn(".base.aof", disk).empty() &&
+      Ask(server, {"CLUSTER", "GETSLOTMIGRATIONS"}).find("IMPORT:") != std::string::npos)
+    return "rewrite_skips_import";
+  const std::string resets =
+      sim::InfoField(Ask(server, {"INFO", "commandstats"}), "cmdstat_cluster|reset");
+  return resets.empty() ? "" : "reset_keeps_aof";
+}
+
 }  // namespace
 
 bool AofHasHole(const FileSystem& disk) {
@@ -201,18 +226,13 @@ void AofCheck::Check(Instant at, const Server& server) {
     return;
   reported_.insert(node);
   const char* const role = sim::InfoField(reload.info, "role") == "master" ? "primary" : "replica";
-  if (reload.difference) {
-    const auto& [what, key] = *reload.difference;
-    verdict_.Report(at, node,
-                    absl::StrCat("a ", role, " has other ", what, " than its append-only files; ",
-                                 "DEBUG LOADAOF changes ", key, " on a copy of node ", node),
-                    KnownCauseOfDifference(server));
-    return;
-  }
-  verdict_.Report(at, node,
-                  absl::StrCat("a ", role, " cannot load its append-only files; DEBUG LOADAOF ",
-                               "fails on a copy of node ", node),
-                  AofHasHole(disk) ? "aof_hole_after_short_write" : "");
+  const std::string text = reload.difference
+                               ? absl::StrCat("has other ", reload.difference->first,
+                                              " than its append-only files; DEBUG LOADAOF changes ",
+                                              reload.difference->second)
+                               : "cannot load its append-only files; DEBUG LOADAOF fails";
+  verdict_.Report(at, node, absl::StrCat("a ", role, " ", text, " on a copy of node ", node),
+                  KnownCause(reload, server));
 }
 
 }  // namespace gossamer::guest

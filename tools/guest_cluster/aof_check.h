@@ -14,6 +14,7 @@
 #include "core/base/time.h"
 #include "sim/clients/client_result.h"
 #include "tools/guest/machine.h"
+#include "tools/guest_cluster/binary.h"
 
 namespace gossamer::guest {
 
@@ -24,7 +25,7 @@ class AofCheck {
  public:
   struct Server {
     const Machine& machine;
-    const Executable& executable;
+    const Binary& binary;
     uint16_t port = 0;
   };
 

@@ -203,7 +203,7 @@ void GuestCluster::FuzzCommands(uint32_t node) {
 void GuestCluster::CheckAof(uint32_t node) {
   const Node& n = nodes_[node];
   if (world_.hosts->live(node) && n.watch->CanProbe())
-    aof_check_->Check(now(), {n.machine, n.binary->executable, (*world_.nodes)[node].port});
+    aof_check_->Check(now(), {n.machine, *n.binary, (*world_.nodes)[node].port});
 }
 
 void GuestCluster::CheckAofRepeatedly(uint32_t node, Duration interval) {

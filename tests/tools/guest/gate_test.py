@@ -106,6 +106,10 @@ class Gate(Case):
         output = self.sim(*command, servers.find_peer(binary_test.SIM, "redis", "8.8"), code=1).stdout
         self.assertIn("known bug wait_in_script", " ".join(output.split()))
 
+    def test_a_torn_transaction_is_named_in_a_version_without_the_fix(self):
+        output = self.sim("run", REGRESSIONS / "torn_transaction.yaml", "--binary", REDIS, code=1).stdout
+        self.assertIn("known bug torn_transaction", " ".join(output.split()))
+
 
 class Configuration(Case):
     def with_file(self, binary, text, code=0):
