@@ -20,8 +20,8 @@ cluster:
 workload: {clients: 2, rate: 30, keys: 30, persistence: aof-everysec, server: {aof-use-rdb-preamble: no}}
 duration: 10s
 timeline:
-  - {at: 1s, for: 6s, fault: delay, between: [{node: 0}, {node: 1}], latency: 200ms}
-  - {at: 2s, action: migrate-slots, mode: atomic, target: {node: 0}, to: {node: 1}, slots: 0-5000}
-  - {at: 3800ms, action: command, target: {node: 1}, command: BGREWRITEAOF}
+  - {at: 2s, for: 6s, fault: delay, between: [{node: 0}, {node: 1}], latency: 200ms}
+  - {at: 3s, action: migrate-slots, mode: atomic, target: {node: 0}, to: {node: 1}, slots: 0-5000}
+  - {at: 4800ms, action: command, target: {node: 1}, command: BGREWRITEAOF}
 expect:
   - {invariant: all}

@@ -51,8 +51,9 @@ void CopyTracker::BeginShard(uint32_t node, const Copy& copy) {
   // A primary that has handed over must not acknowledge anything that its successor lacks.
   for (const LogEntry& entry : log_.changes()) {
     const bool is_latest = entry.at == nodes_[entry.node].changed_at;
-    if (is_latest && entry.status.primary == node && IsPlanned(entry, copy.since))
-      Require(entry.node, copy.since, "a planned failover");
+    if (!is_latest || entry.status.primary != node || !IsPlanned(entry, copy.since)) continue;
+    Require(entry.node, copy.since, "a planned failover");
+    RecognizeEndedPause(entry);
   }
   copies_[node] = copy;
   for (uint32_t other = 0; other < nodes_.size(); ++other) InheritFromPrimary(other);
@@ -316,10 +317,20 @@ int64_t CopyTracker::LastOffsetOf(uint32_t node) const {
   return -1;
 }
 
+void CopyTracker::RecognizeEndedPause(const LogEntry& promotion) {
+  // The primary's timeout has begun before the reply to the command, which is what the log has.
+  const Instant in_time =
+      write_.acknowledged_at + guarantees_.step * 2 - guarantees_.failover_timeout;
+  if (promotion.status.primary == write_.node && !nodes_[write_.node].is_gossamer &&
+      log_.Count({LogEntry::Kind::kFailoverCommand}, promotion.node, in_time, promotion.at) == 0)
+    known_bug_ = "pause_ends_before_handover";
+}
+
 void CopyTracker::OnPromotion(const LogEntry& entry) {
   Copy& copy = copies_[entry.node];
   if (IsPlanned(entry, entry.at)) {
     const Copy& predecessor = copies_[entry.status.primary];
+    RecognizeEndedPause(entry);
     if (copy.duty != Duty::kMustHave && !entry.status.is_gossamer &&
         LastOffsetOf(entry.status.primary) == 0)
       known_bug_ = "failover_at_offset_zero";

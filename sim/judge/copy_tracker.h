@@ -75,6 +75,8 @@ class CopyTracker {
   Instant DataCheckEnd(const LogEntry& start) const;
   // Says whether it is a planned failover that nothing has disturbed until then.
   bool IsPlanned(const LogEntry& promotion, Instant until) const;
+  // Sets known_bug_ if the write was acknowledged at the timeout of that planned failover.
+  void RecognizeEndedPause(const LogEntry& promotion);
   // Returns the replication offset in its last sample before the current entry: 0 if it has started
   // since, and -1 without any.
   int64_t LastOffsetOf(uint32_t node) const;

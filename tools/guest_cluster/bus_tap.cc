@@ -26,7 +26,8 @@ void BusTap::OnWritten(std::string_view bytes) {
   const Instant now = world_.run.queue->now();
   ByteSpan frame;
   for (ByteSpan rest = BytesOf(bytes); NextFrame(&written_, &rest, &frame);) {
-    const bool behind_other = std::exchange(written_at_, now) == now;
+    const Instant previous = std::exchange(written_at_, now);
+    const bool behind_other = previous == now || previous == kNever;
     if (IsHeartbeat(frame)) listener_.OnHeartbeatSent(frame);
     if (const MessageRef message = DecodeIfNeeded(frame))
       listener_.OnSent(peer_, *message, behind_other);

@@ -17,7 +17,8 @@ class BusTap final : public StreamTap {
   // Only votes, requests for votes and FAILs are decoded.
   class Listener {
    public:
-    // `behind_other`: an earlier message was written to the link in the same instant.
+    // `behind_other`: an earlier message was written to the link in the same instant, or this is
+    // the first one, which may have waited for the connection.
     virtual void OnSent(uint32_t peer, const Message& message, bool behind_other) = 0;
     virtual void OnHeartbeatSent(ByteSpan frame) = 0;
     // `message` is null for the other types.
