@@ -28,10 +28,11 @@ std::string MinReplicasToWrite(const WorkloadSpec& workload) {
 }
 
 // SOURCE: tools/manual/server/cluster.md, on emptying a node that has no replicas.
-void Flush(NodeIndex node, const Scenario& scenario, HostAccess* cluster,
+void Flush(NodeIndex node, const WorkloadSpec* workload, HostAccess* cluster,
            std::vector<std::string>* refusals) {
   Operators* const operators = cluster->operators();
-  const std::string limit = operators != nullptr ? MinReplicasToWrite(*scenario.workload) : "0";
+  const std::string limit =
+      operators != nullptr && workload != nullptr ? MinReplicasToWrite(*workload) : "0";
   if (limit == "0") return cluster->SendCommand(node, {"FLUSHALL"}, refusals);
   const auto note = [=](uint32_t /*node*/, const std::string& why) {
     NoteRefusal(node, why, refusals);
@@ -50,8 +51,8 @@ void Flush(NodeIndex node, const Scenario& scenario, HostAccess* cluster,
 
 }  // namespace
 
-Scaling::Scaling(const Scenario& scenario, const std::vector<NodeIndex>& others,
-                 HostAccess* cluster, Incident* incident)
+Scaling::Scaling(const std::vector<NodeIndex>& others, HostAccess* cluster, Incident* incident,
+                 const WorkloadSpec* workload)
     : cluster_(cluster), incident_(incident), progress_(incident->progress.emplace()) {
   const TimelineItem& item = *incident->item;
   for (const NodeIndex node : incident->victims) {
@@ -62,7 +63,7 @@ Scaling::Scaling(const Scenario& scenario, const std::vector<NodeIndex>& others,
         continue;
       }
       // Only an empty node can join.
-      if (item.pod.copy_of) Flush(node, scenario, cluster, &incident->refusals);
+      if (item.pod.copy_of) Flush(node, workload, cluster, &incident->refusals);
       joining_.emplace_back(node, Joining(node, /*as_replica=*/!primary, cluster->now()));
     }
     if (item.Is(ActionKind::kRemoveNode)) leaving_.push_back(node);

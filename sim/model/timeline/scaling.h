@@ -25,8 +25,8 @@ class Scaling {
  public:
   // Begins the incident's action on its victims, and keeps its progress. `others` are the nodes
   // that `to` names. The pointers outlive the run.
-  Scaling(const Scenario& scenario, const std::vector<NodeIndex>& others, HostAccess* cluster,
-          Incident* incident);
+  Scaling(const std::vector<NodeIndex>& others, HostAccess* cluster, Incident* incident,
+          const WorkloadSpec* workload = nullptr);
 
   // Does what is due. Returns when to come back, or nothing at the end.
   std::optional<Duration> Continue();

@@ -248,8 +248,9 @@ void Timeline::ApplyAction(const TimelineItem& item, Rng* rng, Incident* inciden
     advance = std::bind_front(&Polling::Continue,
                               std::make_shared<Polling>(plan.others, &access_, incident));
   } else if (IsScaling(item) || (migrates && scenario_.data) || moves_keys) {
-    advance = std::bind_front(
-        &Scaling::Continue, std::make_shared<Scaling>(scenario_, plan.others, &access_, incident));
+    const WorkloadSpec* const workload = scenario_.workload ? &*scenario_.workload : nullptr;
+    advance = std::bind_front(&Scaling::Continue,
+                              std::make_shared<Scaling>(plan.others, &access_, incident, workload));
   } else if (item.Is(ActionKind::kEditConfig)) {
     // Nodes that are added later get the same file.
     for (const NodeIndex node : AbsentMatches(item.target, view())) plan.nodes.push_back(node);
