@@ -2,7 +2,7 @@
 
 #include <cstdint>
 
-#include "sim/scenario/types/default_user.h"
+#include "sim/scenario/types/directive_values.h"
 
 namespace gossamer::sim {
 namespace {

@@ -10,9 +10,9 @@
 #include "absl/strings/str_split.h"
 #include "core/base/integer_text.h"
 #include "core/base/strings.h"
-#include "core/config/server_config.h"
 #include "sim/scenario/expect/durable_promise.h"
 #include "sim/scenario/expect/run_length.h"
+#include "sim/scenario/types/directive_values.h"
 #include "sim/scenario/types/node_options.h"
 
 namespace gossamer::sim::judge {
@@ -31,12 +31,7 @@ bool IsHarmless(const std::string& name, const std::string& value) {
   constexpr int64_t kValkeySyncDelaySeconds = 5;
   if (name == "repl-diskless-sync-delay")
     return ParseInteger(value).value_or(INT64_MAX) <= kValkeySyncDelaySeconds;
-  server::ServerConfig config;
-  std::string usual;
-  std::string given;
-  return server::DirectiveText(name, config, &usual) &&
-         server::SetDirective(name, value, &config).ok() &&
-         server::DirectiveText(name, config, &given) && given == usual;
+  return IsDefaultValue(name, value);
 }
 
 // Returns the server's directives and the commands of the timeline, in lower case and without those

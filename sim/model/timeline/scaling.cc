@@ -27,7 +27,7 @@ std::string MinReplicasToWrite(const WorkloadSpec& workload) {
                                             : std::to_string(workload.min_replicas_to_write);
 }
 
-// SOURCE: tools/manual/server/cluster.md, on emptying a node that has no replicas.
+// SOURCE: tools/manual/server/cluster.md.
 void Flush(NodeIndex node, const WorkloadSpec* workload, HostAccess* cluster,
            std::vector<std::string>* refusals) {
   Operators* const operators = cluster->operators();

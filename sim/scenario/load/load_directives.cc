@@ -8,6 +8,7 @@
 #include "core/config/directives.h"
 #include "core/config/server_config.h"
 #include "sim/scenario/types/default_user.h"
+#include "sim/scenario/types/directive_values.h"
 
 namespace gossamer::sim {
 namespace {

@@ -8,9 +8,7 @@
 #include <string_view>
 #include <vector>
 
-#include "absl/status/status.h"
 #include "core/base/strings.h"
-#include "core/config/server_config.h"
 
 namespace gossamer::sim {
 
@@ -39,15 +37,6 @@ inline std::vector<std::string> DefaultUserPasswords(
   const auto password = directives.find("requirepass");
   if (password == directives.end() || password->second.empty()) return {};
   return {password->second};
-}
-
-// Like server::SetDirective, but a scenario writes the arguments of `user` as one value.
-inline absl::Status SetScenarioDirective(const std::string& name, const std::string& value,
-                                         server::ServerConfig* config) {
-  if (name != "user") return server::SetDirective(name, value, config);
-  std::vector<std::string> line = {name};
-  for (const std::string_view argument : SplitWords(value)) line.emplace_back(argument);
-  return server::ApplyDirective(line, config);
 }
 
 }  // namespace gossamer::sim

@@ -101,8 +101,10 @@ class Judge(Case):
                    mixed={"tags": 3, "rate": 20, "commands": ["expiry", "scripts"]})
 
     def test_expiry_times_and_consumer_groups_are_compared_with_the_files(self):
-        for fault, family, text in (("aof-ignores-expiry-times", "expiry", "than its"), ("aof-renames-groups", "streams", "other consumer groups")):
-            self.check(fault, "restored_data", text, replicas=0, persistence="aof-always", mixed={"tags": 3, "rate": 20, "commands": [family]})
+        for fault, family, text in (("aof-ignores-expiry-times", "expiry", "than its"),
+                                    ("aof-renames-groups", "streams", "other consumer groups")):
+            self.check(fault, "restored_data", text, replicas=0, persistence="aof-always",
+                       mixed={"tags": 3, "rate": 20, "commands": [family]})
 
     def test_hashes_are_compared_beside_expiring_fields(self):
         self.check("replica-ignores-hdel", "replica_data", "values in {", mixed={"tags": 4, "rate": 100, "commands": ["hashes", "expiry"]})
