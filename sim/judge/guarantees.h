@@ -48,7 +48,7 @@ struct Guarantees {
   // A real program gets in sync eventually, in spite of a slow disk, latency or small socket
   // buffers.
   bool replicates = false;
-  // It at least connects to its primary, even if a limit then ends each sync.
+  // A real replica at least connects to its primary, even if a limit then ends each sync.
   bool connects = false;
   Duration node_timeout;      // the longest
   Duration failover_timeout;  // the longest

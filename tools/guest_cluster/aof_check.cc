@@ -182,7 +182,7 @@ std::string_view WhyMayDiffer(const Reload& reload, const Server& server) {
 
 // ---- Known bugs ----
 
-// Valkey has since 9.1.2.
+// Valkey removes the beginning of a torn transaction from the file since 9.1.2; Redis does not.
 bool RemovesTornTransactions(const real::Program& program) {
   if (program.kind != real::ProgramKind::kValkey) return program.ours();
   return std::pair(program.major, program.minor) >= std::pair(9, 1) && program.version != "9.1.0" &&
@@ -196,7 +196,7 @@ std::string KnownCause(const Reload& reload, const Server& server) {
       std::ranges::any_of(FilesEndingIn(".incr.aof", disk), HasUnfinishedTransaction))
     return "torn_transaction";
   if (!reload.difference) return AofHasHole(disk) ? "aof_hole_after_short_write" : "";
-  // A rewrite sets this field of the snapshot to 1.
+  // The field aof-base is 0 in the snapshot of a full sync, and 1 in that of a rewrite.
   constexpr std::string_view kSnapshotOfSync("aof-base\xc0\x00", 10);
   if (AnyContains(FilesEndingIn(".base.rdb", disk), kSnapshotOfSync) &&
       IsOn(server, "dual-channel-replication-enabled"))

@@ -27,6 +27,7 @@ std::string MinReplicasToWrite(const WorkloadSpec& workload) {
                                             : std::to_string(workload.min_replicas_to_write);
 }
 
+// A node without replicas refuses FLUSHALL under min-replicas-to-write, so that is lifted first.
 // SOURCE: tools/manual/server/cluster.md.
 void Flush(NodeIndex node, const WorkloadSpec* workload, HostAccess* cluster,
            std::vector<std::string>* refusals) {

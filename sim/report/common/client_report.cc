@@ -67,7 +67,7 @@ void AddMixedLines(const MixedResult& mixed, bool of_binaries, std::vector<Clien
   lines->push_back({"mixed commands", absl::StrCat(CountText(mixed.commands), ", ",
                                                    CountText(mixed.refused), " of them refused, ",
                                                    CountText(mixed.unanswered), " unanswered")});
-  // These checks look inside simulated nodes.
+  // The checks below look inside simulated nodes, so their counts would all be 0 for a binary.
   if (of_binaries) return;
   std::string cases;
   for (size_t i = 0; i < kHistoryRules; ++i) {

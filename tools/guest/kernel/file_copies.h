@@ -1,6 +1,6 @@
 // FileCopies makes the open files for a copy of a process. Files that connect its threads, and
-// listening sockets, are copied, and those on the disk if that is. All others are replaced by files
-// that never have input and discard their output. Thread safety: none.
+// listening sockets, are copied. So are regular files, if the disk is copied too. All others are
+// replaced by files that never have input and discard their output. Thread safety: none.
 #ifndef GOSSAMER_TOOLS_GUEST_KERNEL_FILE_COPIES_H_
 #define GOSSAMER_TOOLS_GUEST_KERNEL_FILE_COPIES_H_
 
