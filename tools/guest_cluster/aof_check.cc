@@ -2,7 +2,6 @@
 
 #include <algorithm>
 #include <cstddef>
-#include <optional>
 #include <span>
 #include <string_view>
 
@@ -95,13 +94,17 @@ std::vector<Command> Reads(const std::vector<std::string>& keys) {
   return reads;
 }
 
+struct Difference {
+  std::string what;
+  std::string key;
+};
+
 struct Reload {
   enum class Result : uint8_t { kUnknown, kLoaded, kFailed };
 
   Result result = Result::kUnknown;
   std::string info = {};
-  // What has changed in the first key that differs, and that key.
-  std::optional<std::pair<std::string, std::string>> difference = {};
+  std::vector<Difference> differences = {};
 };
 
 // `before` and `after` are the replies to Reads.
@@ -110,15 +113,15 @@ Reload Compare(const std::vector<std::string>& keys, std::span<const resp::Reply
   if (before.back().items.size() != keys.size() || after.back().items.size() != keys.size())
     return {};
   Reload reload{Reload::Result::kLoaded, std::move(info)};
-  for (size_t i = 0; i < keys.size() && !reload.difference; ++i) {
+  for (size_t i = 0; i < keys.size(); ++i) {
     if (before.back().items[i].text != after.back().items[i].text) {
-      reload.difference = {"values", keys[i]};
+      reload.differences.push_back({"values", keys[i]});
     } else if (before[2 * i].kind != after[2 * i].kind) {
       continue;  // the slot is served only before or after
     } else if (before[2 * i].integer != after[2 * i].integer) {
-      reload.difference = {"expiry times", keys[i]};
+      reload.differences.push_back({"expiry times", keys[i]});
     } else if (GroupsOf(before[2 * i + 1]) != GroupsOf(after[2 * i + 1])) {
-      reload.difference = {"consumer groups", keys[i]};
+      reload.differences.push_back({"consumer groups", keys[i]});
     }
   }
   return reload;
@@ -136,7 +139,7 @@ bool NewServerCrashes(const Server& server) {
 }
 
 Reload ReloadCopy(const Server& server, const std::vector<std::string>& keys) {
-  const Command info = {"INFO", "persistence", "replication"};
+  const Command info = {"INFO", "persistence", "replication", "commandstats"};
   const std::vector<Command> reads = Reads(keys);
   // The copy must not evict or expire keys in between, nor wait for its stopped clock.
   std::vector<Command> commands = {LoginCommand(),
@@ -189,24 +192,41 @@ bool RemovesTornTransactions(const real::Program& program) {
          program.version != "9.1.1";
 }
 
-// SOURCE: tools/manual/evidence/bugs.md.
-std::string KnownCause(const Reload& reload, const Server& server) {
+// SOURCE: tools/manual/evidence/bugs.md, for the next two functions.
+
+// Returns the bug that has made all later commands in the files unreadable, if any.
+std::string_view KnownCorruption(const Reload& reload, const Server& server) {
   const FileSystem& disk = server.machine.disk();
   if (!RemovesTornTransactions(server.binary.program) && server.machine.has_lost_power() &&
       std::ranges::any_of(FilesEndingIn(".incr.aof", disk), HasUnfinishedTransaction))
     return "torn_transaction";
-  if (!reload.difference) return AofHasHole(disk) ? "aof_hole_after_short_write" : "";
+  const bool failed = reload.result == Reload::Result::kFailed;
+  return failed && AofHasHole(disk) ? "aof_hole_after_short_write" : "";
+}
+
+// Returns the events at which a known bug leaves changes out of the files, without their slots.
+AofCheck::Omission KnownOmission(const Reload& reload, const Server& server) {
+  const FileSystem& disk = server.machine.disk();
+  AofCheck::Omission omission;
+  const auto add = [&omission](std::string_view bug, const std::vector<InodePtr>& bases,
+                               const std::string& state) {
+    omission.bug = bug;
+    for (const InodePtr& base : bases) absl::StrAppend(&omission.events, base->number(), " ");
+    omission.events += state;
+  };
+  const std::string resets = sim::InfoField(reload.info, "cmdstat_cluster|reset");
+  if (!resets.empty()) add("reset_keeps_aof", {}, resets);
+  if (const auto bases = FilesEndingIn(".base.aof", disk); !bases.empty()) {
+    const std::string migrations = Ask(server, {"CLUSTER", "GETSLOTMIGRATIONS"});
+    if (migrations.find("IMPORT:") != std::string::npos)
+      add("rewrite_skips_import", bases, migrations);
+  }
   // The field aof-base is 0 in the snapshot of a full sync, and 1 in that of a rewrite.
   constexpr std::string_view kSnapshotOfSync("aof-base\xc0\x00", 10);
-  if (AnyContains(FilesEndingIn(".base.rdb", disk), kSnapshotOfSync) &&
-      IsOn(server, "dual-channel-replication-enabled"))
-    return "dual_channel_skips_aof";
-  if (!FilesEndingIn(".base.aof", disk).empty() &&
-      Ask(server, {"CLUSTER", "GETSLOTMIGRATIONS"}).find("IMPORT:") != std::string::npos)
-    return "rewrite_skips_import";
-  const std::string resets =
-      sim::InfoField(Ask(server, {"INFO", "commandstats"}), "cmdstat_cluster|reset");
-  return resets.empty() ? "" : "reset_keeps_aof";
+  if (const auto bases = FilesEndingIn(".base.rdb", disk);
+      AnyContains(bases, kSnapshotOfSync) && IsOn(server, "dual-channel-replication-enabled"))
+    add("dual_channel_skips_aof", bases, "");
+  return omission;
 }
 
 }  // namespace
@@ -218,21 +238,34 @@ bool AofHasHole(const FileSystem& disk) {
 void AofCheck::Check(Instant at, const Server& server) {
   const uint32_t node = server.machine.options().node;
   const FileSystem& disk = server.machine.disk();
-  if (reported_.contains(node) || FilesEndingIn(".incr.aof", disk).empty()) return;
+  if (failed_.contains(node) || FilesEndingIn(".incr.aof", disk).empty()) return;
   const Reload reload = ReloadCopy(server, keys_);
   const std::string_view exemption = WhyMayDiffer(reload, server);
   verdict_.Count(exemption);
-  if (!exemption.empty() || (reload.result == Reload::Result::kLoaded && !reload.difference))
-    return;
-  reported_.insert(node);
+  if (!exemption.empty()) return;
+
   const char* const role = sim::InfoField(reload.info, "role") == "master" ? "primary" : "replica";
-  const std::string text = reload.difference
-                               ? absl::StrCat("has other ", reload.difference->first,
-                                              " than its append-only files; DEBUG LOADAOF changes ",
-                                              reload.difference->second)
-                               : "cannot load its append-only files; DEBUG LOADAOF fails";
-  verdict_.Report(at, node, absl::StrCat("a ", role, " ", text, " on a copy of node ", node),
-                  KnownCause(reload, server));
+  const auto report = [&](const std::string& text, std::string_view known_bug) {
+    if (known_bug.empty() && !failed_.insert(node).second) return;
+    verdict_.Report(at, node, absl::StrCat("a ", role, " ", text, " on a copy of node ", node),
+                    std::string(known_bug));
+  };
+  const std::string_view corruption = KnownCorruption(reload, server);
+  if (reload.result == Reload::Result::kFailed)
+    return report("cannot load its append-only files; DEBUG LOADAOF fails", corruption);
+
+  Omission& omission = omissions_[node];
+  if (Omission latest = KnownOmission(reload, server); latest.events != omission.events) {
+    omission = std::move(latest);
+    for (const Difference& difference : reload.differences)
+      omission.slots.insert(KeySlot(difference.key));
+  }
+  for (const auto& [what, key] : reload.differences) {
+    const bool omitted = corruption.empty() && omission.slots.contains(KeySlot(key));
+    report(absl::StrCat("has other ", what, " than its append-only files; DEBUG LOADAOF changes ",
+                        key),
+           omitted ? omission.bug : corruption);
+  }
 }
 
 }  // namespace gossamer::guest

@@ -6,12 +6,15 @@
 #define GOSSAMER_TOOLS_GUEST_CLUSTER_AOF_CHECK_H_
 
 #include <cstdint>
+#include <map>
 #include <set>
 #include <string>
+#include <string_view>
 #include <utility>
 #include <vector>
 
 #include "core/base/time.h"
+#include "core/slots/key_slot.h"
 #include "sim/clients/client_result.h"
 #include "tools/guest/machine.h"
 #include "tools/guest_cluster/binary.h"
@@ -29,6 +32,14 @@ class AofCheck {
     uint16_t port = 0;
   };
 
+  // A known bug that leaves changes out of the files explains only the slots that differ at the
+  // next comparison. Commands can spread a difference within its slot.
+  struct Omission {
+    std::string_view bug;
+    std::string events;  // changes whenever the bug may have occurred again
+    std::set<Slot> slots;
+  };
+
   explicit AofCheck(std::vector<std::string> keys) : keys_(std::move(keys)) {}
 
   // Does nothing without append-only files. REQUIRES: the machine can be probed.
@@ -38,7 +49,8 @@ class AofCheck {
  private:
   const std::vector<std::string> keys_;
   sim::HistoryVerdict verdict_;
-  std::set<uint32_t> reported_;  // nodes
+  std::map<uint32_t, Omission> omissions_;  // by node
+  std::set<uint32_t> failed_;               // nodes with a violation that no known bug explains
 };
 
 }  // namespace gossamer::guest

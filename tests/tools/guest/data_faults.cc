@@ -70,7 +70,7 @@ ssize_t FaultyWrite(int fd, const char* bytes, size_t size) {
   }
   if (UseOf(fd) == Use::kAppendOnlyFile) {
     if (Has("aof-ignores-deletes")) Replace("\nDEL\r", "\nTTL\r", &text);
-    if (Has("aof-ignores-expiry-times")) Replace("\nPEXPIREAT\r", "\nSISMEMBER\r", &text);
+    if (Has("aof-postpones-expiry")) Replace("$13\r\n1", "$13\r\n2", &text);
     if (Has("aof-renames-groups")) Replace("\ng\r", "\nh\r", &text);
     if (Has("aof-unreadable")) Replace("\nRPUSH\r", "\nQPUSH\r", &text);
   }

@@ -16,16 +16,19 @@ LIBRARY = ""
 
 
 class Judge(Case):
+    def faulty(self, fault):
+        script = self.work / "server"
+        script.write_text(f'#!/bin/sh\nFAULT={fault} exec /lib64/ld-linux-x86-64.so.2 --preload "{LIBRARY}" {REDIS} "$@"\n')
+        script.chmod(0o755)
+        return script
+
     def check(self, fault, invariant, text, *timeline, replicas=1, **workload):
         self.scenario(*timeline, cluster={"shards": 1, "replicas_per_shard": replicas}, duration="7s",
                       workload={**CLIENTS, **workload}, expect=[{"invariant": "all"}])
         sound = self.report(REDIS)
         self.assertGreater(judged(sound, invariant), 0)
         self.assertEqual(sound["clients"]["lost"], 0)
-        script = self.work / "server"
-        script.write_text(f'#!/bin/sh\nFAULT={fault} exec /lib64/ld-linux-x86-64.so.2 --preload "{LIBRARY}" {REDIS} "$@"\n')
-        script.chmod(0o755)
-        report = self.report(script, code=1)
+        report = self.report(self.faulty(fault), code=1)
         self.assertIn(text, " ".join(one["text"] for one in report["violations"] if one["invariant"] == invariant))
         return report
 
@@ -101,10 +104,23 @@ class Judge(Case):
                    mixed={"tags": 3, "rate": 20, "commands": ["expiry", "scripts"]})
 
     def test_expiry_times_and_consumer_groups_are_compared_with_the_files(self):
-        for fault, family, text in (("aof-ignores-expiry-times", "expiry", "than its"),
+        for fault, family, text in (("aof-postpones-expiry", "expiry", "other expiry times"),
                                     ("aof-renames-groups", "streams", "other consumer groups")):
             self.check(fault, "restored_data", text, replicas=0, persistence="aof-always",
                        mixed={"tags": 3, "rate": 20, "commands": [family]})
+
+    def test_a_known_bug_hides_no_later_difference_in_the_files_of_its_node(self):
+        # The reset leaves old keys in the files of node 3. Later it gets other slots, and deletes their keys when it returns them.
+        moves = [{"at": at, "action": "migrate-slots", "target": {"node": source}, "to": {"node": target}, "slots": "6657-6658"}
+                 for at, source, target in (("9s", 1, 3), ("12s", 3, 1))]
+        self.scenario({"at": "1s", "action": "command", "target": {"node": 3}, "command": "BGREWRITEAOF"},  # a file that the fault knows
+                      {"at": "2s", "action": "reset", "target": {"node": 3}},
+                      {"at": "4s", "action": "meet", "target": {"node": 3}, "to": {"node": 1}}, *moves, duration="16s",
+                      cluster={"config": {"cluster-node-timeout": "1s", "cluster-allow-replica-migration": "no"}},
+                      workload={**CLIENTS, "persistence": "aof-always"}, expect=[{"invariant": "restored_data"}])
+        for binary, expected in ((REDIS, [True]), (self.faulty("aof-ignores-deletes"), [True, False])):
+            violations = [one for one in self.report(binary, code=1)["violations"] if "on a copy of node 3" in one["text"]]
+            self.assertEqual(["reset_keeps_aof" in str(one) for one in violations], expected, violations)
 
     def test_hashes_are_compared_beside_expiring_fields(self):
         self.check("replica-ignores-hdel", "replica_data", "values in {", mixed={"tags": 4, "rate": 100, "commands": ["hashes", "expiry"]})
