@@ -20,10 +20,13 @@ gossamer_layer(sim_audit
     events.h
     harm.cc
     harm.h
+    health/copies.cc
     health/diagnosis.cc
     health/diagnosis.h
     health/members.cc
     health/problem.h
+    health/promotion.cc
+    health/promotion.h
     health/replicas.cc
     health/reported_state.cc
     health/resources.cc
@@ -37,20 +40,34 @@ gossamer_layer(sim_audit
     loss_harm.h
     node_timeout.cc
     node_timeout.h
-    observe/cli_command.cc
-    observe/cli_command.h
+    observe/copies.cc
+    observe/copies.h
     observe/managed_service.cc
     observe/managed_service.h
+    observe/node_files.cc
+    observe/node_files.h
     observe/observed_cluster.cc
     observe/observed_cluster.h
     observe/read_traits.cc
     observe/read_traits.h
     placement.cc
     placement.h
+    plan_remedies.cc
+    plan_remedies.h
     rearrange.cc
     rearrange.h
     rehearsal.cc
     rehearsal.h
+    remedy/checks.cc
+    remedy/checks.h
+    remedy/cli_command.cc
+    remedy/cli_command.h
+    remedy/preconditions.cc
+    remedy/preconditions.h
+    remedy/procedures.cc
+    remedy/procedures.h
+    remedy/remedy.cc
+    remedy/remedy.h
     settings_advice.cc
     settings_advice.h
     trials.cc

@@ -224,6 +224,10 @@ class Assessor {
     const Finding& event = *runs.event;
     Harm harm =
         runs.outage ? trials_.harm(*runs.outage) : PredictedHarm(cluster_, PredictionOf(event));
+    // Simulated nodes can repair before the fault what the real ones have not.
+    if (event.event == Event::kLoss && harm.slots_unserved == 0 &&
+        !PredictionOf(event).lost_shards.empty())
+      harm = PredictedHarm(cluster_, PredictionOf(event));
     // Its clients, if any, are only there because synchronous replication needs a workload.
     if (std::exchange(harm.clients, std::nullopt)) harm.data_loss = DataLoss::kNone;
     harm.final_nodes = {};

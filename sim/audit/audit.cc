@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "sim/audit/assessment.h"
+#include "sim/audit/plan_remedies.h"
 #include "sim/audit/settings_advice.h"
 
 namespace gossamer::sim::audit {
@@ -76,9 +77,11 @@ class Auditor {
   }
 
   void Adopt(const Setting& setting) {
-    if (std::ranges::count(audit_.settings, setting.kind, &Setting::kind) > 0) return;
-    audit_.settings.push_back(setting);
-    after_.Apply(setting);
+    const bool safe = EvaluatePreconditions(facts_.observed, RemedyOf(setting)).violated.empty();
+    std::vector<Setting>& list = safe ? audit_.settings : audit_.withheld_settings;
+    if (std::ranges::count(list, setting.kind, &Setting::kind) > 0) return;
+    list.push_back(setting);
+    if (safe) after_.Apply(setting);
   }
 
   void Advise(const Setting& setting) {
@@ -130,8 +133,11 @@ class Auditor {
   }
 
   absl::Status PlanSteps() {
-    if (MayAdvise()) audit_.steps = Rearrange(Relevant(audit_.today));
-    if (MaySupplyReplicas()) audit_.steps = SupplyReplicas(Relevant(audit_.today));
+    if (!MayAdvise() && !MaySupplyReplicas()) return absl::OkStatus();
+    SafeSteps plan = PlanSafely(facts_.observed, Relevant(audit_.today),
+                                MayAdvise() ? Rearrange : SupplyReplicas);
+    audit_.steps = std::move(plan.steps);
+    avoids_nodes_ = plan.avoids_nodes;
     if (audit_.steps.empty()) return absl::OkStatus();
     for (const Setting& setting : PrerequisitesOf(today_, audit_.steps)) Adopt(setting);
     const absl::StatusOr<Rehearsal> rehearsal =
@@ -197,8 +203,9 @@ class Auditor {
       Finding& finding = audit_.findings[i];
       finding.after = result.harm;
       finding.risk_after = result.risk;
-      const bool fixed = finding.risk_after == Risk::kNone && finding.risk != Risk::kNone;
-      finding.change = fixed ? Change::kFixed : ChangeOf(finding.today, result.harm);
+      finding.change = ChangeOf(finding.today, result.harm);
+      if (finding.risk_after == Risk::kNone && finding.risk != Risk::kNone)
+        finding.change = result.harm.lasting() ? Change::kBetter : Change::kFixed;
       if (result.clients_omitted && finding.today.clients)
         ++audit_.omitted.findings_without_clients;
     }
@@ -218,14 +225,16 @@ class Auditor {
     Placement best = Relevant(audit_.after);
     const bool pinned = facts_.Has(Impact::kPinsNodes) || audit_.rehearsal == Rehearsal::kFailed;
     const bool mixed = std::ranges::count(facts_.problems, "versions_differ", &Problem::kind) > 0;
-    if (service() == nullptr && (pinned || mixed)) {
+    if (service() == nullptr && (pinned || mixed || avoids_nodes_)) {
       for (PlacedNode& node : best.nodes) {
         node.traits.version = {};
         if (!pinned) continue;
         node.traits.may_change_role = node.traits.can_log_in = node.traits.permits_sync = true;
         node.traits.link = LinkState::kUp;
       }
-      for (const Step& step : Rearrange(best)) Apply(step, &best);
+      const std::vector<Step> postponed = Rearrange(best);
+      if (MayAdvise()) audit_.step_obstacles = FirstViolations(facts_.observed, best, postponed);
+      for (const Step& step : postponed) Apply(step, &best);
     }
     if (MayAdvise() && facts_.sync_directives.empty()) {
       const std::vector<Step> blocked = StepsBlockedByMinimum(best);
@@ -248,6 +257,7 @@ class Auditor {
   Budget budget_;
   Budget client_budget_;
   EventPlan plan_;
+  bool avoids_nodes_ = false;
 };
 
 }  // namespace
@@ -278,7 +288,11 @@ Risk Audit::risk_after() const {
   Risk worst = Risk::kNone;
   for (const Finding& finding : findings) worst = std::max(worst, finding.risk_after);
   for (const Problem& problem : facts.problems) {
-    if (problem.commands.empty() && !AdviceEnds(problem)) worst = std::max(worst, problem.risk);
+    // Saving a copy leaves the decision to the operator.
+    const bool repaired = !problem.runbook.commands.empty() &&
+                          problem.runbook.open.conditions.empty() &&
+                          problem.remedy.kind != Remedy::Kind::kSaveCopy;
+    if (!repaired && !AdviceEnds(problem)) worst = std::max(worst, problem.risk);
   }
   return worst;
 }

@@ -8,6 +8,7 @@
 
 #include <cstdint>
 #include <optional>
+#include <string>
 #include <vector>
 
 #include "absl/status/statusor.h"
@@ -34,6 +35,9 @@ struct Audit {
   std::vector<Step> steps;  // none if their rehearsal failed
   Rehearsal rehearsal = Rehearsal::kNotRun;
   std::vector<Setting> settings;
+  // What would help too, but has a violated precondition.
+  std::vector<Setting> withheld_settings;
+  std::vector<std::string> step_obstacles;  // sentences
   const ClientOption* client_option = nullptr;
   std::vector<Shortfall> shortfalls;  // that remain after the steps
   bool minimum_blocks_steps = false;  // more steps would help, but each would stop writes

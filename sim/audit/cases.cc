@@ -34,8 +34,9 @@ class Grouper {
   std::vector<CaseGroup> groups_;
 };
 
-bool HasLiveNode(const Placement& placement, const Domain& domain) {
-  return std::ranges::any_of(domain.nodes, [&](size_t node) { return placement.nodes[node].up; });
+bool CanBeLost(const Placement& placement, const Domain& domain) {
+  return domain.known &&
+         std::ranges::any_of(domain.nodes, [&](size_t node) { return placement.nodes[node].up; });
 }
 
 // Returns the domains after `first` that are paired with it.
@@ -77,13 +78,13 @@ std::vector<CaseGroup> GroupLosses(const Placement& today, const Placement& afte
     grouper.Add({level, {lost}, nodes, Predict(today, nodes), Predict(after, nodes)});
   };
   for (size_t first = 0; first < domains.size(); ++first) {
-    if (!HasLiveNode(today, domains[first])) continue;
+    if (!CanBeLost(today, domains[first])) continue;
     if (depth == 1) {
       add({first});
       continue;
     }
     for (const size_t second : PartnersOf(today, level, first)) {
-      if (HasLiveNode(today, domains[second])) add({first, second});
+      if (CanBeLost(today, domains[second])) add({first, second});
     }
   }
   return grouper.TakeSorted();

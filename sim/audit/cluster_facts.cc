@@ -5,7 +5,10 @@
 #include <utility>
 
 #include "absl/strings/str_cat.h"
+#include "absl/strings/str_join.h"
 #include "core/base/strings.h"
+#include "sim/audit/common/enumeration.h"
+#include "sim/audit/observe/copies.h"
 #include "sim/audit/observe/read_traits.h"
 #include "sim/scenario/layout/layout.h"
 #include "sim/scenario/layout/zones.h"
@@ -91,6 +94,25 @@ std::optional<UnitError> LoadCluster(ClusterFacts* facts) {
   return std::nullopt;
 }
 
+void FindMachines(ClusterFacts* facts) {
+  std::vector<ObservedNode>& nodes = facts->observed.nodes;
+  // Given hosts can join several addresses, but do not split one.
+  std::map<std::string, std::string> host_of_address;
+  const Scenario& scenario = facts->scenario;
+  const std::vector<LayoutNode> running =
+      scenario.layout ? RunningNodes(*scenario.layout) : std::vector<LayoutNode>();
+  for (const HostSpec& host : scenario.hosts) {
+    for (const int64_t index : host.nodes)
+      host_of_address.emplace(nodes[running[static_cast<size_t>(index)].line].host, host.name);
+  }
+  for (ObservedNode& node : nodes) {
+    if (node.pod || node.host.empty()) continue;
+    const bool loopback = node.host.starts_with("127.") || node.host == "::1";
+    node.machine =
+        loopback ? "localhost" : host_of_address.emplace(node.host, node.host).first->second;
+  }
+}
+
 void PinNodes(ClusterFacts* facts) {
   std::vector<ObservedNode>& nodes = facts->observed.nodes;
   for (const Problem& problem : facts->problems) {
@@ -129,8 +151,30 @@ void ListUnknownState(ClusterFacts* facts) {
   if (cluster.sources.saved) {
     note("the views", [](const ObservedNode& n) { return n.report.view == nullptr; });
   }
+  if (cluster.from_nodes_conf && cluster.sources.saved)
+    facts->unknown.emplace_back("whether the nodes run, which a nodes.conf does not show");
+  note("the host", [&](const ObservedNode& n) { return cluster.HasUnknownHost(n); });
   const std::vector<std::string>& unread = cluster.sources.unread;
   facts->unknown.insert(facts->unknown.end(), unread.begin(), unread.end());
+}
+
+void ListUncomparedContents(ClusterFacts* facts) {
+  const ObservedCluster& cluster = facts->observed;
+  std::vector<std::string> parts;
+  const auto note = [&](const char* what, auto lacks) {
+    if (!cluster.UpWhere(lacks).empty()) parts.emplace_back(what);
+  };
+  note("users", [](const auto& n) { return !IsKnown(Aspect::kUsers, n); });
+  note("modules", [](const auto& n) { return !IsKnown(Aspect::kModules, n); });
+  note("functions", [](const auto& n) { return !IsKnown(Aspect::kFunctions, n); });
+  note("some settings",
+       [](const auto& n) { return !n.report.config.empty() && !IsKnown(Aspect::kSettings, n); });
+  note("keys outside owned slots",
+       [](const auto& n) { return n.slots > 0 && !ForeignKeyCount(n); });
+  if (parts.empty()) return;
+  const std::string missing = absl::StrJoin(cluster.sources.missing_permissions, " ");
+  facts->unknown.push_back(Enumeration(parts, parts.size()) +
+                           (missing.empty() ? "" : " (the user lacks " + missing + ")"));
 }
 
 void ListAssumedTraits(ClusterFacts* facts) {
@@ -173,12 +217,14 @@ Parsed<ClusterFacts> GatherFacts(ClusterSources sources, GivenFacts given) {
   const Parsed<ObservedCluster> observed = Observe(std::move(sources), std::move(given));
   if (!observed.ok()) return observed.error();
   facts.observed = observed.value();
-  facts.problems = Diagnose(facts.observed);
   if (!facts.observed.sources.nodes.empty()) {
     if (std::optional<UnitError> error = LoadCluster(&facts)) return *std::move(error);
   }
+  FindMachines(&facts);
+  facts.problems = Diagnose(facts.observed);
   PinNodes(&facts);
   ListUnknownState(&facts);
+  if (facts.observed.service == nullptr) ListUncomparedContents(&facts);
   if (facts.observed.service == nullptr && !facts.observed.partial && !facts.Has(Impact::kOutage))
     ListAssumedTraits(&facts);
   return facts;

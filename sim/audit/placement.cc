@@ -56,6 +56,17 @@ void AddDomains(const Scenario& cluster, Placement* placement) {
   }
 }
 
+// A scenario has identifiers in place of IPv6 addresses and missing ones.
+void NameHostsByAddress(const ObservedCluster& cluster, Placement* placement) {
+  if (!cluster.sources.hosts.empty() || cluster.sources.kubernetes) return;
+  for (Domain& host : placement->hosts) {
+    const ObservedNode& node = cluster.nodes[placement->nodes[host.nodes.front()].line];
+    host.known = !cluster.HasUnknownHost(node);
+    if (!host.known) host.name = "unknown";
+    if (node.host.find(':') != std::string::npos) host.name = node.host;
+  }
+}
+
 void AddCommittees(const ObservedCluster& cluster, Placement* placement) {
   std::map<std::string_view, size_t> running;
   for (size_t i = 0; i < placement->nodes.size(); ++i) {
@@ -258,6 +269,7 @@ Placement PlacementOf(const ClusterFacts& facts) {
   }
   for (const NodesConfNode& line : layout.nodes) placement.voters += line.slots.empty() ? 0 : 1;
   AddDomains(cluster, &placement);
+  NameHostsByAddress(facts.observed, &placement);
   AddCommittees(facts.observed, &placement);
   placement.needs_majority =
       facts.sync_directives.empty() || placement.voters >= 3 || placement.nodes.size() < 3;

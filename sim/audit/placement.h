@@ -26,6 +26,7 @@ inline constexpr Level kLevels[] = {Level::kNode, Level::kHost, Level::kZone};
 struct Domain {
   std::string name;  // ip:port for a single node
   std::vector<size_t> nodes;
+  bool known = true;  // false for the stand-in of a node whose host the input does not show
 };
 
 struct PlacedNode {

@@ -68,12 +68,21 @@ absl::StatusOr<Rehearsal> RehearseSteps(std::span<const Step> steps, Variant* cl
   return Rehearsal::kFinished;
 }
 
+bool PromotesReplicas(const Problem& problem) {
+  const Remedy::Kind kind = problem.remedy.kind;
+  // The simulated layout has no replicas of a forgotten primary.
+  return (kind == Remedy::Kind::kForcedFailover || kind == Remedy::Kind::kTakeover) &&
+         problem.remedy.targets.front().primary && !problem.runbook.withheld();
+}
+
 absl::StatusOr<std::optional<uint32_t>> RehearsePromotions(const ClusterFacts& facts,
                                                            const Variant& today, Budget* budget,
                                                            Trials* trials) {
   std::set<size_t> lines;
-  for (const Problem& problem : facts.problems)
-    lines.insert(problem.promoted.begin(), problem.promoted.end());
+  for (const Problem& problem : facts.problems) {
+    if (!PromotesReplicas(problem)) continue;
+    for (const Remedy::Target& target : problem.remedy.targets) lines.insert(target.node);
+  }
   std::vector<size_t> replicas;
   for (size_t node = 0; node < today.placement().nodes.size(); ++node) {
     if (lines.contains(today.placement().nodes[node].line)) replicas.push_back(node);

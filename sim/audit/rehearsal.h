@@ -28,6 +28,9 @@ absl::StatusOr<std::optional<uint32_t>> RehearsePromotions(const ClusterFacts& f
                                                            const Variant& today, Budget* budget,
                                                            Trials* trials);
 
+// True if RehearsePromotions() covers the remedy of the problem.
+bool PromotesReplicas(const Problem& problem);
+
 }  // namespace gossamer::sim::audit
 
 #endif  // GOSSAMER_SIM_AUDIT_REHEARSAL_H_

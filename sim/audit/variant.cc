@@ -31,6 +31,14 @@ WorkloadSpec::Persistence Simulated(Persistence persistence) {
   return kKinds[static_cast<size_t>(persistence)];
 }
 
+bool HasShardWithoutReplica(const Placement& placement) {
+  return std::ranges::any_of(placement.shards, [&](const PlacedShard& shard) {
+    return shard.slots > 0 && std::ranges::none_of(shard.nodes, [&](size_t node) {
+             return placement.nodes[node].up && !placement.nodes[node].primary;
+           });
+  });
+}
+
 }  // namespace
 
 std::string Setting::directive() const {
@@ -55,6 +63,9 @@ Variant::Variant(const ClusterFacts& facts)
   cluster_.about.clear();
   cluster_.expect.clear();
   cluster_.replication.write_bytes_per_s = kNominalBytesPerS;
+  // No replica has migrated to such a shard in the real cluster, so none may in the simulation.
+  if (HasShardWithoutReplica(placement_))
+    SetOption("cluster-migration-barrier", absl::StrCat(placement_.nodes.size()));
 }
 
 void Variant::Apply(std::span<const Step> steps) {
@@ -80,10 +91,14 @@ void Variant::Apply(const Setting& setting) {
       node.traits.sync_limits.soft_limit_bytes = 0;
     }
   } else {
-    cluster_.config[setting.directive()] = setting.text();
-    for (NodeOverride& over : cluster_.overrides) over.config.erase(setting.directive());
-    DropEmptyOverrides(&cluster_);
+    SetOption(setting.directive(), setting.text());
   }
+}
+
+void Variant::SetOption(const std::string& name, const std::string& value) {
+  cluster_.config[name] = value;
+  for (NodeOverride& over : cluster_.overrides) over.config.erase(name);
+  DropEmptyOverrides(&cluster_);
 }
 
 ClusterOptions Variant::OptionsOfNode(size_t node) const {

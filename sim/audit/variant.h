@@ -94,6 +94,7 @@ class Variant {
   Duration SettleTime() const;
 
  private:
+  void SetOption(const std::string& name, const std::string& value);
   Target TargetOf(std::span<const size_t> nodes) const;
   TimelineItem Fault(FaultKind kind, std::span<const size_t> nodes) const;
   TimelineItem Command(ActionKind action, size_t node, Duration at) const;

@@ -84,6 +84,7 @@ gossamer_layer(sim_scenario
     generate/cluster_settings.cc
     generate/json_schema.cc
     generate/new_scenario.cc
+    generate/node_contents.cc
     generate/node_report.cc
     generate/node_values.cc
     generate/node_values.h
@@ -131,6 +132,7 @@ gossamer_layer(sim_scenario
     generate/cluster_settings.h
     generate/json_schema.h
     generate/new_scenario.h
+    generate/node_contents.h
     generate/node_report.h
     generate/reference.h
     generate/scenario_text.h

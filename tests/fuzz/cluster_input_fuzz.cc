@@ -4,6 +4,7 @@
 #include <algorithm>
 #include <cstddef>
 #include <cstdint>
+#include <memory>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -12,6 +13,7 @@
 #include "core/resp/reply_parser.h"
 #include "sim/audit/audit.h"
 #include "sim/scenario/generate/cluster_description.h"
+#include "sim/scenario/generate/node_contents.h"
 #include "sim/scenario/layout/cluster_address.h"
 #include "sim/scenario/layout/layout.h"
 #include "sim/scenario/load/loader.h"
@@ -95,6 +97,11 @@ void CheckReplies(std::string_view text) {
   sources.shard_zones = ReadShardZones(replies[2]);
   report.permits_replication = ReadDryRunReply(replies[1]);
   report.migrates_slots = HasUnfinishedMigration(replies[2]);
+  const auto number = [](std::string_view secret) { return secret.size(); };
+  if (const auto config = ReadAllConfig(replies[1], number))
+    report.all_config = std::make_shared<const ServerFields>(*config);
+  report.users = ReadUsers(replies[1], number);
+  report.functions = ReadFunctions(replies[2]);
   report.write_bytes_per_s =
       WriteRateBetween({{"master_repl_offset", "0"}}, report.info, Seconds(1));
   CheckDescription(sources);

@@ -56,6 +56,8 @@ gossamer_program(gossamer-sim
     cli/command_files.h
     input/cluster_sources.cc
     input/cluster_sources.h
+    input/contents_reader.cc
+    input/contents_reader.h
     input/live_cluster.cc
     input/live_cluster.h
     input/live_topology.cc

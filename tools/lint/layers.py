@@ -70,7 +70,7 @@ SUBFOLDERS: dict[str, tuple[str, ...]] = {
     "core/node": ("environment", "member persistence memory clients", "replication migration", "sync", "admin"),
     "core/sync": ("state", "roles"),
     "sim/scenario": ("types", "expect", "schema", "layout", "load", "generate", "saved"),
-    "sim/audit": ("common", "observe", "health"),
+    "sim/audit": ("common", "observe", "remedy", "health"),
     "sim/model": ("common", "network cpu", "host", "lanes start", "timeline", "outside"),
     "sim/check": ("common", "safety liveness quality"),
     "sim/report": ("common", "json", "text", "formats html", "audit"),

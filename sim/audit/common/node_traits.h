@@ -28,6 +28,7 @@ struct ServerVersion {
   Product product = Product::kUnknown;
   uint64_t number = 0;  // 702 for 7.2
 
+  bool IsRedisBefore(uint64_t other) const { return product == Product::kRedis && number < other; }
   // False if this server may be unable to load an RDB file of `primary`.
   bool CanReplicate(const ServerVersion& primary) const {
     if (product == Product::kUnknown || primary.product == Product::kUnknown) return true;

@@ -6,8 +6,7 @@
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_replace.h"
 #include "sim/audit/common/enumeration.h"
-#include "sim/audit/observe/cli_command.h"
-#include "sim/text/escape.h"
+#include "sim/audit/observe/read_traits.h"
 #include "sim/text/text_format.h"
 
 namespace gossamer::sim::audit {
@@ -37,10 +36,7 @@ std::string Inflected(std::string_view text, const std::string& names, bool plur
 
 void LeaveToService(const ManagedService& service, Problem* problem) {
   if (problem->kind == "partial_list") return;
-  problem->commands.clear();
-  problem->condition.clear();
-  problem->conditional_commands.clear();
-  problem->promoted.clear();
+  problem->remedy = {};
   if (problem->kind == "memory") {
     problem->instructions = "Scale the cluster up or out in the service.";
     return;
@@ -57,17 +53,17 @@ bool Diagnosis::AnyOwnsSlots(const Nodes& nodes) const {
   return std::ranges::any_of(nodes, [this](size_t index) { return node(index).slots > 0; });
 }
 
-std::string Diagnosis::Names(const Nodes& nodes) const {
+std::string Diagnosis::NamesWithKeys(const Nodes& nodes) const {
   std::vector<std::string> names;
   for (const size_t index : nodes) {
-    const ObservedNode& one = node(index);
-    names.push_back(one.label + (one.pod ? " (pod " + one.pod->name + ")" : ""));
+    names.push_back(Names({index}));
+    if (const std::optional<uint64_t> keys = KeyCountOf(node(index)))
+      absl::StrAppend(&names.back(), " (", CountText(*keys), *keys == 1 ? " key)" : " keys)");
   }
-  std::ranges::sort(names);
-  return Enumeration(names, 3);
+  return Enumeration(names, 5);
 }
 
-std::vector<std::string> Diagnosis::MeetPodCommands() const {
+Remedy Diagnosis::MeetPods() const {
   const Nodes up = cluster_.UpNodes();
   if (up.empty()) return {};
   std::vector<KubernetesPod> pods = cluster_.other_pods;
@@ -77,18 +73,16 @@ std::vector<std::string> Diagnosis::MeetPodCommands() const {
     }
   }
   std::erase_if(pods, [](const auto& pod) { return pod.ips.empty() || pod.status != "Running"; });
-  std::vector<std::string> commands;
-  commands.reserve(pods.size());
   // A node without a pod has an outdated address itself.
   ObservedNode entry = node(up.front());
   if (!entry.pod && !pods.empty()) entry.host = pods.front().ips.front();
+  Remedy remedy{.kind = Remedy::Kind::kMeet, .addresses = {{entry.host, entry.port()}}};
   for (const KubernetesPod& pod : pods) {
-    if (pod.ips.front() == entry.host) continue;
-    commands.push_back(
-        CommandAt(cluster_, entry.host, entry.port(),
-                  absl::StrCat("cluster meet ", ShellWord(pod.ips.front()), " ", entry.port())));
+    if (pod.ips.front() != entry.host)
+      remedy.addresses.push_back(
+          {pod.ips.front(), entry.port(), entry.line.address.endpoint.cport});
   }
-  return commands;
+  return remedy.addresses.size() > 1 && entry.port() != 0 ? remedy : Remedy();
 }
 
 bool Diagnosis::Found(Impact at_least) const {
@@ -102,8 +96,8 @@ bool Diagnosis::Found(std::string_view kind) const {
 void Diagnosis::AddForNodes(Problem problem) {
   if (problem.nodes.empty()) return;
   const std::string names = Names(problem.nodes);
-  for (std::string* text : {&problem.summary, &problem.cause, &problem.repair,
-                            &problem.instructions, &problem.condition}) {
+  for (std::string* text :
+       {&problem.summary, &problem.cause, &problem.repair, &problem.instructions}) {
     *text = Inflected(*text, names, problem.nodes.size() > 1);
   }
   Add(std::move(problem));
@@ -136,14 +130,20 @@ bool MayOwnUnlistedSlots(const ObservedCluster& cluster, const ObservedNode& nod
 
 std::vector<Problem> Diagnose(const ObservedCluster& cluster) {
   Diagnosis diagnosis(cluster);
-  for (const auto check : {CheckSlotOwners, CheckViews, CheckMembers, CheckReplicas, CheckResources,
-                           CheckSettings, CheckReportedState}) {
+  for (const auto check : {CheckSlotOwners, CheckViews, CheckMembers, CheckCopies, CheckReplicas,
+                           CheckResources, CheckSettings, CheckReportedState}) {
     check(diagnosis);
   }
   std::vector<Problem> problems = std::move(diagnosis).Take();
   for (Problem& problem : problems) {
     if (problem.impact >= Impact::kRefusesWrites) problem.risk = Risk::kCritical;
-    if (cluster.service != nullptr) LeaveToService(*cluster.service, &problem);
+    if (cluster.service != nullptr) {
+      LeaveToService(*cluster.service, &problem);
+    } else if (Remedy& remedy = problem.remedy;
+               !problem.nodes.empty() || remedy.kind != Remedy::Kind::kManual) {
+      if (remedy.targets.empty()) remedy.targets = TargetsOf(cluster, problem.nodes);
+      problem.runbook = RunbookOf(cluster, remedy);
+    }
   }
   std::ranges::stable_sort(problems, std::greater{},
                            [](const Problem& p) { return std::pair(p.risk, p.impact); });

@@ -13,10 +13,6 @@
 
 namespace gossamer::sim::audit {
 
-// The operator must verify this before running Diagnosis::MeetPodCommands().
-inline constexpr char kMeetPodsCondition[] =
-    "Only if these pods belong to this cluster, since MEET merges clusters";
-
 class Diagnosis {
  public:
   explicit Diagnosis(const ObservedCluster& cluster) : cluster_(cluster) {}
@@ -24,10 +20,11 @@ class Diagnosis {
   const ObservedCluster& cluster() const { return cluster_; }
   const ObservedNode& node(size_t index) const { return cluster_.nodes[index]; }
   bool AnyOwnsSlots(const Nodes& nodes) const;
-  // Returns "a, b, c and 5 more", with the names of pods.
-  std::string Names(const Nodes& nodes) const;
-  // Returns the CLUSTER MEET commands for running pods that match no running node.
-  std::vector<std::string> MeetPodCommands() const;
+  std::string Names(const Nodes& nodes) const { return cluster_.Names(nodes); }
+  // Returns "a (56 keys) and b".
+  std::string NamesWithKeys(const Nodes& nodes) const;
+  // Returns the remedy for running pods that match no running node.
+  Remedy MeetPods() const;
   bool Found(Impact at_least) const;
   bool Found(std::string_view kind) const;
 
@@ -64,11 +61,15 @@ void CheckSlotOwners(Diagnosis& d);
 void CheckSyncShards(Diagnosis& d);  // part of CheckSlotOwners
 void CheckViews(Diagnosis& d);
 void CheckMembers(Diagnosis& d);
+void CheckCopies(Diagnosis& d);
 void CheckReplicas(Diagnosis& d);
 void CheckResources(Diagnosis& d);
 void CheckSettings(Diagnosis& d);
 // Reports the errors that the other checks have not explained, so it comes last.
 void CheckReportedState(Diagnosis& d);
+
+// True for a setting that CheckSettings() compares across the whole cluster.
+bool IsUniformDirective(std::string_view name);
 
 // Such a replica has the flag nofailover, whatever cluster-replica-no-failover says.
 bool IsOutsideInSyncSet(const ObservedNode& node);

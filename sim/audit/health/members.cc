@@ -1,6 +1,5 @@
 // Checks that the listed nodes exist, and can be reached at their addresses.
 #include <algorithm>
-#include <iterator>
 #include <map>
 #include <set>
 #include <string>
@@ -12,7 +11,7 @@
 #include "core/cluster/text/ip_literal.h"
 #include "sim/audit/common/enumeration.h"
 #include "sim/audit/health/diagnosis.h"
-#include "sim/audit/observe/cli_command.h"
+#include "sim/audit/observe/copies.h"
 #include "sim/audit/observe/read_traits.h"
 #include "sim/scenario/layout/cluster_address.h"
 #include "sim/text/text_format.h"
@@ -20,32 +19,10 @@
 namespace gossamer::sim::audit {
 namespace {
 
-// A replica refuses to forget its primary.
-bool CanForget(const Diagnosis& d, size_t node) {
-  return std::ranges::none_of(d.node(node).replicas, [&](size_t n) { return d.node(n).up; });
-}
-
-// Adds them as conditional commands.
-void AddForgetCommands(const Diagnosis& d, Problem* problem) {
-  constexpr size_t kMostCommands = 200;
-  if (d.Found(Impact::kOutage) || d.cluster().partial) return;
-  bool shortened = false;
-  bool node_by_node = false;
-  for (const size_t node : problem->nodes) {
-    if (!CanForget(d, node)) continue;
-    std::vector<std::string> commands =
-        CommandsOnAll(d.cluster(), "cluster forget " + IdArgument(d.cluster(), node));
-    node_by_node = commands.size() > 1;
-    shortened = node_by_node && commands.size() * problem->nodes.size() > kMostCommands;
-    if (shortened) commands.resize(1);
-    std::ranges::move(commands, std::back_inserter(problem->conditional_commands));
-  }
-  if (shortened) {
-    problem->condition +=
-        ". Before version 7.2, send each command to every running node within 60 s";
-  } else if (node_by_node) {
-    problem->condition += ". Send the commands for one ID within 60 s";
-  }
+// During an outage, a node without slots may still have the last copy of some.
+Remedy ForgetIfHealthy(const Diagnosis& d) {
+  return {d.Found(Impact::kOutage) || d.cluster().partial ? Remedy::Kind::kManual
+                                                          : Remedy::Kind::kForget};
 }
 
 void CheckDownNodes(Diagnosis& d) {
@@ -72,9 +49,19 @@ void CheckDownNodes(Diagnosis& d) {
                   .cause = "The shard of such a replica or former primary has one copy less.",
                   .repair = "Bring back or remove $",
                   .instructions = "A node that starts with its nodes.conf rejoins its shard.",
-                  .condition = "Only if {it is|they are} stopped for good"};
+                  .remedy = ForgetIfHealthy(d)};
   if (d.cluster().partial) problem.summary = "{Node|Nodes} $ {is|are} unreachable.";
-  AddForgetCommands(d, &problem);
+  const auto has_empty_primary = [&d](size_t node) {
+    return d.node(node).primary && IsSuspiciouslyEmpty(d.cluster(), d.node(*d.node(node).primary));
+  };
+  if (std::ranges::any_of(down, has_empty_primary)) {
+    problem.risk = Risk::kCritical;
+    problem.cause = "A primary has no keys, so its stopped replica may have the last copy.";
+    problem.repair = "Copy the data files of $";
+    problem.instructions =
+        "Do that before any start, since a replica then syncs from its empty primary.";
+    problem.remedy = {};
+  }
   d.AddForNodes(std::move(problem));
 }
 
@@ -90,14 +77,7 @@ void CheckGhosts(Diagnosis& d) {
       .instructions =
           "If the new node has not joined, add it with CLUSTER MEET and CLUSTER "
           "REPLICATE.",
-      .condition = "Only after the other repairs"};
-  AddForgetCommands(d, &problem);
-  const bool all_answer =
-      d.cluster().Where([](const auto& n) { return !n.up && !n.lost_address; }).empty();
-  const bool safe =
-      all_answer && !d.Found(Impact::kBlocksAdvice) &&
-      std::ranges::all_of(problem.nodes, [&](size_t node) { return CanForget(d, node); });
-  if (safe) problem.commands.swap(problem.conditional_commands);
+      .remedy = ForgetIfHealthy(d)};
   d.AddForNodes(std::move(problem));
 }
 
@@ -277,8 +257,7 @@ void CheckPods(Diagnosis& d) {
              "The cluster has no node at the address of pod " + Enumeration(outside, 3, "or") + ".",
          .cause = "Such a pod has never joined, or has restarted with a new address.",
          .repair = "Add the pods to the cluster",
-         .condition = kMeetPodsCondition,
-         .conditional_commands = d.MeetPodCommands()});
+         .remedy = d.MeetPods()});
 }
 
 }  // namespace

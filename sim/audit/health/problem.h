@@ -13,6 +13,7 @@
 
 #include "sim/audit/common/options.h"
 #include "sim/audit/observe/observed_cluster.h"
+#include "sim/audit/remedy/remedy.h"
 
 namespace gossamer::sim::audit {
 
@@ -35,20 +36,14 @@ struct Problem {
 
   std::string repair = {};        // a title
   std::string instructions = {};  // sentences
-  // These cannot lose data, and end the problem.
-  std::vector<std::string> commands = {};
-  // These can do harm unless the operator has verified the condition, which also names the harm.
-  std::string condition = {};
-  std::vector<std::string> conditional_commands = {};
-  Nodes promoted = {};  // by the conditional commands
+  Remedy remedy = {};             // without targets, it applies to `nodes`
+  Runbook runbook = {};           // of that remedy; Diagnose() fills it
 
   std::string_view directive = {};  // setting it on all nodes ends the problem
 };
 
 // Returns the worst first.
 std::vector<Problem> Diagnose(const ObservedCluster& cluster);
-// True if more than half of the primaries with slots are up.
-bool HasMajority(const ObservedCluster& cluster);
 
 }  // namespace gossamer::sim::audit
 

@@ -13,7 +13,7 @@
 #include "core/bus/types.h"
 #include "sim/audit/common/enumeration.h"
 #include "sim/audit/health/diagnosis.h"
-#include "sim/audit/observe/cli_command.h"
+#include "sim/audit/observe/copies.h"
 #include "sim/audit/observe/read_traits.h"
 #include "sim/text/text_format.h"
 
@@ -39,7 +39,8 @@ void CheckLinks(Diagnosis& d, LinkState state, const char* summary) {
   const ObservedCluster& cluster = d.cluster();
   const Nodes nodes = cluster.UpWhere([&](const ObservedNode& node) {
     const bool only_unready = node.report.info.empty() && node.pod && node.pod->ready == false;
-    return node.traits.link == state && HasServingPrimary(d, node) && !only_unready;
+    return node.traits.link == state && HasServingPrimary(d, node) && !only_unready &&
+           CompareData(node, d.node(*node.primary)) != CopyState::kAhead;
   });
   const auto any = [&](auto predicate) {
     return std::ranges::any_of(nodes, [&](size_t node) { return predicate(d.node(node)); });
@@ -66,7 +67,8 @@ void CheckLinks(Diagnosis& d, LinkState state, const char* summary) {
                      "If INFO does not soon show master_link_status:up, the log gives the "
                      "reason: primaryauth or primaryuser, tls-replication, a firewall, a full "
                      "disk, an older version, or client-output-buffer-limit. Until then, a "
-                     "forced failover loses data."});
+                     "forced failover loses data.",
+                 .remedy = {Remedy::Kind::kResync}});
 }
 
 // Returns "INFO shows 5 keys in db0 and db2.", since DBSIZE counts only one database.
@@ -286,14 +288,14 @@ void CheckPrimariesOfReplicas(Diagnosis& d) {
   for (const size_t node : chained.nodes) {
     followed.insert(*d.node(node).primary);
     if (const std::optional<size_t> head = HeadOfChain(d, node)) {
-      chained.conditional_commands.push_back(
-          CommandOn(cluster, node, "cluster replicate " + IdArgument(cluster, *head)));
+      chained.remedy.kind = Remedy::Kind::kReplicate;
+      chained.remedy.condition = "Only if the chain lasts";
+      chained.remedy.targets.push_back({node, head});
     }
   }
   chained.cause = "A cluster does not support chained replication: a replica of " +
                   Verbatim(d.Names({followed.begin(), followed.end()})) +
                   " is never elected. A failover or CLUSTER REPLICATE can leave such a chain.";
-  chained.condition = "Only if the chain lasts, and DBSIZE shows that its primary has the data";
   d.AddForNodes(std::move(chained));
 }
 

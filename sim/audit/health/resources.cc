@@ -1,7 +1,11 @@
 // Checks the disk, the memory and the clients of each node.
+#include <algorithm>
+#include <functional>
 #include <string>
 
 #include "sim/audit/health/diagnosis.h"
+#include "sim/audit/observe/copies.h"
+#include "sim/audit/observe/node_files.h"
 #include "sim/audit/observe/read_traits.h"
 
 namespace gossamer::sim::audit {
@@ -26,6 +30,51 @@ void CheckSaves(Diagnosis& d, bool refusing) {
                        "loses the writes since the last good save."});
 }
 
+void CheckDirectories(Diagnosis& d) {
+  d.AddForNodes(
+      {.kind = "missing_directory",
+       .risk = Risk::kCritical,
+       .impact = Impact::kBlocksAdvice,
+       .nodes = d.cluster().UpWhere(HasLostDirectory),
+       .summary = "The data directory of $ has been deleted or unmounted.",
+       .cause = "A node that cannot write nodes.conf exits at the next change of the cluster, and "
+                "starts again without its ID and its data.",
+       .repair = "Give $ a data directory",
+       .instructions =
+           "Change no role before that. Create the directory, and send CONFIG SET dir with its "
+           "path, CLUSTER SAVECONFIG, and BGSAVE or BGREWRITEAOF. "
+           "If dir is protected, make sure that another node has the data, and replace this one."});
+}
+
+void CheckSharedFiles(Diagnosis& d, NodeFile file) {
+  const auto loads_it = [&](size_t node) {
+    return (d.node(node).traits.persistence == Persistence::kAppendOnly) ==
+           (file == NodeFile::kAppendOnly);
+  };
+  Nodes nodes;
+  for (Nodes group : NodesSharing(file, d.cluster())) {
+    // A full sync writes a snapshot whatever the persistence is.
+    if (file == NodeFile::kAppendOnly) std::erase_if(group, std::not_fn(loads_it));
+    if (group.size() > 1) nodes.insert(nodes.end(), group.begin(), group.end());
+  }
+  if (nodes.empty()) return;
+  const bool loaded = std::ranges::any_of(nodes, loads_it);
+  d.AddForNodes(
+      {.kind = "shared_files",
+       .risk = loaded ? Risk::kCritical : Risk::kWarning,
+       .impact = Impact::kPinsNodes,
+       .nodes = nodes,
+       .summary =
+           "$ share data files, such as " + Verbatim(*PathOf(file, d.node(nodes.front()))) + ".",
+       .cause = loaded
+                    ? "After a restart, a node can load the keys of another one and lose its own."
+                    : "Their backups and full syncs overwrite each other.",
+       .repair = "Separate the files of $",
+       .instructions = "Give each node " + SeparationText(file) +
+                       ". Restart only replicas for that, one at a time. Fail a primary over to a "
+                       "repaired replica before you restart it."});
+}
+
 void CheckMemory(Diagnosis& d, bool refusing) {
   d.AddForNodes(
       {.kind = "memory",
@@ -48,11 +97,7 @@ void CheckMemory(Diagnosis& d, bool refusing) {
 // A replica's limits take effect when it is promoted.
 void CheckReplicaLimits(Diagnosis& d) {
   const auto too_small = [&d](const ObservedNode& node, const char* limit, const char* usage) {
-    const uint64_t own = node.InfoNumber(limit);
-    if (!node.primary || own == 0) return false;
-    const ObservedNode& primary = d.node(*node.primary);
-    const bool lower = primary.InfoNumber(limit) == 0 || own < primary.InfoNumber(limit);
-    return lower && own < primary.InfoNumber(usage);
+    return node.primary && HasTooLowLimit(node, d.node(*node.primary), limit, usage);
   };
   d.AddForNodes({.kind = "memory",
                  .impact = Impact::kPinsNodes,
@@ -120,6 +165,11 @@ void CheckLoading(Diagnosis& d, bool with_slots) {
 }  // namespace
 
 void CheckResources(Diagnosis& d) {
+  if (d.cluster().service == nullptr) {
+    CheckDirectories(d);
+    CheckSharedFiles(d, NodeFile::kSnapshot);
+    CheckSharedFiles(d, NodeFile::kAppendOnly);
+  }
   for (const bool refusing : {true, false}) {
     CheckSaves(d, refusing);
     CheckMemory(d, refusing);

@@ -85,6 +85,10 @@ void CheckVersions(Diagnosis& d) {
 
 }  // namespace
 
+bool IsUniformDirective(std::string_view name) {
+  return std::ranges::count(kUniformDirectives, name) > 0 || name == "cluster-databases";
+}
+
 void CheckSettings(Diagnosis& d) {
   const ObservedCluster& cluster = d.cluster();
   CheckVersions(d);

@@ -5,15 +5,13 @@
 #include <map>
 #include <optional>
 #include <string>
-#include <tuple>
 #include <utility>
 #include <vector>
 
 #include "absl/strings/str_cat.h"
 #include "core/bus/types.h"
-#include "sim/audit/common/enumeration.h"
 #include "sim/audit/health/diagnosis.h"
-#include "sim/audit/observe/cli_command.h"
+#include "sim/audit/health/promotion.h"
 #include "sim/audit/observe/read_traits.h"
 #include "sim/text/text_format.h"
 
@@ -86,67 +84,6 @@ const char* ObstacleText(Obstacle obstacle) {
   return kTexts[static_cast<size_t>(obstacle)];
 }
 
-bool MayHaveData(const ObservedNode& replica) {
-  const LinkState link = replica.traits.link;
-  const bool unsynced = link == LinkState::kNeverUp || link == LinkState::kSyncing;
-  return replica.up && !(unsynced && KeyCountOf(replica) == 0u);
-}
-
-// After a restart, the offset does not tell which writes a replica has loaded.
-bool HasCurrentOffset(const ObservedNode& replica) {
-  return (replica.traits.link == LinkState::kUp || replica.traits.link == LinkState::kDown) &&
-         !replica.Info("slave_repl_offset").empty();
-}
-
-// Returns "a (56 keys)".
-std::string NameWithKeys(const Diagnosis& d, size_t node) {
-  const std::optional<uint64_t> keys = KeyCountOf(d.node(node));
-  if (!keys) return d.Names({node});
-  return d.Names({node}) + " (" + CountText(*keys) + (*keys == 1 ? " key)" : " keys)");
-}
-
-std::string NamesWithKeys(const Diagnosis& d, const Nodes& nodes) {
-  std::vector<std::string> names;
-  for (const size_t node : nodes) names.push_back(NameWithKeys(d, node));
-  return Enumeration(names, 5);
-}
-
-struct Promotion {
-  size_t replica = 0;
-  std::string warning;  // about the other replicas: a sentence after ". ", or nothing
-};
-
-// Chooses the replica with the most data among those of one primary, unless none has any.
-std::optional<Promotion> ChoosePromotion(const Diagnosis& d, Nodes replicas) {
-  Nodes candidates = replicas;
-  std::erase_if(candidates, [&](size_t node) { return !MayHaveData(d.node(node)); });
-  if (candidates.empty()) return std::nullopt;
-  // Offsets are preferred, since a replica that missed deletions has more keys.
-  const bool by_offset = std::ranges::all_of(candidates, [&](size_t node) {
-    return HasCurrentOffset(d.node(node)) &&
-           d.node(node).Info("master_replid") == d.node(candidates.front()).Info("master_replid");
-  });
-  const size_t best = std::ranges::max(candidates, {}, [&](size_t index) {
-    const ObservedNode& node = d.node(index);
-    return std::tuple(by_offset ? 0 : KeyCountOf(node).value_or(0),
-                      node.traits.link != LinkState::kNeverUp,
-                      node.InfoNumber("slave_repl_offset"));
-  });
-  std::erase(replicas, best);
-  if (replicas.empty()) return Promotion{best, ""};
-  std::string warning =
-      ". Promoting " + NameWithKeys(d, best) + " overwrites " + NamesWithKeys(d, replicas);
-  if (candidates.size() == 1) return Promotion{best, warning};
-  if (by_offset) return Promotion{best, warning + "; it has the highest replication offset"};
-  const bool counted = std::ranges::all_of(
-      candidates, [&](size_t node) { return KeyCountOf(d.node(node)).has_value(); });
-  warning += counted ? "; it was chosen by its key count, which does not prove that its data is "
-                       "the newest, so save the others' data first"
-                     : "; the input does not show which has the most data, so compare DBSIZE and "
-                       "slave_repl_offset, and send the command to that one";
-  return Promotion{best, warning};
-}
-
 Nodes RefusingPrimaries(const Diagnosis& d) {
   return d.cluster().UpWhere([](const ObservedNode& node) {
     return OwnsSlots(node) && FieldText(node.report.cluster_info, "cluster_state") == "fail";
@@ -167,26 +104,16 @@ std::string OutageLead(const Diagnosis& d, size_t slots) {
 }
 
 void AddPromotions(const Diagnosis& d, Problem* problem) {
-  const bool takeover = !HasMajority(d.cluster());
-  std::string warnings;
-  for (const size_t primary : problem->nodes) {
-    const std::optional<Promotion> promotion = ChoosePromotion(d, d.node(primary).replicas);
-    if (!promotion) continue;
-    problem->promoted.push_back(promotion->replica);
-    warnings += Verbatim(promotion->warning);
-    problem->conditional_commands.push_back(
-        CommandOn(d.cluster(), promotion->replica,
-                  takeover ? "cluster failover takeover" : "cluster failover force"));
-  }
-  if (problem->promoted.empty()) return;
+  const Remedy::Kind kind =
+      HasMajority(d.cluster()) ? Remedy::Kind::kForcedFailover : Remedy::Kind::kTakeover;
+  std::string effects;
+  for (const size_t primary : problem->nodes)
+    effects += AddPromotion(d, d.node(primary).replicas, kind, &problem->remedy);
+  if (problem->remedy.targets.empty()) return;
   problem->instructions +=
       " A primary that returns empty or with an old snapshot overwrites its replicas, so without "
-      "an append-only file promote a replica first.";
-  problem->condition =
-      "Only if the {primary is|primaries are} stopped, and DBSIZE shows that each replica has the "
-      "data. This loses the writes that a replica has not received. Skip a replica that has been "
-      "elected meanwhile" +
-      warnings;
+      "an append-only file promote a replica first." +
+      Verbatim(effects);
 }
 
 // Names the unreachable replicas of primaries whose keys no running replica has.
@@ -212,7 +139,7 @@ void AddLastResorts(const Diagnosis& d, Problem* problem) {
   });
   if (!slotless.empty()) {
     problem->instructions += " A primary without slots may have the keys: check " +
-                             Verbatim(NamesWithKeys(d, slotless)) + ".";
+                             Verbatim(d.NamesWithKeys(slotless)) + ".";
   }
   problem->instructions +=
       " Only if no copy is left, restore a backup, or give up the keys with --cluster fix "
@@ -226,7 +153,7 @@ bool AddReturnedPrimaries(const Diagnosis& d, Problem* problem) {
   const ObservedCluster& cluster = d.cluster();
   const Nodes returned = ReturnedPrimaries(cluster);
   if (returned.empty()) return false;
-  const std::string names = Verbatim(NamesWithKeys(d, returned));
+  const std::string names = Verbatim(d.NamesWithKeys(returned));
   problem->cause += " Keys of those slots are on " + names + ", under a new ID.";
   problem->instructions = "Do not reset or flush " + names + ", and back up the data files.";
   // The command takes the slots of all unreachable primaries, and their replicas are then erased.
@@ -240,13 +167,7 @@ bool AddReturnedPrimaries(const Diagnosis& d, Problem* problem) {
     return true;
   }
   problem->repair = "Give the slots of $ to the nodes that have the keys";
-  problem->condition =
-      "Only if every node that has keys of these slots has joined (CLUSTER MEET). Each slot goes "
-      "to the running primary that has its keys, and starts empty if there is none. This takes a "
-      "minute or more" +
-      Verbatim(ClusterCommandCaveat(cluster));
-  problem->conditional_commands = {ClusterCommand(cluster, "fix") +
-                                   " --cluster-fix-with-unreachable-masters"};
+  problem->remedy.kind = Remedy::Kind::kReassignSlots;
   return true;
 }
 
@@ -277,9 +198,10 @@ void AddWithRecovery(Diagnosis& d, Problem problem) {
     return d.AddForNodes(std::move(problem));
   }
   const bool returned = has_ghosts && AddReturnedPrimaries(d, &problem);
-  if (problem.conditional_commands.empty()) AddPromotions(d, &problem);
+  if (problem.remedy.kind == Remedy::Kind::kManual) AddPromotions(d, &problem);
   AddStoppedReplicas(d, &problem);
-  if (!returned && problem.promoted.size() < problem.nodes.size()) AddLastResorts(d, &problem);
+  if (!returned && problem.remedy.targets.size() < problem.nodes.size())
+    AddLastResorts(d, &problem);
   d.AddForNodes(std::move(problem));
 }
 
@@ -297,8 +219,7 @@ void ReportIsolation(Diagnosis& d, const Nodes& up) {
           "Compare their addresses with CLUSTER NODES, and send CLUSTER MEET with "
           "each new one, which loses no data. If the addresses are right, start the "
           "other nodes or audit one of them. Do not reset any node.",
-      .condition = kMeetPodsCondition,
-      .conditional_commands = d.MeetPodCommands()};
+      .remedy = d.MeetPods()};
   const size_t ghosts = d.cluster().Where([](const auto& n) { return n.lost_address; }).size();
   if (ghosts > 0) {
     const bool all = ghosts + up.size() == d.cluster().nodes.size();
@@ -365,19 +286,14 @@ Nodes OrphanedReplicas(const Diagnosis& d) {
 }
 
 // --cluster fix gives the slots to other primaries, whose data a leftover replica then copies.
-void AddCoverageCommands(const Diagnosis& d, Problem* problem) {
+void AddCoverageRemedy(const Diagnosis& d, Problem* problem) {
   const Nodes orphans = OrphanedReplicas(d);
   if (orphans.empty()) {
-    problem->condition = "Only if no such node exists, since its keys would be lost" +
-                         ClusterCommandCaveat(d.cluster());
-    problem->conditional_commands = {ClusterCommand(d.cluster(), "fix")};
+    problem->remedy.kind = Remedy::Kind::kCoverSlots;
     return;
   }
   problem->instructions += " Do not run --cluster fix yet: it would erase " + d.Names(orphans) +
                            ", which may have the last copy. Save that data first.";
-  problem->condition =
-      "Only if the forgotten primary is stopped, and DBSIZE shows that the replica has the data. "
-      "This loses the writes that it has not received";
   std::map<NodeName, Nodes> by_forgotten_primary;
   for (const size_t index : orphans) {
     const ObservedNode& node = d.node(index);
@@ -385,11 +301,7 @@ void AddCoverageCommands(const Diagnosis& d, Problem* problem) {
       by_forgotten_primary[*node.line.replicaof].push_back(index);
   }
   for (const auto& [primary, replicas] : by_forgotten_primary) {
-    const std::optional<Promotion> promotion = ChoosePromotion(d, replicas);
-    if (!promotion) continue;
-    problem->condition += promotion->warning;
-    problem->conditional_commands.push_back(
-        CommandOn(d.cluster(), promotion->replica, "cluster failover takeover"));
+    problem->instructions += AddPromotion(d, replicas, Remedy::Kind::kTakeover, &problem->remedy);
   }
 }
 
@@ -408,7 +320,7 @@ void ExplainEmptySlotMap(const Diagnosis& d, Problem* problem) {
     problem->instructions += "Otherwise, create a new cluster with --cluster create.";
     return;
   }
-  problem->cause += " " + NamesWithKeys(d, copies) + " may have the last copy of the data.";
+  problem->cause += " " + d.NamesWithKeys(copies) + " may have the last copy of the data.";
   problem->instructions = "First save the data of " + d.Names(copies) +
                           ": a reset, CLUSTER REPLICATE or a new cluster would erase it. " +
                           problem->instructions +
@@ -445,7 +357,7 @@ void ReportPartialList(Diagnosis& d, const SlotSet& uncovered) {
   d.Add(std::move(problem));
 }
 
-void ExplainLoneNode(const Diagnosis& d, Problem* problem) {
+void ExplainLoneNode(Problem* problem) {
   problem->cause =
       "The node knows no other one. Either it has lost its nodes.conf, since a server that starts "
       "with keys but without that file claims the slots of those keys, or the creation of the "
@@ -453,8 +365,9 @@ void ExplainLoneNode(const Diagnosis& d, Problem* problem) {
   problem->instructions =
       "Back up its data files, and do not reset or flush it. Restore its nodes.conf, or audit a "
       "node of the cluster that it belongs to.";
-  problem->condition = "Only if this is meant to be the only primary, which then gets all slots";
-  problem->conditional_commands = {ClusterCommand(d.cluster(), "fix")};
+  problem->remedy = {
+      .kind = Remedy::Kind::kCoverSlots,
+      .condition = "Only if this is meant to be the only primary, which then gets all slots"};
 }
 
 void CheckCoverage(Diagnosis& d) {
@@ -477,7 +390,7 @@ void CheckCoverage(Diagnosis& d) {
     problem.cause = "Their primary is down, which this output does not show, or they have none.";
     problem.instructions = "Audit the output of CLUSTER NODES, which lists failed nodes too.";
   } else if (cluster.nodes.size() == 1) {
-    ExplainLoneNode(d, &problem);
+    ExplainLoneNode(&problem);
   } else if (d.Found("isolated") || d.Found("no_majority")) {
     problem.cause = "This view is cut off from the majority, so an unreachable node may own them.";
     problem.instructions =
@@ -488,7 +401,7 @@ void CheckCoverage(Diagnosis& d) {
   } else {
     problem.cause = "They were never assigned, or their primary was forgotten or has not joined.";
     problem.instructions = "If a node outside the cluster owns them, add it with CLUSTER MEET.";
-    AddCoverageCommands(d, &problem);
+    AddCoverageRemedy(d, &problem);
   }
   if (const Nodes refusing = RefusingPrimaries(d); !refusing.empty()) {
     problem.cause +=
@@ -504,14 +417,6 @@ void CheckOpenSlots(Diagnosis& d) {
     for (const auto& [slot, peer] : node.line.importing) open.set(slot);
     return !node.line.migrating.empty() || !node.line.importing.empty();
   });
-  std::string condition = "Only if no resharding is running and all primaries are up";
-  const Nodes replaced =
-      d.cluster().Where([](const auto& n) { return !n.up && !n.is_replica() && !OwnsSlots(n); });
-  if (!replaced.empty()) {
-    condition += ". First bring back or forget " + Verbatim(d.Names(replaced)) +
-                 ", or the command refuses to run";
-  }
-  condition += Verbatim(ClusterCommandCaveat(d.cluster()));
   d.AddForNodes(
       {.kind = "open_slots",
        .impact = Impact::kBlocksAdvice,
@@ -522,8 +427,7 @@ void CheckOpenSlots(Diagnosis& d) {
                 "commands with several keys can fail.",
        .repair = "Finish the slot migration",
        .instructions = "Do not use CLUSTER SETSLOT STABLE, which loses access to the moved keys.",
-       .condition = condition,
-       .conditional_commands = {ClusterCommand(d.cluster(), "fix")}});
+       .remedy = {Remedy::Kind::kCloseSlots}});
 }
 
 void CheckAtomicMigrations(Diagnosis& d) {
@@ -544,10 +448,6 @@ void CheckAtomicMigrations(Diagnosis& d) {
 }
 
 }  // namespace
-
-bool HasMajority(const ObservedCluster& cluster) {
-  return cluster.UpWhere(OwnsSlots).size() * 2 > cluster.Where(OwnsSlots).size();
-}
 
 void CheckSlotOwners(Diagnosis& d) {
   CheckDownPrimaries(d);

@@ -8,10 +8,8 @@
 #include "core/bus/types.h"
 #include "sim/audit/common/enumeration.h"
 #include "sim/audit/health/diagnosis.h"
-#include "sim/audit/observe/cli_command.h"
 #include "sim/scenario/layout/cluster_address.h"
 #include "sim/scenario/layout/layout.h"
-#include "sim/text/escape.h"
 
 namespace gossamer::sim::audit {
 namespace {
@@ -123,8 +121,13 @@ void ReportPartition(Diagnosis& d, const Nodes& nodes) {
       .repair = "Reconnect $",
       .instructions =
           "Open the cluster bus port in both directions, and check the announced addresses and "
-          "tls-cluster.",
-      .condition = "Only if these are the current addresses"};
+          "tls-cluster."};
+  if (cluster.from_nodes_conf) {
+    problem.cause =
+        "That was so when these files were written. They do not show whether the nodes run now.";
+    problem.instructions.insert(0, "Start the nodes that are stopped. ");
+  }
+  std::vector<Remedy::Address> moved;
   const size_t myself = cluster.view.myself();
   const auto seed = myself < cluster.view.nodes.size()
                         ? cluster.index_of.find(cluster.view.nodes[myself].name)
@@ -135,9 +138,11 @@ void ReportPartition(Diagnosis& d, const Nodes& nodes) {
       continue;
     const ObservedNode& node = d.node(index->second);
     if (node.line.address.endpoint.ip.view() == seen.address.endpoint.ip.view()) continue;
-    problem.conditional_commands.push_back(
-        CommandOn(cluster, seed->second,
-                  absl::StrCat("cluster meet ", ShellWord(node.host), " ", node.port())));
+    moved.push_back({node.host, node.port(), node.line.address.endpoint.cport});
+  }
+  if (!moved.empty()) {
+    moved.insert(moved.begin(), {d.node(seed->second).host, d.node(seed->second).port()});
+    problem.remedy = {.kind = Remedy::Kind::kMeet, .addresses = std::move(moved)};
   }
   d.AddForNodes(std::move(problem));
 }

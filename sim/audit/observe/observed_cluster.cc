@@ -9,6 +9,7 @@
 #include "core/base/strings.h"
 #include "core/bus/types.h"
 #include "core/cluster/text/ip_literal.h"
+#include "sim/audit/common/enumeration.h"
 #include "sim/audit/observe/read_traits.h"
 #include "sim/scenario/layout/cluster_address.h"
 #include "sim/scenario/layout/kubernetes_hosts.h"
@@ -60,9 +61,9 @@ bool ShowsPartialCoverage(const ObservedNode& node) {
 class ClusterObserver {
  public:
   explicit ClusterObserver(ObservedCluster* cluster)
-      : cluster_(*cluster),
-        myself_(cluster->view.myself()),
-        from_nodes_conf_(cluster->sources.nodes.find("vars currentEpoch") != std::string::npos) {
+      : cluster_(*cluster), myself_(cluster->view.myself()) {
+    cluster_.from_nodes_conf =
+        cluster_.sources.nodes.find("vars currentEpoch") != std::string::npos;
     for (const NodesConfNode& line : cluster_.view.nodes) {
       read_at_ms_ = std::max({read_at_ms_, line.ping_sent_ms, line.pong_received_ms});
     }
@@ -89,7 +90,8 @@ class ClusterObserver {
     const NodesConfNode& line = node.line;
     if (node.report.contact == Contact::kAnswered || (line.flags & flag::kMyself) != 0) return true;
     // A nodes.conf has the link states of the moment at which it was written.
-    if (!IsSuspected(line) && Runs(line) && (line.connected || from_nodes_conf_)) return true;
+    if (!IsSuspected(line) && Runs(line) && (line.connected || cluster_.from_nodes_conf))
+      return true;
     if (cluster_.sources.saved && !IsSuspected(line) && OutlivesLink(node, line)) return true;
     // Its saved view may be from before it failed, unless the two nodes suspect each other.
     if (!cluster_.sources.saved || myself_ == cluster_.view.nodes.size()) return false;
@@ -191,7 +193,7 @@ class ClusterObserver {
         const Parsed<ClusterAddress> seed = ParseClusterAddress(cluster_.sources.name);
         if (seed.ok()) node.host = seed.value().host;
       }
-      if (node.host.empty() || node.lost_address) continue;
+      if (node.host.empty() || node.port() == 0 || node.lost_address) continue;
       node.label = HostAndPort(node.host, node.port());
       ++uses[node.label];
     }
@@ -285,8 +287,7 @@ class ClusterObserver {
   }
 
   ObservedCluster& cluster_;
-  const size_t myself_;  // in the view
-  const bool from_nodes_conf_;
+  const size_t myself_;     // in the view
   int64_t read_at_ms_ = 0;  // the latest time in the view
 };
 
@@ -333,6 +334,21 @@ uint64_t ObservedCluster::ConfigNumber(const ObservedNode& node, std::string_vie
 Duration ObservedCluster::NodeTimeout(const ObservedNode& node) const {
   constexpr uint64_t kDefaultMs = 15'000;
   return Millis(static_cast<int64_t>(ConfigNumber(node, "cluster-node-timeout", kDefaultMs)));
+}
+
+std::string ObservedCluster::Names(const Nodes& indexes) const {
+  std::vector<std::string> names;
+  for (const size_t index : indexes) {
+    const ObservedNode& one = nodes[index];
+    names.push_back(one.label + (one.pod ? " (pod " + one.pod->name + ")" : ""));
+  }
+  std::ranges::sort(names);
+  return Enumeration(names, 3);
+}
+
+bool HasMajority(const ObservedCluster& cluster) {
+  const auto votes = [](const ObservedNode& node) { return node.slots > 0; };
+  return cluster.UpWhere(votes).size() * 2 > cluster.Where(votes).size();
 }
 
 Parsed<ObservedCluster> Observe(ClusterSources sources, GivenFacts given) {

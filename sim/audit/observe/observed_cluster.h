@@ -31,6 +31,8 @@ struct ObservedNode {
   std::optional<KubernetesPod> pod;
   std::string host;   // empty if the input has no address for it
   std::string label;  // its address, or else the start of its ID
+  // Nodes with the same value may share a file system. It is empty if that is ruled out.
+  std::string machine;
   bool up = true;
   bool lost_address = false;  // it has none, or another node has taken it
   std::optional<Duration> down_for;
@@ -59,12 +61,19 @@ struct ObservedCluster {
   // The node list is an excerpt that lacks owners of slots or primaries of replicas. It then shows
   // neither an outage by itself nor a placement.
   bool partial = false;
+  // The node list is a nodes.conf, which does not show whether any node runs.
+  bool from_nodes_conf = false;
 
   // Returns the value from the command line, else the node's own, else the usual one, else "".
   std::string_view Config(const ObservedNode& node, std::string_view directive) const;
   uint64_t ConfigNumber(const ObservedNode& node, std::string_view directive,
                         uint64_t otherwise) const;
   Duration NodeTimeout(const ObservedNode& node) const;
+  bool HasUnknownHost(const ObservedNode& node) const {
+    return node.host.empty() && !node.pod && sources.hosts.empty();
+  }
+  // Returns "a, b, c and 5 more", with the names of pods.
+  std::string Names(const Nodes& indexes) const;
 
   template <class Predicate>
   Nodes Where(Predicate predicate) const {
@@ -83,6 +92,8 @@ struct ObservedCluster {
   }
 };
 
+// True if more than half of the primaries with slots are up.
+bool HasMajority(const ObservedCluster& cluster);
 // True for a line with the flag `fail` or `fail?`.
 bool IsSuspected(const NodesConfNode& line);
 // True if `seen`, another node's line for `node`, has a link that is down, and the node's own view

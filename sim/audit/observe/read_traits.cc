@@ -8,6 +8,7 @@
 
 #include "core/base/strings.h"
 #include "core/base/words.h"
+#include "sim/scenario/generate/node_contents.h"
 #include "sim/scenario/generate/node_values.h"
 #include "sim/scenario/schema/schema_data.h"
 
@@ -158,14 +159,8 @@ std::optional<uint64_t> KeyCountOf(const ObservedNode& node) {
   // A full INFO lists no database if there are no keys.
   std::optional<uint64_t> total =
       DataBytesOf(node.report) ? std::optional<uint64_t>(0) : std::nullopt;
-  for (const auto& [name, value] : node.report.info) {
-    if (!name.starts_with("db")) continue;
-    const std::vector<std::string_view> fields = SplitWords(value, ",=");
-    uint64_t keys = 0;
-    if (fields.size() >= 2 && fields[0] == "keys" && ParseU64(fields[1], &keys)) {
-      total = total.value_or(0) + keys;
-    }
-  }
+  for (const auto& [database, keys] : KeyCountsIn(node.report.info))
+    total = total.value_or(0) + keys;
   return total;
 }
 

@@ -1,29 +1,24 @@
 #include "sim/report/audit/advice_text.h"
 
 #include <algorithm>
-#include <iterator>
+#include <map>
 #include <set>
+#include <span>
 #include <string_view>
+#include <utility>
 
 #include "absl/strings/str_cat.h"
+#include "absl/strings/str_join.h"
 #include "core/base/strings.h"
-#include "sim/audit/observe/cli_command.h"
+#include "sim/audit/plan_remedies.h"
+#include "sim/audit/remedy/procedures.h"
 #include "sim/report/audit/finding_text.h"
 #include "sim/report/common/rounded_text.h"
 #include "sim/scenario/types/units.h"
-#include "sim/text/escape.h"
 #include "sim/text/text_format.h"
 
 namespace gossamer::sim::audit {
 namespace {
-
-std::string CommandOf(const Audit& audit, const Move& move) {
-  const ObservedCluster& cluster = audit.facts.observed;
-  const size_t primary = audit.today.nodes[move.primary].line;
-  return CommandOn(cluster, audit.today.nodes[move.node].line,
-                   move.is_failover() ? "cluster failover"
-                                      : "cluster replicate " + IdArgument(cluster, primary));
-}
 
 // Returns "from zone a to zone b", or the same about hosts.
 std::string RouteOf(const Placement& placement, const Move& move) {
@@ -44,7 +39,6 @@ std::string SyncNote(const Placement& before, const Step& step) {
   std::vector<size_t> unprotected;
   uint64_t bytes = 0;
   bool load_known = true;
-  bool electable_unsynced = false;
   for (const Move& move : step) {
     const PlacedShard& from = before.shards[move.from_shard];
     const PlacedShard& to = before.shards[move.to_shard];
@@ -53,24 +47,15 @@ std::string SyncNote(const Placement& before, const Step& step) {
     if (from.slots > 0 && copies <= 2) unprotected.push_back(move.from_shard);
     bytes = std::max(bytes, to.data_bytes.value_or(0));
     load_known = load_known && to.data_bytes && (to.write_bytes_per_s || to.data_bytes == 0u);
-    // Valkey takes the time of the old link for the age of the data.
-    electable_unsynced |=
-        before.nodes[move.node].electable &&
-        before.nodes[move.node].traits.version.product != ServerVersion::Product::kGossamer;
   }
   std::ranges::sort(unprotected);
   if (!unprotected.empty()) {
-    note += " Until then, " + ShardsText(unprotected) +
+    note += " During the sync, " + ShardsText(unprotected) +
             (unprotected.size() > 1 ? " have" : " has") +
             " no replica; to avoid that, add a node instead.";
   } else if (step.size() > 1) {
-    note += " Until then, both shards have one copy less.";
+    note += " During the sync, both shards have one copy less.";
   }
-  if (electable_unsynced)
-    note +=
-        " If a primary fails meanwhile, a moved node can be elected without the shard's data, "
-        "unless you first send it CONFIG SET cluster-replica-no-failover yes. In that case, send "
-        "CONFIG SET cluster-replica-no-failover no once it is in sync, before the next item.";
   if (bytes > 0) note += " A full sync copies about " + BytesText(bytes) + ".";
   return load_known ? note : note + " If a sync starts over, raise client-output-buffer-limit.";
 }
@@ -79,105 +64,57 @@ Advice StepAdvice(const Audit& audit, const Placement& before, const Step& step)
   const Move& move = step.front();
   const PlacedNode& node = before.nodes[move.node];
   Advice advice;
+  advice.runbook = RunbookOf(audit.facts.observed, RemedyOf(step, before));
   std::vector<std::string> pods;
   for (const Move& one : step) {
-    advice.commands.push_back(CommandOf(audit, one));
     const auto& pod = audit.facts.observed.nodes[before.nodes[one.node].line].pod;
     if (pod) pods.push_back(pod->name);
   }
   if (move.is_failover()) {
     advice.title = absl::StrCat("Move the primary of shard ", move.to_shard, RouteOf(before, move));
-    advice.note =
-        absl::StrCat(node.traits.min_replicas > 0
-                         ? "The shard refuses writes until its replicas have reconnected."
-                         : "Writes to the shard pause briefly.",
-                     " Wait until ROLE on that node says master and its replicas are in sync.");
+    advice.note = node.traits.min_replicas > 0
+                      ? "The shard refuses writes until its replicas have reconnected."
+                      : "Writes to the shard pause briefly.";
   } else if (before.shards[move.from_shard].slots == 0) {
     advice.title = absl::StrCat("Make an idle node a replica of shard ", move.to_shard);
-    advice.note = "It serves no slots now. Wait until its INFO says master_link_status:up.";
+    advice.note = "It serves no slots now.";
   } else if (step.size() == 1) {
     advice.title =
         absl::StrCat("Move a replica from shard ", move.from_shard, " to shard ", move.to_shard);
-    advice.note = "Wait until its INFO says master_link_status:up.";
   } else {
     advice.title =
         absl::StrCat("Swap two replicas of shards ", move.from_shard, " and ", move.to_shard);
-    advice.note = "Send both together, then wait until INFO on both says master_link_status:up.";
   }
   for (const Move& one : step) {
     const PlacedNode& moved = before.nodes[one.node];
+    const ObservedCluster& cluster = audit.facts.observed;
+    if (!one.is_failover() && RefusesConfig(cluster) &&
+        IsElectableWhileSyncing(cluster, cluster.nodes[moved.line]))
+      advice.note += " Without cluster-replica-no-failover, " + cluster.nodes[moved.line].label +
+                     " can be elected before it has the data.";
     if (moved.electable) continue;
     advice.note += " " + audit.facts.observed.nodes[moved.line].label +
                    " cannot be elected, since it has cluster-replica-no-failover yes.";
   }
   if (!move.is_failover()) advice.note += SyncNote(before, step);
+  if (advice.note.starts_with(' ')) advice.note.erase(0, 1);
   if (!pods.empty()) advice.title += " (pod " + Enumeration(pods, 2) + ")";
   return advice;
 }
 
-// Each node was asked only about its own primaryuser.
-bool KnowsReplicationPermissions(const ObservedCluster& cluster) {
-  const auto unknown = [&](const ObservedNode& node) {
-    return !node.report.permits_replication.has_value() ||
-           cluster.Config(node, "masteruser") != FieldText(cluster.usual_config, "masteruser");
-  };
-  return cluster.UpWhere(unknown).empty();
-}
-
-// Returns a warning if a node that must log in to another primary may be unable to.
-std::string LoginWarning(const Audit& audit, const Placement& before, const Step& step) {
-  const ObservedCluster& cluster = audit.facts.observed;
-  const auto unknown = [&](size_t node) {
-    return before.nodes[node].up &&
-           !cluster.nodes[before.nodes[node].line].report.primary_auth_accepted.has_value();
-  };
-  const bool doubtful = std::ranges::any_of(step, [&](const Move& move) {
-    if (move.is_failover()) return std::ranges::any_of(before.shards[move.to_shard].nodes, unknown);
-    return unknown(move.node) || unknown(move.primary);
-  });
-  if (!doubtful) return "";
-  return "Passwords could not be compared: first check that the new primary accepts the "
-         "primaryauth of its replicas, or they never sync and the shard can lose its data. ";
-}
-
 void AddSteps(const Audit& audit, std::vector<Advice>* advice) {
   Placement placement = audit.today;
-  const bool unread = std::ranges::any_of(placement.nodes, [](const PlacedNode& node) {
-    return node.up && !node.primary && node.traits.link == LinkState::kUnknown;
-  });
   for (const Step& step : audit.steps) {
     advice->push_back(StepAdvice(audit, placement, step));
-    advice->back().note.insert(0, LoginWarning(audit, placement, step));
-    if (unread && &step == audit.steps.data()) {
-      advice->back().note.insert(0,
-                                 "First check that all replicas are in sync and all nodes have one "
-                                 "version. ");
-    }
-    if (&step == audit.steps.data() && !KnowsReplicationPermissions(audit.facts.observed)) {
-      advice->back().note +=
-          " ACLs were not checked: a new primary that denies PSYNC leaves its replicas unsynced.";
-    }
     Apply(step, &placement);
   }
-}
-
-// CONFIG REWRITE needs a file, and that of a pod is usually read-only or generated at each start.
-bool CanRewriteConfig(const ObservedCluster& cluster) {
-  return cluster
-      .UpWhere([](const ObservedNode& node) {
-        return node.pod ||
-               (node.report.info.contains("config_file") && node.Info("config_file").empty());
-      })
-      .empty();
 }
 
 Advice SettingAdvice(const Audit& audit, const Setting& setting) {
   constexpr std::pair<const char*, const char*> kTexts[] = {
       {"Use this node timeout on all nodes", "A node that pauses for longer is replaced."},
       {"Turn on the append-only file",
-       "Every node forks and writes its data, which needs free memory and disk space. Before you "
-       "save the setting, wait until INFO says aof_rewrite_in_progress:0 and "
-       "aof_rewrite_scheduled:0, or a restart loads nothing."},
+       "Every node forks and writes its data, which needs free memory and disk space."},
       {"Keep serving the other shards while one is down",
        "Only if the application can work with a part of its keys."},
       {"Let replicas be elected after a longer disconnection",
@@ -186,45 +123,88 @@ Advice SettingAdvice(const Audit& audit, const Setting& setting) {
        "A primary needs this much free memory during a sync."}};
   const auto& [title, note] = kTexts[static_cast<size_t>(setting.kind)];
   const ObservedCluster& cluster = audit.facts.observed;
-  const std::string line = "\"" + setting.directive() + " " + setting.text() + "\"";
-  Advice advice{
-      Advice::Kind::kSetting, title,
-      CommandsOnAll(cluster, "config set " + setting.directive() + " " + ShellWord(setting.text())),
-      note};
-  const auto refuses_config = [](const ObservedNode& node) {
-    return node.report.contact == Contact::kAnswered && node.report.config.empty();
-  };
-  if (std::ranges::any_of(cluster.nodes, refuses_config)) {
+  Advice advice{Advice::Kind::kSetting, title, note, RunbookOf(cluster, RemedyOf(setting))};
+  if (RefusesConfig(cluster))
     advice.note +=
         " CONFIG was refused, so this needs another user or the name from rename-command.";
-  }
-  if (CanRewriteConfig(cluster)) {
-    std::ranges::move(CommandsOnAll(cluster, "config rewrite"),
-                      std::back_inserter(advice.commands));
-    advice.note +=
-        " Add " + line + " to any configuration file that is generated or not rewritten.";
-  } else {
-    advice.note += " To keep it after a restart, add " + line +
-                   " to the configuration file, ConfigMap or command line.";
-  }
   return advice;
 }
 
-Advice RepairAdvice(const Audit& audit, const Problem& problem) {
-  Advice advice{Advice::Kind::kRepair, problem.repair, problem.commands, problem.instructions,
-                &problem};
-  if (problem.conditional_commands.empty()) return advice;
-  advice.conditional_commands = problem.conditional_commands;
-  advice.condition = problem.condition;
-  if (const auto& unserved = audit.unserved_after_promotions;
-      unserved && !problem.promoted.empty()) {
-    advice.condition +=
-        ". In a simulation, " +
-        (*unserved == 0 ? "all slots are then served"
-                        : SlotShare(*unserved) + " of the slots still need the other repairs");
+// Adds the advised settings of these kinds, and then the item that saves them.
+void AddSettings(const Audit& audit, std::span<const Setting::Kind> kinds,
+                 std::vector<Advice>* advice) {
+  std::vector<std::string> lines;
+  for (const Setting::Kind kind : kinds) {
+    const auto setting = std::ranges::find(audit.settings, kind, &Setting::kind);
+    if (setting == audit.settings.end()) continue;
+    advice->push_back(SettingAdvice(audit, *setting));
+    lines.push_back("\"" + setting->directive() + " " + setting->text() + "\"");
   }
-  advice.condition += ":";
-  return advice;
+  if (lines.empty()) return;
+  Runbook rewrite = RunbookOf(audit.facts.observed, {Remedy::Kind::kRewriteConfig});
+  const char* const where = rewrite.withheld()
+                                ? "the configuration of every node."
+                                : "any configuration that is generated or read-only.";
+  advice->push_back(
+      {Advice::Kind::kSetting,
+       lines.size() > 1 ? "Keep the settings after a restart" : "Keep the setting after a restart",
+       "Add " + Enumeration(lines, lines.size()) + " to " + where, std::move(rewrite)});
+}
+
+void AddRepairs(const Audit& audit, std::vector<Advice>* advice) {
+  for (const Problem& problem : audit.facts.problems) {
+    // A managed service has the same repair for most problems.
+    const bool repeated = audit.facts.observed.service != nullptr &&
+                          std::ranges::count(*advice, problem.repair, &Advice::title) > 0;
+    if (repeated || audit.AdviceEnds(problem)) continue;
+    Advice item{Advice::Kind::kRepair, problem.repair, problem.instructions, problem.runbook,
+                &problem};
+    // The instructions of these are their commands.
+    if (item.runbook.withheld() && problem.remedy.kind <= Remedy::Kind::kResync) item.note.clear();
+    if (const auto& unserved = audit.unserved_after_promotions;
+        unserved && PromotesReplicas(problem)) {
+      item.runbook.destroys +=
+          " In a simulation, " +
+          (*unserved == 0 ? "all slots are then served."
+                          : SlotShare(*unserved) + " of the slots still need the other repairs.");
+    }
+    advice->push_back(std::move(item));
+  }
+  // Any other repair may start the sync that erases a last copy, and a withheld one needs others.
+  std::ranges::stable_sort(*advice, {}, [](const Advice& item) {
+    return std::pair(item.problem->kind != "last_copy", item.runbook.withheld());
+  });
+}
+
+void AddWithheld(const Audit& audit, std::vector<Advice>* advice) {
+  for (const Setting& setting : audit.withheld_settings) {
+    advice->push_back(SettingAdvice(audit, setting));
+    advice->back().note.clear();
+  }
+  if (audit.step_obstacles.empty()) return;
+  advice->push_back({Advice::Kind::kStep, "Improve the placement", ""});
+  advice->back().runbook.open.violated = audit.step_obstacles;
+}
+
+// Steps and settings share their checks: each stands at the first item that needs it, with the
+// nodes of all. A repair may be skipped or change the answer, so it has its own.
+void InsertChecks(const ObservedCluster& cluster, std::vector<Advice>* advice) {
+  std::map<Check, std::set<size_t>> shared;
+  for (const Advice& item : *advice) {
+    if (item.problem != nullptr) continue;
+    for (const auto& [check, nodes] : item.runbook.open.checks)
+      shared[check].insert(nodes.begin(), nodes.end());
+  }
+  for (Advice& item : *advice) {
+    std::vector<Block> checks;
+    for (const auto& [check, own] : item.runbook.open.checks) {
+      const std::set<size_t> nodes =
+          item.problem != nullptr ? own : std::exchange(shared[check], {});
+      if (!nodes.empty())
+        checks.push_back(CheckBlock(cluster, check, {nodes.begin(), nodes.end()}));
+    }
+    item.runbook.blocks.insert(item.runbook.blocks.begin(), checks.begin(), checks.end());
+  }
 }
 
 void AddPodAdditions(const Audit& audit, std::vector<std::string>* additions) {
@@ -286,64 +266,31 @@ std::string AdditionOf(const Audit& audit, const Shortfall& shortfall) {
 }
 
 Advice RebalanceAdvice(const Audit& audit) {
-  return {.title = "Give slots to the primaries that have none",
-          .commands = {},
-          .note =
-              "A failover needs at least three primaries with slots. This moves keys and was not "
-              "rehearsed, so audit again afterwards.",
-          .condition = "Only if those primaries are not being removed" +
-                       ClusterCommandCaveat(audit.facts.observed) + ":",
-          .conditional_commands = {ClusterCommand(audit.facts.observed, "rebalance") +
-                                   " --cluster-use-empty-masters"}};
-}
-
-Advice LowerMinimumAdvice(const Audit& audit) {
-  return {.kind = Advice::Kind::kSetting,
-          .title = "Lower min-replicas-to-write while replicas move",
-          .commands = {},
-          .note =
-              "Further moves would help, but a shard would refuse writes until its new replica has "
-              "synced. With the lower value, audit again and apply the steps, but leave out every "
-              "CONFIG REWRITE, which would save it. Keep this report for the next item.",
-          .condition =
-              "Only if writes may be accepted without a replica for that time, which loses "
-              "them if their primary fails:",
-          .conditional_commands =
-              CommandsOnAll(audit.facts.observed, "config set min-replicas-to-write 0")};
-}
-
-constexpr char kUnknownMinimum[] = "OLD_VALUE";
-
-// The traits will not do: where only INFO was read, they have a lower bound.
-std::string MinimumOf(const ObservedCluster& cluster, const ObservedNode& node) {
-  constexpr char kDirective[] = "min-replicas-to-write";
-  const std::string_view own = FieldText(node.report.config, kDirective);
-  if (!own.empty()) return std::string(own);
-  if (const auto& given = cluster.given.min_replicas_to_write) return std::to_string(*given);
-  const auto stated = cluster.sources.config.find(kDirective);
-  return stated == cluster.sources.config.end() ? kUnknownMinimum : stated->second;
-}
-
-Advice RestoreMinimumAdvice(const ObservedCluster& cluster) {
-  const std::string set = "config set min-replicas-to-write ";
-  Advice advice{.kind = Advice::Kind::kSetting,
-                .title = "Restore min-replicas-to-write",
-                .commands = {},
-                .note = "A later audit cannot tell that the lower value was temporary.",
-                .condition = "Only if you lowered it, and once the moved replicas are in sync:"};
-  std::vector<std::string>& commands = advice.conditional_commands;
-  std::set<std::string> values;
-  for (const size_t node : cluster.UpNodes()) {
-    const std::string value = MinimumOf(cluster, cluster.nodes[node]);
-    values.insert(value);
-    commands.push_back(CommandOn(cluster, node, set + ShellWord(value)));
+  const ObservedCluster& cluster = audit.facts.observed;
+  Remedy remedy{Remedy::Kind::kRebalance};
+  for (const size_t owner : cluster.UpWhere([](const auto& n) { return n.slots > 0; })) {
+    for (const PlacedNode& node : audit.after.nodes) {
+      if (node.up && audit.after.shards[node.shard].slots == 0)
+        remedy.targets.push_back({node.line, owner});
+    }
   }
-  if (values.size() == 1) commands = CommandsOnAll(cluster, set + ShellWord(*values.begin()));
-  if (values.contains(kUnknownMinimum))
-    advice.note += " The input lacks the value, so read it with CONFIG GET before you lower it.";
-  if (CanRewriteConfig(cluster))
-    std::ranges::move(CommandsOnAll(cluster, "config rewrite"), std::back_inserter(commands));
-  return advice;
+  return {Advice::Kind::kStep, "Give slots to the primaries that have none",
+          "A failover needs at least three primaries with slots. This moves keys and was not "
+          "rehearsed, so audit again afterwards.",
+          RunbookOf(cluster, remedy)};
+}
+
+void AddTemporaryMinimum(const ObservedCluster& cluster, std::vector<Advice>* advice) {
+  advice->push_back({Advice::Kind::kSetting, "Lower min-replicas-to-write while replicas move",
+                     "Further moves would help, but a shard would refuse writes until its new "
+                     "replica has synced. Note the present value, and keep this report "
+                     "for the next item. With the lower value, audit again and apply the steps, "
+                     "but no CONFIG REWRITE, which would save it.",
+                     RunbookOf(cluster, {Remedy::Kind::kLowerMinimum})});
+  advice->push_back({Advice::Kind::kSetting, "Restore min-replicas-to-write",
+                     "A later audit cannot tell that the lower value was temporary. Afterwards, "
+                     "run any CONFIG REWRITE that you left out.",
+                     RunbookOf(cluster, {Remedy::Kind::kRestoreMinimum})});
 }
 
 }  // namespace
@@ -359,36 +306,45 @@ bool AdvisesRebalance(const Audit& audit) {
 }
 
 std::vector<Advice> AdviceOf(const Audit& audit) {
-  std::vector<Advice> advice;
-  for (const Problem& problem : audit.facts.problems) {
-    if (audit.AdviceEnds(problem)) continue;
-    // A managed service has the same repair for most problems.
-    const bool repeated = audit.facts.observed.service != nullptr &&
-                          std::ranges::count(advice, problem.repair, &Advice::title) > 0;
-    if (!repeated) advice.push_back(RepairAdvice(audit, problem));
-  }
-  const auto add_settings = [&](std::initializer_list<Setting::Kind> kinds) {
-    for (const Setting::Kind kind : kinds) {
-      const auto setting = std::ranges::find(audit.settings, kind, &Setting::kind);
-      if (setting != audit.settings.end()) advice.push_back(SettingAdvice(audit, *setting));
-    }
-  };
   using enum Setting::Kind;
   // The full syncs of the steps need the buffer, and their new primaries the file.
-  add_settings({kReplicaBuffer, kAppendOnly});
+  constexpr Setting::Kind kOrder[] = {kReplicaBuffer, kAppendOnly, kValidityFactor, kNodeTimeout,
+                                      kFullCoverage};
+  const size_t before_steps = audit.steps.empty() ? std::size(kOrder) : 2;
+  std::vector<Advice> advice;
+  AddRepairs(audit, &advice);
+  AddSettings(audit, std::span(kOrder).first(before_steps), &advice);
   AddSteps(audit, &advice);
+  AddSettings(audit, std::span(kOrder).subspan(before_steps), &advice);
   if (AdvisesRebalance(audit)) advice.push_back(RebalanceAdvice(audit));
-  add_settings({kValidityFactor, kNodeTimeout, kFullCoverage});
-  if (const ClientOption* option = audit.client_option) {
+  if (const ClientOption* option = audit.client_option)
     advice.push_back(
-        {Advice::Kind::kClient, std::string(option->title), {}, std::string(option->instructions)});
-  }
+        {Advice::Kind::kClient, std::string(option->title), std::string(option->instructions)});
+  AddWithheld(audit, &advice);
   // These come last, or the CONFIG REWRITE of a setting would save the temporary value.
-  if (audit.minimum_blocks_steps) {
-    advice.push_back(LowerMinimumAdvice(audit));
-    advice.push_back(RestoreMinimumAdvice(audit.facts.observed));
-  }
+  if (audit.minimum_blocks_steps) AddTemporaryMinimum(audit.facts.observed, &advice);
+  InsertChecks(audit.facts.observed, &advice);
   return advice;
+}
+
+std::string CautionOf(const Advice& item) {
+  const Runbook& runbook = item.runbook;
+  if (runbook.withheld()) return "Withheld: " + absl::StrJoin(runbook.open.violated, " ");
+  std::vector<std::string> sentences;
+  for (const std::string& condition : runbook.open.conditions) sentences.push_back(condition + ".");
+  if (sentences.empty() && runbook.open.checks.empty()) return "";
+  if (!runbook.destroys.empty()) sentences.push_back(runbook.destroys);
+  const auto shown = std::ranges::count(runbook.blocks, Block::Kind::kCheck, &Block::kind);
+  if (std::cmp_less(shown, runbook.open.checks.size())) {
+    sentences.emplace_back("Stop if a check of this or an earlier item fails.");
+  } else if (shown > 0) {
+    sentences.emplace_back("Stop if a check fails.");
+  }
+  return absl::StrJoin(sentences, " ");
+}
+
+std::string CaptionOf(const Block& block) {
+  return block.text + (block.expected ? ". This must print " + *block.expected : "") + ":";
 }
 
 bool MayBeUnlisted(const Audit& audit, const Shortfall& shortfall) {

@@ -17,12 +17,16 @@ struct Advice {
   enum class Kind : uint8_t { kRepair, kSetting, kStep, kClient };
   Kind kind = Kind::kStep;
   std::string title;
-  std::vector<std::string> commands;
-  std::string note;                  // what to wait for, and what it costs
+  std::string note;
+  Runbook runbook = {};              // its blocks begin with the checks that no earlier item has
   const Problem* problem = nullptr;  // of a repair
-  std::string condition = {};        // ends with a colon
-  std::vector<std::string> conditional_commands = {};
 };
+
+// Returns what must be read before the blocks: why there are none, or the conditions and the risk.
+// It is empty if all preconditions are verified.
+std::string CautionOf(const Advice& item);
+// Returns the line above the block's commands.
+std::string CaptionOf(const Block& block);
 
 // Returns the items in the order in which to apply them. They point into the audit.
 std::vector<Advice> AdviceOf(const Audit& audit);

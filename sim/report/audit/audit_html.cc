@@ -5,6 +5,7 @@
 
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_join.h"
+#include "absl/strings/str_split.h"
 #include "sim/report/audit/advice_text.h"
 #include "sim/report/audit/audit_report.h"
 #include "sim/report/audit/audit_style.h"
@@ -22,8 +23,17 @@ using html::Element;
 constexpr size_t kNamesInTitle = 2;
 constexpr size_t kNamesInFold = 500;
 
+// Escapes a text, and keeps each address on one line if it fits there.
+std::string Prose(const std::string& text) {
+  std::vector<std::string> parts = absl::StrSplit(XmlEscape(text), ' ');
+  for (std::string& part : parts) {
+    if (!part.empty() && part.find(':') < part.size() - 1) part = Element("span", "address", part);
+  }
+  return absl::StrJoin(parts, " ");
+}
+
 std::string Small(const std::string& text) {
-  return text.empty() ? text : Element("p", "note", XmlEscape(text));
+  return text.empty() ? text : Element("p", "note", Prose(text));
 }
 
 // ---- Findings ----
@@ -52,7 +62,7 @@ std::string ProblemsCard(const Audit& audit) {
   std::string out;
   for (const Problem& problem : audit.facts.problems) {
     const char* const css = problem.risk == Risk::kCritical ? "harm" : "";
-    out += Element("li", "", Element("b", css, XmlEscape(problem.summary)) + Small(problem.cause));
+    out += Element("li", "", Element("b", css, Prose(problem.summary)) + Small(problem.cause));
   }
   return out.empty() ? out : html::Card("Wrong now", "", Element("ul", "steps", out));
 }
@@ -70,7 +80,7 @@ std::string FindingsCard(const Audit& audit) {
   for (const Finding& finding : audit.findings) {
     std::string row = Element("td", "soft", absl::StrCat(++rank)) +
                       Element("td", "",
-                              Element("b", "", XmlEscape(TitleOf(audit, finding, kNamesInTitle))) +
+                              Element("b", "", Prose(TitleOf(audit, finding, kNamesInTitle))) +
                                   Small(ReasonOf(audit, finding))) +
                       CostCell(audit, finding.today, finding.risk);
     if (finding.after) {
@@ -185,23 +195,25 @@ std::string MapCard(const Audit& audit) {
 
 // ---- Advice ----
 
-std::string CommandBox(const std::vector<std::string>& commands) {
-  return commands.empty() ? "" : html::Command(absl::StrJoin(commands, "\n"));
-}
-
 std::string AdviceCard(const Audit& audit) {
+  constexpr const char* kBlockClasses[] = {"check", "run", "wait"};
   std::string out;
   size_t number = 0;
   for (const Advice& item : AdviceOf(audit)) {
-    out += Element("li", "",
-                   Element("b", "", XmlEscape(absl::StrCat(++number, ". ", item.title))) +
-                       CommandBox(item.commands) + Small(item.note) +
-                       (item.condition.empty() ? "" : html::Paragraph(item.condition, "harm")) +
-                       CommandBox(item.conditional_commands));
+    std::string entry = Element("b", "", Prose(absl::StrCat(++number, ". ", item.title)));
+    if (!item.note.empty()) entry += Element("p", "", Prose(item.note));
+    if (const std::string caution = CautionOf(item); !caution.empty())
+      entry += Element("p", "caution", Prose(caution));
+    for (const Block& block : item.runbook.blocks) {
+      entry += Element("div", kBlockClasses[static_cast<size_t>(block.kind)],
+                       Element("p", "", Prose(CaptionOf(block))) +
+                           html::Command(absl::StrJoin(block.commands, "\n")));
+    }
+    out += Element("li", "", entry);
   }
   if (out.empty()) return out;
   return html::Card("Advice, in this order", "Gossamer runs none of it",
-                    Element("ul", "steps", out));
+                    Element("ul", "steps runbook", out));
 }
 
 std::string DurabilityCard(const Audit& audit) {
@@ -222,9 +234,8 @@ std::string AuditHtml(const Audit& audit, std::string_view version) {
   const std::string title = "audit of " + audit.facts.source;
   std::string side = MapCard(audit) + ListCard("What no command can fix", AdditionsOf(audit));
   if (audit.timeout_search) side += ListCard("Node timeout", {TimeoutText(audit)});
-  side += AdviceCard(audit);
-  const std::string left = ProblemsCard(audit) + FindingsCard(audit) + DurabilityCard(audit) +
-                           ListCard("Notes", summary.notes);
+  side += DurabilityCard(audit) + ListCard("Notes", summary.notes);
+  const std::string left = ProblemsCard(audit) + FindingsCard(audit) + AdviceCard(audit);
   const std::string body =
       html::Masthead(title, summary.setup) +
       html::VerdictHeading(summary.status, summary.tone, summary.verdict) +

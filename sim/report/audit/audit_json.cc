@@ -3,6 +3,7 @@
 #include <utility>
 #include <vector>
 
+#include "absl/strings/str_join.h"
 #include "nlohmann/json.hpp"
 #include "sim/report/audit/advice_text.h"
 #include "sim/report/audit/audit_report.h"
@@ -86,14 +87,31 @@ Json HealthJson(const Audit& audit) {
 
 Json AdviceJson(const Advice& item) {
   constexpr const char* kKinds[] = {"repair", "setting", "step", "client"};
-  const Json conditional = {{"condition", item.condition}, {"commands", item.conditional_commands}};
+  constexpr const char* kBlockKinds[] = {"check", "run", "wait"};
+  const Runbook& runbook = item.runbook;
+  Json blocks = Json::array();
+  for (const Block& block : runbook.blocks) {
+    blocks.push_back({{"kind", kBlockKinds[static_cast<size_t>(block.kind)]},
+                      {"text", block.text},
+                      {"commands", block.commands},
+                      {"expect", block.expected ? Json(*block.expected) : Json()}});
+  }
+  const bool conditional = !runbook.open.conditions.empty();
   // A script may forward an item without the rest of the report.
-  const std::string reason = item.problem == nullptr ? "" : ProblemText(*item.problem) + " ";
-  return {{"kind", kKinds[static_cast<size_t>(item.kind)]},
-          {"title", item.title},
-          {"commands", item.commands},
-          {"note", reason + item.note},
-          {"conditional", item.condition.empty() ? Json() : conditional}};
+  std::vector<std::string> note = {item.problem == nullptr ? "" : ProblemText(*item.problem),
+                                   item.note, conditional ? "" : CautionOf(item)};
+  std::erase(note, "");
+  return {
+      {"kind", kKinds[static_cast<size_t>(item.kind)]},
+      {"title", item.title},
+      {"commands", conditional ? Script() : runbook.commands},
+      {"note", absl::StrJoin(note, " ")},
+      {"conditional",
+       conditional ? Json{{"condition", CautionOf(item)}, {"commands", runbook.commands}} : Json()},
+      {"remedy", runbook.name},
+      {"destroys", runbook.destroys},
+      {"withheld", runbook.open.violated},
+      {"runbook", std::move(blocks)}};
 }
 
 Json NodesJson(const Audit& audit) {
@@ -105,7 +123,9 @@ Json NodesJson(const Audit& audit) {
   for (size_t i = 0; i < today.nodes.size(); ++i) {
     const PlacedNode& node = today.nodes[i];
     nodes.push_back({{"address", today.singles[i].name},
-                     {"host", today.hosts.empty() ? Json() : Json(today.hosts[node.host].name)},
+                     {"host", today.hosts.empty() || !today.hosts[node.host].known
+                                  ? Json()
+                                  : Json(today.hosts[node.host].name)},
                      {"zone", today.zones.empty() ? Json() : Json(today.zones[node.zone].name)},
                      {"up", node.up},
                      {"today", role(node)},

@@ -1,5 +1,6 @@
 #include <algorithm>
 #include <string>
+#include <utility>
 #include <vector>
 
 #include "absl/strings/str_cat.h"
@@ -19,6 +20,7 @@ namespace {
 
 constexpr size_t kFindingsOnScreen = 10;
 constexpr size_t kStepsOnScreen = 3;
+constexpr ptrdiff_t kItemLinesOnScreen = 120;
 constexpr int kHarmColumns = 21;
 constexpr size_t kTitleIndent = 5;
 
@@ -127,14 +129,17 @@ std::string ProblemsText(const Audit& audit, bool verbose, const Paint& paint) {
 }
 
 // Commands are not wrapped, so that they can be copied.
-std::string CommandLines(const std::vector<std::string>& commands, bool verbose) {
-  constexpr size_t kCommandsOnScreen = 10;
-  const size_t shown = verbose ? commands.size() : std::min(commands.size(), kCommandsOnScreen);
-  std::string out;
-  for (size_t i = 0; i < shown; ++i) out += "       " + Printable(commands[i]) + "\n";
-  if (shown == commands.size()) return out;
-  return out + Lines(Plural(commands.size() - shown, "more command") + ": --verbose shows all",
-                     kTitleIndent);
+std::string ItemLines(size_t number, const Advice& item, const Paint& paint) {
+  std::string out = absl::StrFormat("%3d  ", number) +
+                    paint(Tone::kTitle, Lines(item.title, kTitleIndent).substr(kTitleIndent));
+  if (!item.note.empty()) out += Lines(item.note, kTitleIndent);
+  if (const std::string caution = CautionOf(item); !caution.empty())
+    out += paint(Tone::kDoubt, Lines(caution, kTitleIndent));
+  for (const Block& block : item.runbook.blocks) {
+    out += Lines(CaptionOf(block), kTitleIndent);
+    for (const std::string& line : block.commands) out += "       " + Printable(line) + "\n";
+  }
+  return out;
 }
 
 std::string AdviceText(const Audit& audit, bool verbose, const Paint& paint) {
@@ -143,20 +148,24 @@ std::string AdviceText(const Audit& audit, bool verbose, const Paint& paint) {
   std::string out =
       "\n" + paint(Tone::kTitle, "Advice, in this order (the audit runs none of it)") + "\n";
   size_t steps = 0;
+  bool brief = false;
   for (size_t i = 0; i < advice.size(); ++i) {
     const Advice& item = advice[i];
-    if (item.kind == Advice::Kind::kStep && ++steps > kStepsOnScreen && !verbose) {
-      if (steps < audit.steps.size()) continue;
-      out += Lines(Plural(steps - kStepsOnScreen, "more step") + ": --verbose shows all",
-                   kTitleIndent);
+    steps += item.kind == Advice::Kind::kStep ? 1 : 0;
+    // A later item may depend on the checks of one that is left out.
+    const std::string lines = brief ? "" : ItemLines(i + 1, item, paint);
+    const bool fits =
+        steps <= kStepsOnScreen && std::ranges::count(lines, '\n') <= kItemLinesOnScreen;
+    if (!brief && (verbose || fits)) {
+      out += (i > 0 ? "\n" : "") + lines;
       continue;
     }
-    out += absl::StrFormat("%3d  ", i + 1) +
-           Lines(item.title + ". " + item.note, kTitleIndent).substr(kTitleIndent);
-    out += CommandLines(item.commands, verbose);
-    if (item.condition.empty()) continue;
-    out += paint(Tone::kDoubt, Lines(item.condition, kTitleIndent)) +
-           CommandLines(item.conditional_commands, verbose);
+    if (!std::exchange(brief, true))
+      out += "\n" + Lines("--verbose shows the remaining " + Plural(advice.size() - i, "item") +
+                              " with all commands.",
+                          kTitleIndent);
+    if (item.kind != Advice::Kind::kStep || steps <= kStepsOnScreen)
+      out += absl::StrFormat("%3d  ", i + 1) + Lines(item.title, kTitleIndent).substr(kTitleIndent);
   }
   return out;
 }
@@ -212,9 +221,11 @@ void WriteAdvice(const Audit& audit, Document* out) {
     if (number == 0) out->Heading("Advice, in this order");
     const std::string title = absl::StrCat(++number, ". ", item.title, ".");
     out->Paragraph({title + " " + item.note, title});
-    out->Commands(item.commands);
-    out->Paragraph(item.condition);
-    out->Commands(item.conditional_commands);
+    out->Paragraph({CautionOf(item), CautionOf(item)});
+    for (const Block& block : item.runbook.blocks) {
+      out->Paragraph(CaptionOf(block));
+      out->Commands(block.commands);
+    }
   }
 }
 

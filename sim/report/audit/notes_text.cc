@@ -31,6 +31,9 @@ std::vector<std::string> NotesOf(const Audit& audit) {
   note_if(local.size() > 1 && local == cluster.UpNodes(),
           "All nodes announce 127.0.0.1, which clients on other hosts cannot use "
           "(cluster-announce-ip).");
+  note_if(cluster.sources.used_password && cluster.service == nullptr,
+          "The commands take the password from the environment: export REDISCLI_AUTH, which every "
+          "version of valkey-cli and redis-cli reads.");
   note_if(cluster.given.cli_options.find("--user") != std::string::npos,
           "The commands need a user that may run them, which a read-only one may not.");
   if (audit.is_down() || audit.runs == 0) return notes;

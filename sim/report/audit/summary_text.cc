@@ -141,9 +141,9 @@ std::string WarningVerdict(const Audit& audit) {
 std::string VerdictOf(const Audit& audit) {
   if (audit.facts.problems.empty()) return WarningVerdict(audit) + FindingsVerdict(audit);
   const Problem& worst = audit.facts.problems.front();
-  return worst.risk == Risk::kCritical || audit.facts.observed.partial
-             ? worst.summary
-             : worst.summary + " " + FindingsVerdict(audit);
+  if (worst.risk == Risk::kCritical || audit.facts.observed.partial) return worst.summary;
+  return audit.risk() > worst.risk ? FindingsVerdict(audit) + " " + worst.summary
+                                   : worst.summary + " " + FindingsVerdict(audit);
 }
 
 std::string LeadWithoutFix(const Audit& audit) {
@@ -169,6 +169,21 @@ std::string LeadWithoutFix(const Audit& audit) {
   return "No command fixes that: something has to be added.";
 }
 
+std::string EffectOnWarnings(const Audit& audit) {
+  std::vector<std::string> effects;
+  for (const Change change : {Change::kFixed, Change::kBetter}) {
+    const auto count = std::ranges::count_if(audit.findings, [change](const Finding& finding) {
+      return finding.risk == Risk::kWarning && finding.change == change;
+    });
+    if (count > 0)
+      effects.push_back(absl::StrCat(change == Change::kFixed ? "fixes " : "reduces ", count));
+  }
+  if (effects.empty()) return " is below.";
+  const auto warnings = std::ranges::count(audit.findings, Risk::kWarning, &Finding::risk);
+  return absl::StrCat(" ", Enumeration(effects, 2), " of ",
+                      Plural(static_cast<uint64_t>(warnings), "warning"), ".");
+}
+
 std::string LeadOf(const Audit& audit) {
   const bool needs_repair = std::ranges::any_of(
       audit.facts.problems, [&](const Problem& p) { return !audit.AdviceEnds(p); });
@@ -186,6 +201,9 @@ std::string LeadOf(const Audit& audit) {
   const uint64_t remaining = count(&Finding::risk_after, Risk::kCritical);
   if (audit.rehearsal == Rehearsal::kFailed)
     return "No moves that finish in a simulation were found.";
+  if (!audit.step_obstacles.empty() || !audit.withheld_settings.empty())
+    return "Some advice is withheld, since it would do harm now. Remove the cause, then audit "
+           "again.";
   if (critical > 0 && remaining >= critical) return LeadWithoutFix(audit);
   if (!audit.has_advice()) return "No command is advised.";
   size_t commands = 0;
@@ -203,13 +221,7 @@ std::string LeadOf(const Audit& audit) {
   const std::string then =
       worst == nullptr ? "" : " The worst loss then " + WorstLossText(*worst) + ".";
   if (critical > 0) return advice + " fixes that, with no new machines." + then;
-  const uint64_t warnings = count(&Finding::risk, Risk::kWarning);
-  const uint64_t left = std::min(count(&Finding::risk_after, Risk::kWarning), warnings);
-  const std::string fixed = warnings == 0 ? ""
-                                          : absl::StrCat(" fixes ", warnings - left, " of ",
-                                                         Plural(warnings, "warning"), ".");
-  return (warnings == 0 ? advice + " is below." : advice + fixed) +
-         (audit.timeout_search ? then : "");
+  return advice + EffectOnWarnings(audit) + (audit.timeout_search ? then : "");
 }
 
 std::vector<std::string> SetupOf(const Audit& audit) {
@@ -221,7 +233,8 @@ std::vector<std::string> SetupOf(const Audit& audit) {
   const Nodes ghosts = audit.facts.observed.Where([](const auto& n) { return n.lost_address; });
   if (!ghosts.empty()) absl::StrAppend(&size, " and ", ghosts.size(), " without an address");
   size += ", " + Plural(today.voters, "shard");
-  if (!today.hosts.empty()) size += ", " + Plural(today.hosts.size(), "host");
+  if (const auto hosts = std::ranges::count_if(today.hosts, &Domain::known); hosts > 0)
+    size += ", " + Plural(static_cast<uint64_t>(hosts), "host");
   if (!today.zones.empty()) size += ", " + Plural(today.zones.size(), "zone");
   if (!audit.facts.sync_directives.empty()) size += ", sync-replication";
   if (const ManagedService* service = audit.facts.observed.service)

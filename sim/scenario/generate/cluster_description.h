@@ -66,6 +66,9 @@ struct ClusterSources {
   bool excerpt = false;
   // Why such a list cannot be the layout of a scenario, with its place; else empty.
   std::string damage = {};
+  // The ACL rules that the user lacks to compare the nodes' contents, such as "+acl|list".
+  std::set<std::string> missing_permissions = {};
+  bool used_password = false;
 };
 
 struct ClusterDescription {

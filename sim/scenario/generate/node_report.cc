@@ -5,6 +5,7 @@
 #include "absl/strings/str_split.h"
 #include "core/base/strings.h"
 #include "core/cluster/settings/config_options.h"
+#include "sim/scenario/generate/node_contents.h"
 
 namespace gossamer::sim {
 namespace {
@@ -40,12 +41,27 @@ std::vector<std::string_view> WantedConfigNames() {
   names.insert(names.end(), {"appendonly", "availability-zone", "client-output-buffer-limit",
                              "gossamer-rules", "min-sync-replicas", "repl-backlog-size", "save",
                              "sync-reads", "sync-replica-timeout", "sync-witnesses"});
-  names.insert(names.end(),
-               {"appendfsync", "cluster-announce-ip", "dir", "dual-channel-replication-enabled",
-                "maxmemory", "maxmemory-policy", "min-replicas-max-lag", "min-replicas-to-write",
-                "repl-diskless-load", "repl-diskless-sync", "repl-diskless-sync-delay",
-                "cluster-preferred-endpoint-type", "repl-timeout", "stop-writes-on-bgsave-error",
-                "cluster-databases", "masteruser", "sync-replication"});
+  names.insert(names.end(), {"appendfsync",
+                             "cluster-announce-ip",
+                             "dir",
+                             "dual-channel-replication-enabled",
+                             "maxmemory",
+                             "maxmemory-policy",
+                             "min-replicas-max-lag",
+                             "min-replicas-to-write",
+                             "repl-diskless-load",
+                             "repl-diskless-sync",
+                             "repl-diskless-sync-delay",
+                             "cluster-preferred-endpoint-type",
+                             "repl-timeout",
+                             "stop-writes-on-bgsave-error",
+                             "cluster-databases",
+                             "masteruser",
+                             "sync-replication",
+                             "appenddirname",
+                             "appendfilename",
+                             "cluster-config-file",
+                             "dbfilename"});
   return names;
 }
 
@@ -64,7 +80,7 @@ ServerFields ReadInfoReply(const resp::Reply& reply) {
     const std::string_view line = ToStd(piece.substr(0, piece.find('\r')));
     const size_t colon = line.find(':');
     if (colon == std::string_view::npos || line.starts_with('#')) continue;
-    fields.emplace(line.substr(0, colon), line.substr(colon + 1));
+    AddInfoField(line.substr(0, colon), line.substr(colon + 1), &fields);
   }
   return fields;
 }

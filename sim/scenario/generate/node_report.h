@@ -49,6 +49,13 @@ struct NodeReport {
   // Whether all nodes that were read would accept its primaryuser and primaryauth.
   std::optional<bool> primary_auth_accepted = std::nullopt;
   bool denies_replconf = false;  // its ACL denies REPLCONF to that user, but may allow PSYNC
+  // What the copies of a shard should have in common; null or nothing if unknown. Secrets are
+  // replaced by aliases that show only whether two of them are equal.
+  std::shared_ptr<const ServerFields> all_config = nullptr;
+  std::optional<ServerFields> users = std::nullopt;      // their ACL rules
+  std::optional<ServerFields> functions = std::nullopt;  // their names, by library
+  // The numbers of its keys in slots that its shard does not own, by slot.
+  std::optional<std::map<uint16_t, uint64_t>> foreign_keys = std::nullopt;
 };
 
 // Returns the options of a scenario's `config` that are read from a live cluster.

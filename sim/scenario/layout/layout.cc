@@ -37,6 +37,11 @@ void SettleAddress(size_t index, NodesConfNode* node) {
   if (!ip.empty() && CanonicalIp(ip)) return;
   if (address.hostname.empty()) address.hostname = AsHostName(ip);
   address.endpoint.ip = SpareIp(index);
+  // No client or replica could reach port 0.
+  if (address.endpoint.port == 0 && address.endpoint.pport == 0) {
+    address.endpoint.port = 6379;
+    address.endpoint.cport = 16379;
+  }
 }
 
 absl::Status Check(const NodesConf& layout, std::string_view file) {

@@ -7,6 +7,7 @@
 
 #include "absl/strings/ascii.h"
 #include "core/base/strings.h"
+#include "sim/scenario/generate/node_contents.h"
 #include "sim/scenario/saved/prompt.h"
 
 namespace gossamer::sim::saved {
@@ -55,7 +56,7 @@ ServerFields InfoFieldsOf(std::string_view line) {
     while (name == "os" && i + 1 < words.size() && !Contains(words[i + 1], ":")) {
       value += " " + std::string(words[++i]);
     }
-    fields.emplace(name, std::move(value));
+    AddInfoField(name, value, &fields);
   }
   return fields;
 }

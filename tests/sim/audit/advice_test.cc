@@ -90,14 +90,6 @@ TEST(AdviceTest, AnUpgradeAsksForNoReplicaThatExists) {
   EXPECT_THAT(AdditionsOf(c.AuditWithoutSimulation()), testing::IsEmpty());
 }
 
-TEST(AdviceTest, AStepSaysThatPasswordsWereNotCompared) {
-  ReportedCluster c(kOneShardInOneZone);
-  const auto note = [&c] { return AdviceOf(c.AuditWithoutSimulation()).at(0).note; };
-  EXPECT_THAT(note(), testing::HasSubstr("Passwords could not be compared"));
-  for (size_t node = 0; node < 6; ++node) c.report(node).primary_auth_accepted = true;
-  EXPECT_THAT(note(), testing::Not(testing::HasSubstr("primaryauth")));
-}
-
 // Its runs do no harm, and no replica syncs in them.
 Runner CostCounter(double* cost_ms) {
   return [cost_ms](std::span<const Job> jobs, std::string_view) {
@@ -153,14 +145,13 @@ TEST(AdviceTest, ALowerMinimumComesAfterAllSettingsAndIsRestored) {
   Audit audit = c.AuditWithoutSimulation();
   audit.settings.push_back({Setting::Kind::kFullCoverage});
   const std::vector<Advice> advice = AdviceOf(audit);
-  ASSERT_EQ(advice.size(), 3u);
-  EXPECT_THAT(advice[0].commands.back(), testing::EndsWith("config rewrite"));
-  EXPECT_THAT(advice[2].conditional_commands,
-              testing::ElementsAre(testing::EndsWith("config set min-replicas-to-write 1"),
-                                   testing::EndsWith("config rewrite")));
+  ASSERT_EQ(advice.size(), 4u);
+  EXPECT_THAT(advice[1].runbook.commands.back(), testing::EndsWith("config rewrite"));
+  EXPECT_THAT(advice[3].runbook.commands,
+              testing::ElementsAre(testing::EndsWith("config set min-replicas-to-write 1")));
   audit.facts.observed.nodes[1].report.config["min-replicas-to-write"] = "2";
   audit.facts.observed.nodes[2].report.config.clear();
-  const std::vector<std::string> commands = AdviceOf(audit).back().conditional_commands;
+  const std::vector<std::string> commands = AdviceOf(audit).back().runbook.commands;
   EXPECT_EQ(commands.at(1), "valkey-cli -h 10.0.0.1 -p 6379 config set min-replicas-to-write 2");
   EXPECT_THAT(commands.at(2), testing::EndsWith("OLD_VALUE"));
 }
@@ -170,10 +161,13 @@ TEST(AdviceTest, AStepRestoresNoFailoverOnlyWhereItWasOff) {
   c.given.min_replicas_to_write = 1;
   const size_t idle = c.AddIdleNode('a');
   const auto note = [&c] { return AdviceOf(c.AuditWithoutSimulation()).at(0).note; };
-  EXPECT_THAT(note(), testing::HasSubstr("CONFIG SET cluster-replica-no-failover no"));
+  const auto last_line = [&c] {
+    return AdviceOf(c.AuditWithoutSimulation()).at(0).runbook.blocks.back().commands.back();
+  };
+  EXPECT_THAT(last_line(), testing::EndsWith("cluster-replica-no-failover no"));
   c.line(idle).flags |= flag::kNoFailover;
   EXPECT_THAT(note(), testing::HasSubstr("10.0.0.5:6379 cannot be elected"));
-  EXPECT_THAT(note(), testing::Not(testing::HasSubstr("CONFIG SET")));
+  EXPECT_THAT(last_line(), testing::EndsWith("done"));
 }
 
 TEST(AdviceTest, ASwapThatTheMinimumBlocksIsOfferedWithALowerOne) {
@@ -181,7 +175,7 @@ TEST(AdviceTest, ASwapThatTheMinimumBlocksIsOfferedWithALowerOne) {
   c.given.min_replicas_to_write = 1;
   const Audit audit = c.AuditWithoutSimulation();
   EXPECT_THAT(SummaryOf(audit).lead, testing::HasSubstr("needs a lower min-replicas-to-write"));
-  EXPECT_THAT(AdviceOf(audit).at(0).conditional_commands,
+  EXPECT_THAT(AdviceOf(audit).at(0).runbook.commands,
               testing::ElementsAre(testing::EndsWith("config set min-replicas-to-write 0")));
   EXPECT_THAT(AdditionsOf(audit), testing::Each(testing::Not(testing::HasSubstr("outside"))));
   ReportedCluster well_placed;
@@ -194,13 +188,13 @@ TEST(AdviceTest, TheReplicaThatEndsARefusalOfWritesIsInAnotherZoneAndRehearsed) 
   c.given.min_replicas_to_write = 1;
   c.AddIdleNode('c');
   c.AddIdleNode('a');
-  EXPECT_THAT(AdviceOf(c.AuditWithoutSimulation()).at(0).commands,
+  EXPECT_THAT(AdviceOf(c.AuditWithoutSimulation()).at(0).runbook.commands,
               testing::ElementsAre("valkey-cli -h 10.0.0.6 -p 6379 cluster replicate " +
                                    c.line(4).name.str()));
   double cost_ms = 0;
   const Audit failed = RunAudit(c.Facts(), {}, CostCounter(&cost_ms)).value();
   EXPECT_EQ(failed.rehearsal, Rehearsal::kFailed);
-  EXPECT_THAT(AdviceOf(failed).at(0).commands, testing::IsEmpty());
+  EXPECT_THAT(AdviceOf(failed).at(0).runbook.commands, testing::IsEmpty());
   // A primary that cannot save cannot serve a full sync from its disk either.
   c.info(4)["rdb_last_bgsave_status"] = "err";
   EXPECT_TRUE(c.AuditWithoutSimulation().steps.empty());
@@ -243,10 +237,8 @@ TEST(AdviceTest, AnIdleShardGetsSlotsBeforeAThirdIsAskedFor) {
   c.line(2).slots.push_back(c.line(4).slots.front());
   c.line(4).slots.clear();
   const Audit audit = c.AuditWithoutSimulation();
-  EXPECT_THAT(AdviceOf(audit),
-              testing::Contains(testing::Field(
-                  &Advice::conditional_commands,
-                  testing::ElementsAre(testing::HasSubstr("--cluster-use-empty-masters")))));
+  EXPECT_THAT(AdviceOf(audit).back().runbook.commands,
+              testing::ElementsAre(testing::HasSubstr("--cluster-use-empty-masters")));
   EXPECT_THAT(AdditionsOf(audit), testing::IsEmpty());
 }
 

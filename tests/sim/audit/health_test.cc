@@ -41,10 +41,10 @@ TEST(HealthTest, SuspectedPrimariesAreDownAndOnlyReplicasWithDataTakeOver) {
   c.BreakLink(5);
   EXPECT_EQ(Problems(c), "no_majority!2,4");
   const Problem problem = c.Facts().problems.front();
-  EXPECT_TRUE(problem.commands.empty());
-  EXPECT_THAT(problem.conditional_commands,
+  EXPECT_THAT(problem.runbook.open.conditions, ElementsAre(HasSubstr("is stopped")));
+  EXPECT_THAT(problem.runbook.commands,
               ElementsAre("valkey-cli -h 10.0.0.3 -p 6379 cluster failover takeover"));
-  EXPECT_THAT(problem.condition, HasSubstr("loses"));
+  EXPECT_THAT(problem.runbook.destroys, HasSubstr("loses"));
 }
 
 TEST(HealthTest, AMinorityIsNotAdvisedToCoverSlots) {
@@ -55,7 +55,7 @@ TEST(HealthTest, AMinorityIsNotAdvisedToCoverSlots) {
   const std::vector<Problem> problems = c.Facts().problems;
   const auto uncovered = std::ranges::find(problems, "uncovered_slots", &Problem::kind);
   ASSERT_NE(uncovered, problems.end());
-  EXPECT_TRUE(uncovered->conditional_commands.empty());
+  EXPECT_TRUE(uncovered->runbook.commands.empty());
 }
 
 TEST(HealthTest, SaysWhyAPrimaryIsNotReplaced) {
@@ -114,19 +114,20 @@ TEST(HealthTest, OnlyAGhostIsForgottenWithoutACondition) {
   ReportedCluster c;
   const size_t ghost = c.AddIdleNode('a');
   c.Stop(ghost);
-  EXPECT_TRUE(c.Facts().problems.front().commands.empty());
+  EXPECT_THAT(c.Facts().problems.front().runbook.open.conditions, Not(IsEmpty()));
   c.line(ghost).address = c.line(5).address;
-  EXPECT_THAT(c.Facts().problems.front().commands,
+  EXPECT_THAT(c.Facts().problems.front().runbook.open.conditions, IsEmpty());
+  EXPECT_THAT(c.Facts().problems.front().runbook.commands,
               ElementsAre("valkey-cli --cluster call 10.0.0.0:6379 cluster forget " +
                           c.line(ghost).name.str()));
   c.given.service = "memorystore";
-  EXPECT_TRUE(c.Facts().problems.front().commands.empty());
+  EXPECT_TRUE(c.Facts().problems.front().runbook.commands.empty());
 }
 
 TEST(HealthTest, TheReplicaOfAForgottenPrimaryIsPromotedAndNotErased) {
   ReportedCluster c;
   c.view.nodes.erase(c.view.nodes.begin() + 2);
-  EXPECT_THAT(c.Facts().problems.front().conditional_commands,
+  EXPECT_THAT(c.Facts().problems.front().runbook.commands,
               ElementsAre("valkey-cli -h 10.0.0.3 -p 6379 cluster failover takeover"));
 }
 
@@ -238,7 +239,8 @@ TEST(HealthTest, AReplacedPrimaryBlocksTheRepairOfOpenSlots) {
   ReportedCluster c;
   c.Stop(c.AddIdleNode('a'));
   c.OwnView(2).nodes[2].migrating = {{6000, c.line(0).name}};
-  EXPECT_THAT(c.Facts().problems.at(0).condition, HasSubstr("or forget 10.0.0.6:6379"));
+  EXPECT_THAT(c.Facts().problems.at(0).runbook.open.violated,
+              ElementsAre(HasSubstr("or forget 10.0.0.6:6379")));
 }
 
 TEST(HealthTest, VersionsAndSettingsThatDiffer) {
@@ -314,13 +316,13 @@ TEST(HealthTest, AfterRestartsTheReplicaWithMoreKeysIsPromoted) {
     c.info(stale)["slave_repl_offset"] = "900";
     for (const char* since_s : {"-1", "4000"}) {
       c.BreakLink(stale, since_s);
-      EXPECT_THAT(Worst(c).conditional_commands,
+      EXPECT_THAT(Worst(c).runbook.commands,
                   ElementsAre(CommandTo(full, "cluster failover force")));
-      EXPECT_THAT(Worst(c).condition,
+      EXPECT_THAT(Worst(c).instructions,
                   HasSubstr(absl::StrCat("(56 keys) overwrites 10.0.0.", stale, ":6379 (8 keys)")));
     }
     c.view.nodes.erase(c.view.nodes.begin() + 2);
-    EXPECT_THAT(Worst(c).conditional_commands,
+    EXPECT_THAT(Worst(c).runbook.commands,
                 ElementsAre(CommandTo(full, "cluster failover takeover")));
   }
 }
@@ -329,42 +331,42 @@ TEST(HealthTest, ComparableOffsetsOutweighKeyCounts) {
   ReportedCluster c({"ab", "bca", "ca"});
   c.Stop(2);
   c.info(3) = c.info(4) = {};
-  EXPECT_THAT(Worst(c).condition, HasSubstr("does not show which has the most data"));
+  EXPECT_THAT(Worst(c).runbook.open.checks[Check::kNewestReplica], ElementsAre(3, 4));
   for (const size_t node : {3, 4}) {
     c.BreakLink(node, "4000");
     SetKeys(c, node, node == 3 ? 56 : 8);
     c.info(node)["slave_repl_offset"] = absl::StrCat(node * 100);
   }
-  EXPECT_THAT(Worst(c).promoted, ElementsAre(4));
+  EXPECT_THAT(Worst(c).runbook.commands, ElementsAre(CommandTo(4, "cluster failover force")));
 }
 
 TEST(HealthTest, NoClusterCallBesideASilentNode) {
   ReportedCluster c;
   c.Stop(5);
   const std::string forget = "cluster forget " + c.line(5).name.str();
-  EXPECT_THAT(Worst(c).conditional_commands, testing::SizeIs(5));
-  EXPECT_THAT(Worst(c).conditional_commands, testing::Contains(CommandTo(4, forget)));
+  EXPECT_THAT(Worst(c).runbook.commands, testing::SizeIs(5));
+  EXPECT_THAT(Worst(c).runbook.commands, testing::Contains(CommandTo(4, forget)));
   c.report(3).contact = Contact::kSilent;
-  EXPECT_THAT(c.Facts().problems.back().conditional_commands, testing::SizeIs(4));
+  EXPECT_THAT(c.Facts().problems.back().runbook.commands, testing::SizeIs(4));
   c.OwnView(2).nodes[2].migrating = {{6000, c.line(0).name}};
-  EXPECT_THAT(Worst(c).condition, HasSubstr("10.0.0.5:6379 and 10.0.0.3:6379, and hangs"));
+  EXPECT_THAT(Worst(c).runbook.destroys, HasSubstr("10.0.0.5:6379 and 10.0.0.3:6379, and hangs"));
 }
 
 TEST(HealthTest, APrimaryThatLostOnlyNodesConfGetsItsSlotsBack) {
   ReportedCluster c({"a", "b", "c"});
   MakeGhost(c, 1);
   EXPECT_THAT(Worst(c).instructions, HasSubstr("lost that file but kept its data"));
-  EXPECT_THAT(Worst(c).conditional_commands, IsEmpty());
+  EXPECT_THAT(Worst(c).runbook.commands, IsEmpty());
   const size_t returned = c.AddIdleNode('b');
   c.line(returned).config_epoch = {};
   SetKeys(c, returned, 56);
   c.OwnView(returned).nodes[returned].slots = {{6000, 6001}};
   EXPECT_EQ(Problems(c), "primary_down!1");
   EXPECT_THAT(Worst(c).cause, HasSubstr("10.0.0.3:6379 (56 keys)"));
-  EXPECT_THAT(Worst(c).conditional_commands, ElementsAre(HasSubstr("with-unreachable-masters")));
+  EXPECT_THAT(Worst(c).runbook.commands, ElementsAre(HasSubstr("with-unreachable-masters")));
   // The command would also take the slots of a primary that is only stopped.
   c.Stop(2);
-  EXPECT_THAT(Worst(c).conditional_commands, IsEmpty());
+  EXPECT_THAT(Worst(c).runbook.commands, IsEmpty());
 }
 
 TEST(HealthTest, ANodeAmongGhostsIsNotToldToCheckTheNetwork) {
@@ -392,11 +394,11 @@ TEST(HealthTest, AChainedReplicaIsSentToThePrimary) {
   ReportedCluster c({"abc", "bc", "ca"});
   c.line(2).replicaof = c.line(1).name;
   EXPECT_EQ(Worst(c).summary, "Replica 10.0.0.2:6379 follows another replica.");
-  EXPECT_THAT(Worst(c).conditional_commands,
+  EXPECT_THAT(Worst(c).runbook.commands,
               ElementsAre(CommandTo(2, "cluster replicate " + c.line(0).name.str())));
   c.line(1).replicaof = c.line(2).name;
   c.sources.nodes = WriteNodesConf(c.view, {});
-  EXPECT_THAT(Diagnose(Observe(c.sources, {}).value()).at(0).conditional_commands, IsEmpty());
+  EXPECT_THAT(Diagnose(Observe(c.sources, {}).value()).at(0).runbook.commands, IsEmpty());
 }
 
 TEST(HealthTest, NoUpgradeLeadsFromValkeyToRedis8) {

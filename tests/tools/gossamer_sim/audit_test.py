@@ -98,7 +98,7 @@ class Audit(unittest.TestCase):
         result = self.result(place(["ab", "ac", "bc"]), *LOSSES)
         self.assertTrue(self.finding(result, "loss", ["a"])["today"]["quorum_lost"])
         self.assertEqual([item["commands"] for item in result["advice"]], [["valkey-cli -h 10.2.0.4 -p 6379 cluster failover"]])
-        self.assertIn("denies PSYNC", result["advice"][0]["note"])
+        self.assertRegex(" ".join(block["kind"] for block in result["advice"][0]["runbook"]), "^(check )+run wait$")
         self.assertEqual(self.finding(result, "loss", ["c"])["change"], "worse")
 
     def test_a_list_that_is_cut_short_is_audited_but_is_no_scenario(self):
@@ -171,9 +171,10 @@ class Audit(unittest.TestCase):
         result = self.result(place(["ab", "bc", "ca"]), "--skip", "nodes,zones", "--persistence", "no", "--node-timeout", "3s",
                              "--data-size", "4GB", "--write-rate", "20MB/s")
         self.assertEqual(self.finding(result, "restart")["today"]["data_loss"], "all")
-        for event in ("restart", "full_restart", "shard_loss", "stale_replica", "full_sync"):
+        for event in ("restart", "full_restart", "stale_replica", "full_sync"):
             self.assertEqual(self.finding(result, event)["change"], "fixed", event)
-        self.assertEqual({item["commands"][0].split()[6] for item in result["advice"]},
+        self.assertEqual(self.finding(result, "shard_loss")["change"], "better")  # that shard still stays down
+        self.assertEqual({item["commands"][0].split()[6] for item in result["advice"][:-1]},
                          {"appendonly", "cluster-require-full-coverage", "cluster-replica-validity-factor", "client-output-buffer-limit"})
 
     def test_what_is_not_checked_rules_out_ok(self):
@@ -186,8 +187,8 @@ class Audit(unittest.TestCase):
     def test_the_buffer_comes_before_a_swap_and_settings_are_saved(self):
         result = self.result(place(["ab", "bb", "ca"]), "--skip", "nodes,restarts", "--node-timeout", "15s",
                              "--data-size", "200GB", "--write-rate", "1MB/s")
-        buffer, swap, _ = result["advice"]
-        self.assertEqual([line.split(" config ")[1] for line in buffer["commands"]],
+        buffer, save, swap, *_ = result["advice"]
+        self.assertEqual([line.split(" config ")[1] for line in buffer["commands"] + save["commands"]],
                          ["set client-output-buffer-limit 'replica 7680mb 0 0'", "rewrite"])
         self.assertIn("shards 1 and 2 have no replica", swap["note"])
         self.assertEqual(self.finding(result, "full_sync")["change"], "fixed")
@@ -220,7 +221,7 @@ class Audit(unittest.TestCase):
 
         def commands(minimum):
             advice = json.loads(self.audit_of_text(text, "--json", "--min-replicas-to-write", minimum))["advice"]
-            return json.dumps(advice)
+            return json.dumps([item["commands"] for item in advice])
 
         self.assertIn(f"-h 10.0.0.9 -p 6379 cluster replicate {node_id(primary)}", commands("1"))
         self.assertEqual(commands("1").count("cluster replicate"), 1)
@@ -348,6 +349,28 @@ class Audit(unittest.TestCase):
         result = self.result(place(["a", "b", "c"]), *LOSSES, durability=True)
         self.assertIsNone(result["replication_comparison"])
         self.assertTrue(any(note.startswith("Not compared:") for note in result["notes"]))
+
+    def test_no_replica_migrates_before_the_fault_and_the_worst_finding_leads(self):
+        shards = place(["ab", "bca", "ca"])
+        result = self.result(shards, "--skip", "zones,restarts,settings", text=nodes_text(shards).replace(" slave ", " slave,fail ", 1))
+        today = self.finding(result, "loss", [shards[0][0]])["today"]
+        self.assertEqual((today["text"], today["simulated"]), ("100 % stay down", True))
+        self.assertTrue(result["verdict"].startswith(f"Losing node {shards[0][0]} stops the cluster"), result["verdict"])
+
+    def test_no_host_or_port_is_invented(self):
+        shards = [["10.0.0.1:6379", "fd::1:6380"], ["fd::1:6379", "fd::2:6380"], ["fd::2:6379", "fd::3:6379"]]
+        text = nodes_text(shards).replace("10.0.0.1:6379@16379", ":0@0").replace("6380@16379", "6380@16380")
+        done = subprocess.run([PROGRAM, "audit", "-", "--json", "--persistence", "none", "--seed-count", "1", "--skip", "durability"],
+                              input=text, capture_output=True, text=True, check=False)
+        result = json.loads(done.stdout)
+        self.assertEqual({node["host"] for node in result["nodes"]}, {None, "fd::1", "fd::2", "fd::3"})
+        self.assertEqual({one["today"]["data_loss"] for one in result["findings"] if one["event"] == "restart"}, {"all"})
+        self.assertIn("--cluster call fd::1:6380 config set appendonly yes", done.stdout)
+        self.assertNotRegex(done.stdout, "-p 0|:0 |unknown-|ipv6-")
+
+    def test_a_nodes_conf_does_not_show_that_nodes_run(self):
+        text = nodes_text(place(["ab", "bc", "ca"])) + "vars currentEpoch 3 lastVoteEpoch 0\n"
+        self.assertIn("whether the nodes run", self.audit_of_text(text, "--json"))
 
     def test_names_stay_text(self):
         done = self.audit(place(["ab", "bb", "ca"]), *LOSSES, "--html", "a.html", "--markdown", "a.md", name="<script>\x1b[31m|.txt")

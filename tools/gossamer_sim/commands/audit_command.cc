@@ -81,10 +81,12 @@ ExitCode FailWith(const absl::Status& status) {
 }
 
 // The loader gives these nodes the same placeholders again.
-void ClearInventedAddresses(sim::Scenario* scenario) {
+void ClearInventedAddresses(const audit::ObservedCluster& cluster, sim::Scenario* scenario) {
   NodesConf layout = *scenario->layout;
   for (NodesConfNode& node : layout.nodes) {
-    if (sim::HasSpareIp(node)) node.address.endpoint.ip = {};
+    if (!sim::HasSpareIp(node)) continue;
+    node.address.endpoint = cluster.nodes[cluster.index_of.at(node.name)].line.address.endpoint;
+    node.address.endpoint.ip = {};
   }
   scenario->layout = std::make_shared<const NodesConf>(std::move(layout));
 }
@@ -100,7 +102,7 @@ bool WriteScenarios(const audit::Audit& result, const std::string& directory) {
     audit::Finding first_case = finding;
     if (first_case.group.cases.size() > 1) first_case.group.cases.resize(1);
     scenario.about = audit::TitleOf(result, first_case, 1) + ".";
-    ClearInventedAddresses(&scenario);
+    ClearInventedAddresses(result.facts.observed, &scenario);
     ReportFiles file;
     if (!file.OpenPage(path_of(rank)) || !file.WritePage(sim::ScenarioText(scenario))) return false;
   }

@@ -8,7 +8,6 @@
 
 #include "sim/scenario/saved/saved_output.h"
 #include "sim/scenario/types/diagnostics.h"
-#include "tools/gossamer_sim/input/live_cluster.h"
 #include "tools/gossamer_sim/run/scenario_file.h"
 
 namespace gossamer::tool {
@@ -50,7 +49,8 @@ ExitCode FailWith(const sim::UnitError& error) {
               sim::Printable(error.message + (error.help.empty() ? "" : "; " + error.help)));
 }
 
-ExitCode ReadSources(const ClusterArguments& arguments, sim::ClusterSources* sources) {
+ExitCode ReadSources(const ClusterArguments& arguments, ReadDepth depth,
+                     sim::ClusterSources* sources) {
   sources->zones = arguments.zones;
   sources->hosts = arguments.hosts;
   sources->rules = arguments.rules;
@@ -60,12 +60,14 @@ ExitCode ReadSources(const ClusterArguments& arguments, sim::ClusterSources* sou
   const ExitCode code = ReadKubernetesFiles(arguments, sources);
   if (code != ExitCode::kPass) return code;
   return arguments.host.empty() ? ReadNodesFile(arguments.file, sources)
-                                : ReadLiveCluster(arguments, sources);
+                                : ReadLiveCluster(arguments, depth, sources);
 }
 
 ExitCode ReadDescription(const ClusterArguments& arguments, sim::ClusterDescription* description) {
   sim::ClusterSources sources;
-  if (const ExitCode code = ReadSources(arguments, &sources); code != ExitCode::kPass) return code;
+  if (const ExitCode code = ReadSources(arguments, ReadDepth::kState, &sources);
+      code != ExitCode::kPass)
+    return code;
   if (!sources.damage.empty()) return FailWith({sources.damage, ""});
   sources.persistence = true;  // a scenario does not use it, so there is nothing to assume
   const sim::Parsed<sim::ClusterDescription> described = sim::DescribeCluster(sources);

@@ -6,13 +6,15 @@
 
 #include "sim/scenario/generate/cluster_description.h"
 #include "tools/gossamer_sim/cli/cluster_arguments.h"
+#include "tools/gossamer_sim/input/live_cluster.h"
 #include "tools/gossamer_sim/run/exit_code.h"
 
 namespace gossamer::tool {
 
 // These fill their last argument, or print one message to stderr. REQUIRES: CheckCluster has run
 // and arguments.given().
-ExitCode ReadSources(const ClusterArguments& arguments, sim::ClusterSources* sources);
+ExitCode ReadSources(const ClusterArguments& arguments, ReadDepth depth,
+                     sim::ClusterSources* sources);
 ExitCode ReadDescription(const ClusterArguments& arguments, sim::ClusterDescription* description);
 
 // Prints the error with its help text, and returns kUsage.

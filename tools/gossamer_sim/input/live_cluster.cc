@@ -23,6 +23,7 @@
 #include "core/cluster/text/ip_literal.h"
 #include "sim/scenario/layout/cluster_address.h"
 #include "sim/scenario/types/diagnostics.h"
+#include "tools/gossamer_sim/input/contents_reader.h"
 #include "tools/gossamer_sim/input/live_topology.h"
 #include "tools/gossamer_sim/input/node_probe.h"
 #include "tools/gossamer_sim/input/password.h"
@@ -68,13 +69,13 @@ struct SurveyPeer {
 };
 
 void RunSurveyRound(const std::vector<SurveyPeer*>& peers, size_t max_threads,
-                    const std::function<void(NodeProbe&)>& step) {
+                    const std::function<void(SurveyPeer&)>& step) {
   const auto deadline = std::chrono::steady_clock::now() + kRoundTime;
   std::atomic<size_t> next = 0;
   const auto work = [&] {
     for (size_t i = next++; i < peers.size(); i = next++) {
       if (std::chrono::steady_clock::now() >= deadline || Interrupted()) return;
-      step(peers[i]->probe);
+      step(*peers[i]);
       if (!peers[i]->stays_connected) peers[i]->probe.session().Close();
     }
   };
@@ -106,7 +107,7 @@ class ClusterSurvey {
                 const TlsContext& tls, sim::ClusterSources* sources)
       : arguments_(arguments), password_(std::move(password)), tls_(tls), sources_(*sources) {}
 
-  std::optional<NodeFailure> Run() {
+  std::optional<NodeFailure> Run(ReadDepth depth) {
     const std::string& sni = arguments_.connection.server_name;
     // The seed is always asked at this address, since its own may be out of reach.
     NodeProbe seed(
@@ -119,11 +120,13 @@ class ClusterSurvey {
     NoteUnread(forbidden);
     const std::vector<SurveyPeer*> peers = ListPeers();
     RunSurveyRound(peers, kFirstRoundThreads,
-                   [&](NodeProbe& probe) { probe.ReadState(forbidden); });
+                   [&](SurveyPeer& peer) { peer.probe.ReadState(forbidden); });
     ReadViews(peers, &seed.report());
+    if (depth == ReadDepth::kContents) ReadContents(peers, &seed);
     if (!arguments_.write_bytes_per_s) {
       seed.ReadWriteRate();
-      RunSurveyRound(peers, kLaterRoundThreads, &NodeProbe::ReadWriteRate);
+      RunSurveyRound(peers, kLaterRoundThreads,
+                     [](SurveyPeer& peer) { peer.probe.ReadWriteRate(); });
     }
     FindSeedAddress();
     TryAnnouncedAddress(&seed.report());
@@ -211,11 +214,40 @@ class ClusterSurvey {
     });
     const size_t nodes = topology_.view.nodes.size();
     if (offered > 0) peers.resize(std::min(offered, kMaxViewLines / nodes - 1));
-    RunSurveyRound(peers, kLaterRoundThreads, &NodeProbe::ReadView);
+    RunSurveyRound(peers, kLaterRoundThreads, [](SurveyPeer& peer) { peer.probe.ReadView(); });
     std::erase_if(peers, [](SurveyPeer* peer) { return peer->probe.report().view == nullptr; });
     if (peers.size() == offered) return;
     sources_.unread.push_back("the views of " + std::to_string(offered - peers.size()) + " of " +
                               std::to_string(nodes) + " nodes");
+  }
+
+  // Returns the slots of the node's shard, in its own view if that was read.
+  SlotSet SlotsOfShard(const NodesConfNode& node, const sim::NodeReport& report) const {
+    const std::vector<NodesConfNode>& lines = (report.view ? *report.view : topology_.view).nodes;
+    auto line = std::ranges::find(lines, node.name, &NodesConfNode::name);
+    // The bound ends a cycle of replicas.
+    for (int hops = 0; hops < 4 && line != lines.end() && line->replicaof; ++hops)
+      line = std::ranges::find(lines, *line->replicaof, &NodesConfNode::name);
+    SlotSet slots;
+    if (line == lines.end()) return slots;
+    for (const SlotRange range : line->slots) slots.SetRange(range);
+    return slots;
+  }
+
+  void ReadContents(const std::vector<SurveyPeer*>& peers, NodeProbe* seed) {
+    ContentsReader reader;
+    const auto read = [&](const NodesConfNode* node, NodeProbe* probe) {
+      sim::NodeReport& report = probe->report();
+      if (node == nullptr || !probe->answered() || report.info.empty()) return;
+      reader.ReadDefinitions(&probe->session(), &report);
+      // A replica that is in sync is compared with its primary instead.
+      if (sim::FieldText(report.info, "master_link_status") != "up")
+        reader.CountForeignKeys(SlotsOfShard(*node, report), &probe->session(), &report);
+    };
+    read(seed_node_, seed);
+    RunSurveyRound(peers, kLaterRoundThreads,
+                   [&](SurveyPeer& peer) { read(peer.node, &peer.probe); });
+    sources_.missing_permissions = reader.MissingPermissions();
   }
 
   void FindSeedAddress() {
@@ -309,7 +341,8 @@ class ClusterSurvey {
 
 }  // namespace
 
-ExitCode ReadLiveCluster(const ClusterArguments& arguments, sim::ClusterSources* sources) {
+ExitCode ReadLiveCluster(const ClusterArguments& arguments, ReadDepth depth,
+                         sim::ClusterSources* sources) {
   sources->name = sim::HostAndPort(arguments.host, arguments.port);
   TlsContext tls;
   if (arguments.connection.tls) {
@@ -325,9 +358,10 @@ ExitCode ReadLiveCluster(const ClusterArguments& arguments, sim::ClusterSources*
     return Fail(ExitCode::kUsage,
                 "--user needs a password; give it in VALKEYCLI_AUTH, with --askpass or with -a");
   }
+  sources->used_password = password.has_value();
   const IgnoredSigpipe ignored_sigpipe;
   const std::optional<NodeFailure> failure =
-      ClusterSurvey(arguments, std::move(password), tls, sources).Run();
+      ClusterSurvey(arguments, std::move(password), tls, sources).Run(depth);
   if (Interrupted()) return ExitCode::kInterrupted;
   if (!failure) return ExitCode::kPass;
   return Fail(failure->code, sim::Printable(sources->name + ": " + failure->text));

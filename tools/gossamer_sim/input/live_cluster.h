@@ -12,9 +12,13 @@
 
 namespace gossamer::tool {
 
+// kContents adds what a ContentsReader reads.
+enum class ReadDepth : bool { kState, kContents };
+
 // Fills the fields of *sources that describe the cluster, or prints one message to stderr.
 // REQUIRES: arguments.host is set.
-ExitCode ReadLiveCluster(const ClusterArguments& arguments, sim::ClusterSources* sources);
+ExitCode ReadLiveCluster(const ClusterArguments& arguments, ReadDepth depth,
+                         sim::ClusterSources* sources);
 
 }  // namespace gossamer::tool
 

@@ -24,8 +24,6 @@ std::string ValkeyCliOptions(const ConnectionArguments& connection) {
   for (const auto& [name, value] : options) {
     if (!value->empty()) words.push_back(name + " " + sim::ShellWord(sim::Printable(*value)));
   }
-  // A password in the environment reaches valkey-cli without an option.
-  if (connection.password || connection.ask_password) words.emplace_back("--askpass");
   return Joined(words, " ");
 }
 
@@ -34,7 +32,9 @@ std::string ValkeyCliOptions(const ConnectionArguments& connection) {
 ExitCode ReadCluster(const ClusterArguments& arguments, sim::audit::GivenFacts given,
                      sim::audit::ClusterFacts* facts) {
   sim::ClusterSources sources;
-  if (const ExitCode code = ReadSources(arguments, &sources); code != ExitCode::kPass) return code;
+  if (const ExitCode code = ReadSources(arguments, ReadDepth::kContents, &sources);
+      code != ExitCode::kPass)
+    return code;
   sources.default_rules = sim::KnownReleases().back().rules;
   given.cli_options = ValkeyCliOptions(arguments.connection);
   const auto gathered = sim::audit::GatherFacts(std::move(sources), std::move(given));

@@ -1,0 +1,247 @@
+// How the copies of a shard are compared, and which remedies their differences withhold.
+#include <gmock/gmock.h>
+#include <gtest/gtest.h>
+
+#include <map>
+#include <memory>
+#include <string>
+#include <vector>
+
+#include "absl/strings/str_join.h"
+#include "sim/audit/observe/copies.h"
+#include "sim/report/audit/advice_text.h"
+#include "sim/report/audit/audit_report.h"
+#include "sim/scenario/generate/node_contents.h"
+#include "tests/sim/audit/reported_cluster.h"
+
+namespace gossamer::sim::audit {
+namespace {
+
+using ::testing::Contains;
+using ::testing::ElementsAre;
+using ::testing::HasSubstr;
+using ::testing::IsEmpty;
+using ::testing::Key;
+using ::testing::Not;
+
+// A cluster of which everything is known. By default, node 3 should replace node 2.
+class FullyReadCluster : public ReportedCluster {
+ public:
+  explicit FullyReadCluster(const std::vector<std::string>& shards = {"ab", "ac", "bc"})
+      : ReportedCluster(shards) {
+    for (size_t node = 0; node < view.nodes.size(); ++node) {
+      SetLoad(node, 500, 0);
+      SetKeys(node, 100);
+      info(node).insert({{"cluster_enabled", "1"},
+                         {"number_of_libraries", "0"},
+                         {"config_file", absl::StrCat("/etc/", node)},
+                         {"rdb_last_bgsave_status", "ok"},
+                         {"master_replid", "x"},
+                         {"master_repl_offset", "1000"}});
+      config(node).insert({{"dir", "/data"},
+                           {"dbfilename", "dump.rdb"},
+                           {"appendfilename", "log"},
+                           {"timeout", "0"},
+                           {"hz", "10"}});
+      Set(node, "cluster-config-file", absl::StrCat(node, ".conf"));
+      report(node).users = ServerFields{{"default", "on"}};
+      report(node).foreign_keys.emplace();
+      report(node).primary_auth_accepted = report(node).permits_replication = true;
+      OwnView(node);
+    }
+  }
+
+  void SetKeys(size_t node, int keys) {
+    info(node)["db0"] = absl::StrCat("keys=", keys, ",expires=0");
+  }
+  void Set(size_t node, const std::string& name, const std::string& value) {
+    config(node)[name] = value;
+    report(node).all_config = std::make_shared<const ServerFields>(config(node));
+  }
+  void MoveToHostOf(size_t node, size_t other) {
+    Endpoint& at = line(node).address.endpoint = line(other).address.endpoint;
+    ++at.port;
+    ++at.cport;
+    for (size_t viewer = 0; viewer < view.nodes.size(); ++viewer) OwnView(viewer);
+  }
+  OpenPreconditions Open(Remedy::Kind kind, const Nodes& nodes = {}) {
+    const ObservedCluster cluster = Facts().observed;
+    return EvaluatePreconditions(cluster, {kind, TargetsOf(cluster, nodes)});
+  }
+  std::string Kinds() {
+    std::vector<std::string> kinds;
+    for (const Problem& problem : Facts().problems) kinds.emplace_back(problem.kind);
+    return absl::StrJoin(kinds, " ");
+  }
+};
+
+TEST(RemedyTest, NothingIsSaidOfVerifiedPreconditions) {
+  const Advice item = AdviceOf(FullyReadCluster().AuditWithoutSimulation()).at(0);
+  EXPECT_EQ(CautionOf(item), "");
+  ASSERT_EQ(item.runbook.blocks.size(), 2u);
+  EXPECT_THAT(item.runbook.blocks[0].commands,
+              ElementsAre("valkey-cli -h 10.0.0.3 -p 6379 cluster failover"));
+  EXPECT_EQ(item.runbook.blocks[1].kind, Block::Kind::kWait);
+}
+
+TEST(RemedyTest, ADifferenceIsAFindingAndWithholdsTheFailover) {
+  const struct {
+    void (*damage)(FullyReadCluster&);
+    const char* finding;
+    const char* reason;
+  } cases[] = {
+      {[](auto& c) { c.report(2).users->emplace("shop", "on"); }, "users_differ", "ACL user shop"},
+      {[](auto& c) { c.report(3).users->at("default") = "off"; }, "users_differ",
+       "ACL user default"},
+      {[](auto& c) { AddInfoField("module", "name=json,ver=1", &c.info(2)); }, "modules_differ",
+       "module json"},
+      {[](auto& c) { c.Set(3, "timeout", "5"); }, "settings_differ", "setting timeout"},
+      {[](auto& c) { c.report(2).foreign_keys->emplace(7, 40); }, "foreign_keys",
+       "outside the slots"},
+      {[](auto& c) { c.SetKeys(3, 99); }, "copies_differ", "Keys are missing"},
+      {[](auto& c) { c.SetKeys(2, 99); }, "last_copy", "would erase"},
+      {[](auto& c) { c.Set(0, "dir", ""); }, "missing_directory", "is gone"},
+      {[](auto& c) { c.MoveToHostOf(3, 5); }, "shared_files shared_files", "/data/dump.rdb"}};
+  for (const auto& one : cases) {
+    FullyReadCluster c;
+    one.damage(c);
+    EXPECT_EQ(c.Kinds(), one.finding);
+    EXPECT_THAT(c.Open(Remedy::Kind::kFailover, {3}).violated, ElementsAre(HasSubstr(one.reason)));
+    EXPECT_THAT(AuditMarkdown(c.AuditWithoutSimulation()),
+                Not(HasSubstr("10.0.0.3 -p 6379 cluster")));
+  }
+}
+
+TEST(RemedyTest, AnUnknownPreconditionBecomesACheckBeforeTheCommand) {
+  const std::pair<void (*)(NodeReport&), Check> cases[] = {
+      {[](NodeReport& r) { r.users.reset(); }, Check::kSameUsers},
+      {[](NodeReport& r) { r.all_config.reset(); }, Check::kSameSettings},
+      {[](NodeReport& r) { r.foreign_keys.reset(); }, Check::kKeysInOwnSlots},
+      {[](NodeReport& r) { r.primary_auth_accepted.reset(); }, Check::kReplicationLogin},
+      {[](NodeReport& r) { r.config.erase("dir"); }, Check::kDirectoryExists}};
+  for (const auto& [forget, check] : cases) {
+    FullyReadCluster c;
+    forget(c.report(2));
+    const Runbook runbook = AdviceOf(c.AuditWithoutSimulation()).at(0).runbook;
+    EXPECT_THAT(runbook.open.checks, ElementsAre(Key(check)));
+    EXPECT_TRUE(runbook.blocks.at(0).expected.has_value());
+    EXPECT_EQ(runbook.blocks.at(1).commands, runbook.commands);
+  }
+}
+
+TEST(RemedyTest, TuningIsReportedButWithholdsNothing) {
+  FullyReadCluster c;
+  c.Set(3, "hz", "50");
+  EXPECT_THAT(c.Facts().problems.at(0).cause, HasSubstr(R"(hz is "50" instead of "10")"));
+  EXPECT_EQ(c.AuditWithoutSimulation().steps.size(), 1u);
+}
+
+TEST(RemedyTest, NoReplicaMovesToAShardWithOtherUsers) {
+  FullyReadCluster c({"ab", "bb", "ca"});
+  for (const size_t node : {2, 3}) c.report(node).users->emplace("shop", "on");
+  EXPECT_EQ(c.Kinds(), "");
+  const Audit audit = c.AuditWithoutSimulation();
+  EXPECT_THAT(audit.steps, IsEmpty());
+  EXPECT_THAT(CautionOf(AdviceOf(audit).at(0)), HasSubstr("ACL user shop"));
+  EXPECT_THAT(AdditionsOf(audit), IsEmpty());
+}
+
+TEST(RemedyTest, FilesAreSharedOnlyOutsideContainers) {
+  FullyReadCluster c;
+  c.MoveToHostOf(3, 5);
+  c.Set(3, "dbfilename", "3.rdb");
+  for (size_t node = 0; node < 6; ++node) c.Set(node, "appendonly", "no");
+  EXPECT_THAT(c.Open(Remedy::Kind::kEnableAof).violated, ElementsAre(HasSubstr("/data/log")));
+  EXPECT_THAT(c.Open(Remedy::Kind::kRewriteConfig).violated, IsEmpty());
+  c.info(3)["config_file"] = "/etc/5";
+  EXPECT_THAT(c.Open(Remedy::Kind::kRewriteConfig).violated, ElementsAre(HasSubstr("/etc/5")));
+  c.Set(3, "cluster-config-file", "5.conf");
+  EXPECT_THAT(c.Open(Remedy::Kind::kEnableAof).violated, IsEmpty());
+}
+
+TEST(RemedyTest, ALessDurableReplicaIsPromotedOnlyIfItCanKeepAnAppendOnlyFile) {
+  FullyReadCluster c;
+  c.Set(3, "appendonly", "no");
+  EXPECT_THAT(c.Open(Remedy::Kind::kFailover, {3}).violated, IsEmpty());
+  c.info(3)["config_file"] = "";
+  EXPECT_THAT(c.Open(Remedy::Kind::kFailover, {3}).violated, ElementsAre(HasSubstr("persistence")));
+}
+
+TEST(RemedyTest, NoRepairStartsTheSyncThatErasesTheLastCopy) {
+  FullyReadCluster c;
+  c.BreakLink(3, "5");
+  c.report(3).primary_auth_accepted = false;
+  c.SetKeys(2, 0);
+  const std::vector<Advice> advice = AdviceOf(c.AuditWithoutSimulation());
+  ASSERT_EQ(advice.size(), 2u);
+  EXPECT_EQ(advice[0].runbook.name, "promote_copy");
+  EXPECT_THAT(advice[1].title, HasSubstr("primaryauth"));
+  EXPECT_TRUE(advice[1].runbook.withheld());
+  EXPECT_EQ(advice[1].note, "");
+}
+
+TEST(RemedyTest, ADeadPrimaryIsForgottenBeforeSlotsAreClosedUnlessThatStrandsKeys) {
+  ReportedCluster c;
+  const size_t dead = c.AddIdleNode('a');
+  c.Stop(dead);
+  c.OwnView(2).nodes[2].importing = {{7, c.line(0).name}};
+  EXPECT_EQ(AdviceOf(c.AuditWithoutSimulation()).at(0).runbook.name, "forget");
+  c.OwnView(2).nodes[2].importing = {{7, c.line(dead).name}};
+  EXPECT_THAT(c.Facts().problems.back().runbook.open.violated, Contains(HasSubstr("strand")));
+}
+
+TEST(CopiesTest, TheHistoryDecidesWhetherADisconnectedReplicaIsAhead) {
+  FullyReadCluster c;
+  c.BreakLink(3, "5");
+  c.SetKeys(2, 60);
+  EXPECT_EQ(c.Kinds(), "replica_not_synced");  // it has missed deletions
+  c.info(2)["master_replid"] = "y";
+  EXPECT_EQ(c.Kinds(), "last_copy");
+  c.report(3).foreign_keys->emplace(7, 100);
+  EXPECT_EQ(c.Kinds(), "replica_not_synced");  // it comes from another shard
+  c.report(3).foreign_keys->clear();
+  c.SetKeys(2, 150);
+  c.info(2).insert({{"master_replid2", "x"}, {"second_repl_offset", "1001"}});
+  EXPECT_EQ(c.Kinds(), "replica_not_synced");
+  c.info(2)["second_repl_offset"] = "1000";
+  EXPECT_EQ(c.Kinds(), "last_copy");
+}
+
+TEST(CopiesTest, WritesBetweenTwoReadingsAreNoDifference) {
+  FullyReadCluster c;
+  c.SetKeys(2, 110);
+  c.info(2)["master_repl_offset"] = "1300";
+  EXPECT_EQ(c.Kinds(), "");
+  c.SetKeys(2, 500);
+  EXPECT_EQ(c.Kinds(), "copies_differ");
+}
+
+resp::Reply ListReply(const std::vector<std::string>& texts) {
+  resp::Reply reply;
+  for (const std::string& text : texts) reply.items.emplace_back().text = text;
+  return reply;
+}
+
+TEST(CopiesTest, SecretsAreComparedButNotKept) {
+  std::map<std::string, uint64_t> numbers;
+  const auto number = [&](std::string_view secret) {
+    return numbers.emplace(secret, numbers.size()).first->second;
+  };
+  const auto rules = [&](const std::string& text) {
+    return ReadUsers(ListReply({"user a " + text}), number).value().at("a");
+  };
+  EXPECT_THAT(rules("on #abc +get"), Not(HasSubstr("abc")));
+  EXPECT_EQ(rules("on #abc #def -@all +get +set"),
+            rules("on sanitize-payload #def #abc -@all +set +get"));
+  EXPECT_NE(rules("on #abc"), rules("on #def"));
+  EXPECT_NE(rules("+@read -get"), rules("-get +@read"));
+  for (const char* name :
+       {"requirepass", "masterauth", "tls-key-file-pass", "ldap.bind_key", "hz"}) {
+    const ServerFields config = ReadAllConfig(ListReply({name, "4711"}), number).value();
+    EXPECT_EQ(config.at(name) == "4711", name == std::string("hz")) << name;
+  }
+}
+
+}  // namespace
+
+}  // namespace gossamer::sim::audit
