@@ -24,10 +24,11 @@ def piped(*arguments):
     return subprocess.run([GOSSAMER_SIM, *map(str, arguments), "--quiet"], capture_output=True, text=True)
 
 
-def on_terminal(*arguments, columns=0):
+def on_terminal(*arguments, columns=0, quiet=True):
+    options = ["--color", "never", *(["--quiet"] if quiet else [])]
     reader, writer = pty.openpty()
     termios.tcsetwinsize(writer, (24, columns))
-    with subprocess.Popen([GOSSAMER_SIM, *arguments, "--quiet", "--color", "never"], stdout=writer), open(reader, "rb", 0) as terminal:
+    with subprocess.Popen([GOSSAMER_SIM, *arguments, *options], stdout=writer), open(reader, "rb", 0) as terminal:
         os.close(writer)
         output = b""
         try:
@@ -60,6 +61,18 @@ class TerminalTest(unittest.TestCase):
                 lines = on_terminal(*command.split(), columns=80).splitlines()
                 self.assertGreater(len(lines), 3, command)
                 self.assertEqual([line for line in lines if len(line) > 80 and "-cli " not in line], [], command)
+
+    def test_the_header_fits_a_narrow_terminal(self):
+        text = on_terminal("run", QUICKSTART, "--seeds", "1000000000..1000000001", columns=80, quiet=False)
+        self.assertIn("seed 1000000000 and 1 more\n", text)
+        self.assertLessEqual(len(text.splitlines()[0]), 80)
+
+    def test_lists_wrap_only_on_a_terminal(self):
+        for what in ("faults", "actions", "rules", "bugs", "metrics", "figures", "options", "invariants"):
+            with self.subTest(what):
+                wrapped, plain = on_terminal("list", what, columns=80), piped("list", what).stdout
+                self.assertLessEqual(max(map(len, wrapped.splitlines())), 80)
+                self.assertEqual([row.split() for row in re.split(r"\n(?=\S)", wrapped)], [row.split() for row in plain.splitlines()])
 
     def test_a_gate_fails_when_a_change_erases_a_shard(self):
         with tempfile.TemporaryDirectory() as out:

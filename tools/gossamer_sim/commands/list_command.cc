@@ -1,3 +1,5 @@
+#include <unistd.h>
+
 #include <algorithm>
 #include <cstdio>
 #include <span>
@@ -14,6 +16,7 @@
 #include "sim/scenario/schema/schema_table.h"
 #include "sim/scenario/types/moment_names.h"
 #include "sim/scenario/types/releases.h"
+#include "sim/text/text_format.h"
 #include "tools/gossamer_sim/commands/commands.h"
 #include "tools/sweep/figures.h"
 #include "tools/sweep/run_figures.h"
@@ -26,9 +29,13 @@ using Rows = std::vector<std::pair<std::string, std::string>>;
 void Print(const Rows& rows) {
   size_t width = 0;
   for (const auto& [name, about] : rows) width = std::max(width, name.size());
+  // A pipe gets one line per name, for grep and cut.
+  const bool wrap = isatty(STDOUT_FILENO) != 0;
   for (const auto& [name, about] : rows) {
     if (about.empty()) {
       std::printf("%s\n", name.c_str());
+    } else if (wrap) {
+      std::fputs(sim::Wrap(about, width + 2, 0).replace(0, name.size(), name).c_str(), stdout);
     } else {
       std::printf("%-*s  %s\n", static_cast<int>(width), name.c_str(), about.c_str());
     }

@@ -37,10 +37,12 @@ namespace {
 constexpr size_t kFailuresTold = 20;
 
 std::string FirstLine(const RunRequest& first, size_t runs) {
-  std::string line = "gossamer-sim " + Version() + " (" + BuildId() + ")  scenario " +
-                     first.scenario_hash + "  seed " + std::to_string(first.options.seed);
-  if (runs > 1) line += " and " + std::to_string(runs - 1) + " more";
-  return line + "\n";
+  const std::string head =
+      "gossamer-sim " + Version() + " (" + BuildId() + ")  scenario " + first.scenario_hash;
+  std::string seeds = "  seed " + std::to_string(first.options.seed);
+  if (runs > 1) seeds += " and " + std::to_string(runs - 1) + " more";
+  const bool wrap = isatty(STDOUT_FILENO) != 0 && head.size() + seeds.size() > sim::ReportWidth();
+  return head + (wrap ? "\n" : "") + seeds + "\n";
 }
 
 // A DigestWriter writes a line per run, with its file, seed and digest.
