@@ -127,6 +127,30 @@ class Released(case.Case):
         self.assertRegex((data / "nodes.conf").read_text(), rf"^{server.id} \S+shard-id={server('CLUSTER', 'MYSHARDID')} ")
         self.assertEqual(server.nodes()[server.id]["slots"], "0-16383")
 
+    @for_each("data/fences")
+    def test_voter_keeps_its_vote_and_fence(self, data):
+        table = self.copy(data) / "nodes.conf"
+        stored = table.read_text()
+        ports = iter(servers.free_ports(stored.count("@")))
+        table.write_text(re.sub(r":\d+@\d+", lambda _: f":{(port := next(ports))}@{port + 10000}", stored))
+        self.assertEqual(self.fleet.ours(dir=table.parent, save="")("CLUSTER", "SAVECONFIG"), "OK")
+        for fact in (r"\w+(?= \S+ myself)", r"lastVoteEpoch \d+", r"fences \w+:\w+:\d+"):
+            self.assertEqual(re.findall(fact, table.read_text()), [re.search(fact, stored)[0]])
+
+    @for_each("data/integers")
+    def test_sets_of_integers(self, data):
+        sets = {f"bits{bits}": [-2 ** (bits - 1), -1, 0, 7, 2 ** (bits - 1) - 1] for bits in (16, 32, 64)}
+        sets.update(full=range(512), over=range(513), almost=[1, "01", "+1", "-0", 2 ** 63])
+        payloads = json.loads((data / "payloads.json").read_text())
+        server = self.fleet.ours(dir=self.copy(data), save="", cluster_enabled="no")
+        for key, members in sets.items():
+            # The client's arguments are text, so the payload goes into an inline command.
+            escaped = "".join(f"\\x{byte:02x}" for byte in bytes.fromhex(payloads[key]))
+            server.client.send_bytes(f'RESTORE copy:{key} 0 "{escaped}"\r\n'.encode())
+            self.assertEqual(server.client.read(), "OK")
+            for name in (key, f"copy:{key}"):
+                self.assertCountEqual(server("SMEMBERS", name), map(str, members), name)
+
     @for_each("data/sync-stopped")
     def test_stopped_sync_cluster(self, data):
         self.restart_sync_cluster(data, "everysec")

@@ -81,6 +81,10 @@ class StoredFiles(unittest.TestCase):
     def test_quickstart(self, file):
         self.sim(file, "run quickstart.yaml")
 
+    @for_each("stored/triggers.yaml")
+    def test_triggers(self, file):
+        self.sim(file, "run triggers.yaml")
+
     @for_each("stored/report.json")
     def test_scenario_runs_and_its_report_keeps_its_keys(self, file):
         report = json.loads(self.sim(file, "run clients.yaml --json"))
@@ -95,7 +99,9 @@ class StoredFiles(unittest.TestCase):
     @for_each("stored/finding-*.yaml")
     def test_finding(self, file):
         # A change of the model may hide a planted bug from one seed, so the fuzzer's findings only have to run.
-        self.sim(file, f"run {file.name}", codes=(1,) if file.stem == "finding-audit" else (0, 1))
+        # That of a binary runs on the model here, where one of its steps may hit no node.
+        codes = {"finding-audit": (1,), "finding-binary": (0, 1, 3)}.get(file.stem, (0, 1))
+        self.sim(file, f"run {file.name}", codes)
 
     @for_each("stored/*.rec")
     def test_recording(self, file):
@@ -122,7 +128,7 @@ class StoredFiles(unittest.TestCase):
         # The campaigns with a suffix found planted bugs.
         out = self.sim(file, f"merge {file.name} --out merged.jsonl", codes=(0,) if file.stem == "fuzz" else (1,))
         runs, virtual_us = (sum(row[key] for row in rows_of(file)) for key in ("runs", "virtual_us"))
-        self.assertIn(f"{runs} runs of {virtual_us // 1000000} virtual seconds", out)
+        self.assertRegex(out, rf"\b{runs} runs? of {virtual_us // 1000000} virtual seconds")
 
     @for_each("stored/inputs")
     def test_input_log(self, file):
