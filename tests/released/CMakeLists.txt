@@ -2,6 +2,9 @@
 gossamer_add_ctest(released_simulator
   COMMAND "${Python3_EXECUTABLE}" "${CMAKE_CURRENT_SOURCE_DIR}/simulator_test.py" $<TARGET_FILE:gossamer-sim>
   LABELS unit)
+gossamer_add_ctest(released_scenarios
+  COMMAND "${Python3_EXECUTABLE}" "${CMAKE_CURRENT_SOURCE_DIR}/scenarios_test.py" $<TARGET_FILE:gossamer-sim>
+  LABELS scenario)
 
 if(NOT GOSSAMER_COVERAGE AND NOT GOSSAMER_FUZZ)
   gossamer_add_ctest(released_server
