@@ -192,7 +192,7 @@ bool RemovesTornTransactions(const real::Program& program) {
          program.version != "9.1.1";
 }
 
-// SOURCE: tools/manual/evidence/bugs.md, for the next two functions.
+// SOURCE: tools/manual/evidence/bugs.md.
 
 // Returns the bug that has made all later commands in the files unreadable, if any.
 std::string_view KnownCorruption(const Reload& reload, const Server& server) {

@@ -123,6 +123,9 @@ class Fuzz {
     ExitCode code = RunBlocks();
     progress_.Clear();
     const FuzzBlock found = SumOf(plan_, blocks_);
+    // A gate that has tested nothing must not pass.
+    if (!plan_.programs.empty() && found.runs == 0 && !InTime())
+      code = Worse(code, ExitCode::kInconclusive);
     const bool complete = code == ExitCode::kPass && (found.runs > 0 || !Interrupted());
     code = Worse(code, WriteFolders(found));
     code = Worse(
@@ -244,6 +247,9 @@ class Fuzz {
   ExitCode RunBlock(uint64_t number, const FuzzBlock& before) {
     FuzzCampaign campaign(plan_.wishes, plan_.fail_fast, arguments_.binary.loaded[0],
                           base_ ? &*base_ : nullptr);
+    if (const auto& budget = arguments_.fuzz.budget)
+      campaign.set_deadline(begin_ + std::chrono::microseconds(budget->us) +
+                            std::chrono::minutes(1));
     FuzzLine line = {plan_, BuildId(), {}, number, {}};
     if (arguments_.shard) line.shard = arguments_.shard->Among(plan_.blocks());
     bool whole = true;

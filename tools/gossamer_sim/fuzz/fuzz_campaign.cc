@@ -60,7 +60,7 @@ class FuzzCampaign::Generation : public RunSeries {
 
   size_t size() const override { return runs_.size(); }
   bool Wanted(size_t index) override { return index < end_; }
-  bool Abandoned(size_t index) override { return index >= end_; }
+  bool Abandoned(size_t index) override { return index >= end_ || IsOverdue(); }
   RunRequest RequestOf(size_t index) override {
     Trial& run = *(runs_[index] = std::make_unique<Trial>());
     run.scenario = run.drawn = campaign_.Invent(first_seed_ + index);
@@ -81,6 +81,9 @@ class FuzzCampaign::Generation : public RunSeries {
     run.code = outcome.code;
     run.error = std::move(outcome.error);
     run.failure.scenario = &run.scenario;
+    if (run.code == ExitCode::kInterrupted && IsOverdue())
+      Fail(ExitCode::kPass, "seed " + std::to_string(run.scenario.seed) +
+                                " was stopped after the budget, and has no result");
     if (run.report != nullptr && run.code != ExitCode::kInterrupted)
       run.failure.symptoms = sim::SymptomsOf(*run.report);
     // Those of known bugs come last.
@@ -99,6 +102,11 @@ class FuzzCampaign::Generation : public RunSeries {
   }
 
  private:
+  bool IsOverdue() const {
+    return campaign_.programs_ != nullptr && campaign_.deadline_ &&
+           std::chrono::steady_clock::now() > *campaign_.deadline_;
+  }
+
   const FuzzCampaign& campaign_;
   const OnRun& on_run_;
   uint64_t first_seed_;

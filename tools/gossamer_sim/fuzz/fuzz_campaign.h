@@ -8,6 +8,7 @@
 #define GOSSAMER_TOOLS_GOSSAMER_SIM_FUZZ_FUZZ_CAMPAIGN_H_
 
 #include <array>
+#include <chrono>
 #include <cstddef>
 #include <cstdint>
 #include <functional>
@@ -46,6 +47,9 @@ class FuzzCampaign {
   // Returns false to cut the generation short.
   using OnRun = std::function<bool(uint64_t runs)>;
 
+  // Runs of real programs that have not ended by then are stopped, and do not count.
+  void set_deadline(std::chrono::steady_clock::time_point at) { deadline_ = at; }
+
   // Runs the seeds of a generation. Returns false when it was interrupted or a run could not be
   // carried out, which error() tells; what ended before counts nevertheless.
   // REQUIRES: 0 < count <= generation(), jobs > 0.
@@ -74,6 +78,7 @@ class FuzzCampaign {
   bool fail_fast_;
   std::shared_ptr<const sim::GuestPrograms> programs_;
   const BaseProgram* base_;
+  std::optional<std::chrono::steady_clock::time_point> deadline_;
   FuzzBlock found_;
   std::vector<Finding> new_findings_;
   std::string error_;

@@ -157,6 +157,9 @@ class Pool {
         for (const Running& run : worlds_) run.world->Interrupt();
       }
       if (progress_ != nullptr) progress_->Show();
+      // Workers take the two locks in the other order.
+      const std::unique_lock<std::mutex> series_lock(series_mutex_, std::try_to_lock);
+      if (series_lock) InterruptAbandoned();
     }
   }
 
@@ -201,6 +204,11 @@ class Pool {
       exhausted_ = true;
     }
     const std::lock_guard<std::mutex> lock(mutex_);
+    InterruptAbandoned();
+  }
+
+  // REQUIRES: both mutexes are held.
+  void InterruptAbandoned() {
     for (const Running& run : worlds_) {
       if (exhausted_ || series_->Abandoned(run.index)) run.world->Interrupt();
     }

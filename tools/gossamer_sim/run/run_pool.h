@@ -78,7 +78,7 @@ class RunSeries {
   virtual RunRequest RequestOf(size_t index) = 0;
   // Says whether the run is still wanted. It is asked just before the run starts.
   virtual bool Wanted(size_t index) = 0;
-  // Says whether a run that goes on is of no use any more. It is asked when another one ended; the
+  // Says whether a run that goes on is of no use any more. It is asked several times a second; the
   // run then ends as interrupted.
   virtual bool Abandoned(size_t /*index*/) { return false; }
   // Takes the outcomes in the order in which the runs end.
