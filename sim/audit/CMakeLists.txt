@@ -68,6 +68,8 @@ gossamer_layer(sim_audit
     remedy/procedures.h
     remedy/remedy.cc
     remedy/remedy.h
+    remedy/slot_drain.cc
+    remedy/slot_drain.h
     settings_advice.cc
     settings_advice.h
     trials.cc

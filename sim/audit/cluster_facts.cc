@@ -164,6 +164,10 @@ void ListUncomparedContents(ClusterFacts* facts) {
   const auto note = [&](const char* what, auto lacks) {
     if (!cluster.UpWhere(lacks).empty()) parts.emplace_back(what);
   };
+  note("key counts", [&](const ObservedNode& n) {
+    return n.primary && cluster.nodes[*n.primary].up &&
+           CompareData(n, cluster.nodes[*n.primary]) == CopyState::kUnknown;
+  });
   note("users", [](const auto& n) { return !IsKnown(Aspect::kUsers, n); });
   note("modules", [](const auto& n) { return !IsKnown(Aspect::kModules, n); });
   note("functions", [](const auto& n) { return !IsKnown(Aspect::kFunctions, n); });

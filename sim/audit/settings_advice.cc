@@ -42,8 +42,7 @@ std::vector<Setting> PrerequisitesOf(const Variant& today, std::span<const Step>
     for (const Move& move : step) {
       // After a failover, the former primary can need a full sync too.
       overflows |= today.SyncMayOverflow(move.to_shard);
-      weakens |= move.is_failover() &&
-                 nodes[move.node].traits.persistence < nodes[move.primary].traits.persistence;
+      weakens |= nodes[move.node].traits.persistence < nodes[move.primary].traits.persistence;
     }
   }
   std::vector<Setting> settings;

@@ -28,8 +28,9 @@ struct GivenFacts {
   std::optional<Persistence> persistence;
   std::optional<uint64_t> min_replicas_to_write;
   std::string service;  // of ManagedServices(), or "none"; empty: as recognized
-  // What valkey-cli needs to reach the nodes, such as "--tls --user ops". Never a password.
+  // What valkey-cli needs to reach the nodes, such as "--tls". Never a password.
   std::string cli_options;
+  std::string cli_user;  // empty: the default user
 };
 
 struct Options {

@@ -119,10 +119,11 @@ void CheckForeignKeys(Diagnosis& d) {
        .cause = "No client can reach them, and a failover or a restart can delete them. An aborted "
                 "slot migration leaves such keys.",
        .repair = "Recover the stranded keys of $",
-       .instructions = "Save a snapshot first. Then reopen each slot, with CLUSTER SETSLOT "
-                       "IMPORTING there and MIGRATING on its owner, and audit "
-                       "again to finish the migration. That also brings back keys that clients "
-                       "have deleted meanwhile."});
+       .instructions =
+           "Save a snapshot first. Then send CLUSTER SETSLOT IMPORTING for each slot there, with "
+           "the ID of its owner, and audit again for the commands that finish the migration. "
+           "They keep values that clients have rewritten, which --cluster-replace does not. Keys "
+           "that clients have deleted come back."});
 }
 
 // Returns " On a, hz is 20 instead of 10.", with the values that are no secrets.
@@ -162,6 +163,31 @@ void CheckDefinitions(Diagnosis& d, Aspect aspect, Problem problem) {
   d.AddForNodes(std::move(problem));
 }
 
+// Clients send the same commands to every shard.
+void CheckAcrossShards(Diagnosis& d, Aspect aspect, std::string_view kind) {
+  Nodes owners =
+      d.cluster().UpWhere([&](const auto& n) { return n.slots > 0 && IsKnown(aspect, n); });
+  if (owners.size() < 2 || d.Found(kind)) return;
+  const auto between = [&](size_t a, size_t b) {
+    return Differences(aspect, d.node(a), d.node(b));
+  };
+  // One odd shard is not taken for the norm.
+  const size_t usual = between(owners[0], owners[1]).empty() ? owners.front() : owners.back();
+  std::set<std::string> all;
+  std::erase_if(owners, [&](size_t node) {
+    const std::vector<std::string> names = between(node, usual);
+    all.insert(names.begin(), names.end());
+    return names.empty();
+  });
+  const std::string what = Verbatim(DifferencesText(aspect, {all.begin(), all.end()}));
+  d.AddForNodes({.kind = kind,
+                 .nodes = owners,
+                 .summary = "{Primary|Primaries} $ {differs|differ} from " +
+                            Verbatim(d.Names({usual})) + " in " + what + ".",
+                 .cause = "Requests can then fail for the keys of some shards.",
+                 .repair = "Unless that is intended, give all shards " + what});
+}
+
 }  // namespace
 
 void CheckCopies(Diagnosis& d) {
@@ -194,6 +220,9 @@ void CheckCopies(Diagnosis& d) {
        .cause = "After a failover, FCALL can fail.",
        .repair = "Load the functions again",
        .instructions = "FUNCTION LOAD REPLACE on a primary also reaches its replicas."});
+  CheckAcrossShards(d, Aspect::kUsers, "users_differ");
+  CheckAcrossShards(d, Aspect::kModules, "modules_differ");
+  CheckAcrossShards(d, Aspect::kFunctions, "functions_differ");
   CheckDefinitions(d, Aspect::kSettings,
                    {.kind = "settings_differ",
                     .impact = Impact::kPinsNodes,

@@ -159,7 +159,9 @@ std::vector<std::string> UnlistedReplicas(const Diagnosis& d, const ObservedNode
     if (std::ranges::none_of(d.cluster().nodes, [&](const ObservedNode& node) {
           return address == absl::StrCat(node.host, ":", node.port());
         })) {
-      addresses.push_back(address);
+      const bool ipv6 = fields[1].find(':') != std::string_view::npos;
+      addresses.push_back(ipv6 ? absl::StrCat("[", ToAbsl(fields[1]), "]:", ToAbsl(fields[3]))
+                               : address);
     }
   }
 }

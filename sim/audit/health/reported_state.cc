@@ -51,8 +51,9 @@ const KnownError* Explain(const std::string& error) {
        "Slots have no owner, a primary has failed and is not replaced, or the node reaches no "
        "majority."},
       {" has slots in ", kFault,
-       "Slots are open: a resharding is running or was interrupted. Once none is running, "
-       "--cluster fix closes them, whereas CLUSTER SETSLOT STABLE loses access to the moved keys."},
+       "Slots are open: a resharding is running or was interrupted. CLUSTER SETSLOT STABLE loses "
+       "access to the moved keys, and --cluster fix can lose the others unless they are moved "
+       "first."},
       {"agree about", kFault,
        "The nodes have different slot maps, so clients can be redirected wrongly."},
       {"is not empty", kFault,

@@ -41,20 +41,22 @@ void CheckDirectories(Diagnosis& d) {
                 "starts again without its ID and its data.",
        .repair = "Give $ a data directory",
        .instructions =
-           "Change no role before that. Create the directory, and send CONFIG SET dir with its "
-           "path, CLUSTER SAVECONFIG, and BGSAVE or BGREWRITEAOF. "
-           "If dir is protected, make sure that another node has the data, and replace this one."});
+           "Create the directory, and send CONFIG SET dir with its path, CLUSTER SAVECONFIG, and "
+           "BGREWRITEAOF, or BGSAVE with appendonly no. "
+           "If dir is protected, as by default, fetch a primary's data with valkey-cli --rdb and "
+           "fail it over to a sound replica. The node then exits, and must be added again."});
 }
 
 void CheckSharedFiles(Diagnosis& d, NodeFile file) {
+  const bool snapshot = file == NodeFile::kSnapshot;
   const auto loads_it = [&](size_t node) {
-    return (d.node(node).traits.persistence == Persistence::kAppendOnly) ==
-           (file == NodeFile::kAppendOnly);
+    return d.node(node).traits.persistence ==
+           (snapshot ? Persistence::kSnapshots : Persistence::kAppendOnly);
   };
   Nodes nodes;
   for (Nodes group : NodesSharing(file, d.cluster())) {
     // A full sync writes a snapshot whatever the persistence is.
-    if (file == NodeFile::kAppendOnly) std::erase_if(group, std::not_fn(loads_it));
+    if (!snapshot) std::erase_if(group, std::not_fn(loads_it));
     if (group.size() > 1) nodes.insert(nodes.end(), group.begin(), group.end());
   }
   if (nodes.empty()) return;
@@ -70,9 +72,12 @@ void CheckSharedFiles(Diagnosis& d, NodeFile file) {
                     ? "After a restart, a node can load the keys of another one and lose its own."
                     : "Their backups and full syncs overwrite each other.",
        .repair = "Separate the files of $",
-       .instructions = "Give each node " + SeparationText(file) +
-                       ". Restart only replicas for that, one at a time. Fail a primary over to a "
-                       "repaired replica before you restart it."});
+       .instructions =
+           "Give every one of them " + SeparationText(file) +
+           ". Restart one replica at a time for that, and fail a primary over to a repaired "
+           "replica first. "
+           "A stopping node can overwrite the shared files, so after each restart run " +
+           (snapshot ? "BGSAVE" : "BGREWRITEAOF") + " on the nodes that still use them."});
 }
 
 void CheckMemory(Diagnosis& d, bool refusing) {

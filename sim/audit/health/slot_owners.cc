@@ -13,6 +13,7 @@
 #include "sim/audit/health/diagnosis.h"
 #include "sim/audit/health/promotion.h"
 #include "sim/audit/observe/read_traits.h"
+#include "sim/audit/remedy/slot_drain.h"
 #include "sim/text/text_format.h"
 
 namespace gossamer::sim::audit {
@@ -412,11 +413,13 @@ void CheckCoverage(Diagnosis& d) {
 
 void CheckOpenSlots(Diagnosis& d) {
   SlotSet open;
-  const Nodes nodes = d.cluster().UpWhere([&open](const ObservedNode& node) {
+  const Nodes nodes = d.cluster().UpWhere([&](const ObservedNode& node) {
+    if ((node.primary ? d.node(*node.primary) : node).report.migrates_slots) return false;
     for (const auto& [slot, peer] : node.line.migrating) open.set(slot);
     for (const auto& [slot, peer] : node.line.importing) open.set(slot);
     return !node.line.migrating.empty() || !node.line.importing.empty();
   });
+  const std::vector<Remedy::Target> targets = DrainTargets(d.cluster());
   d.AddForNodes(
       {.kind = "open_slots",
        .impact = Impact::kBlocksAdvice,
@@ -427,10 +430,11 @@ void CheckOpenSlots(Diagnosis& d) {
                 "commands with several keys can fail.",
        .repair = "Finish the slot migration",
        .instructions = "Do not use CLUSTER SETSLOT STABLE, which loses access to the moved keys.",
-       .remedy = {Remedy::Kind::kCloseSlots}});
+       .remedy = {targets.empty() ? Remedy::Kind::kCloseSlots : Remedy::Kind::kFinishMigration,
+                  targets}});
 }
 
-void CheckAtomicMigrations(Diagnosis& d) {
+void CheckRunningMigrations(Diagnosis& d) {
   // Saved output shows a migration only by the memory of its connection.
   const auto migrates = [](const ObservedNode& node) {
     return !node.is_replica() &&
@@ -440,11 +444,12 @@ void CheckAtomicMigrations(Diagnosis& d) {
   d.AddForNodes({.kind = "slot_migration",
                  .impact = Impact::kBlocksAdvice,
                  .nodes = d.cluster().UpWhere(migrates),
-                 .summary = "An atomic slot migration is running on $.",
+                 .summary = "A slot migration is running on $.",
                  .cause = "A failover of its source or target aborts it.",
                  .repair = "Wait for the slot migration",
-                 .instructions = "CLUSTER GETSLOTMIGRATIONS shows its state. CLUSTER "
-                                 "CANCELSLOTMIGRATIONS on the source cancels it."});
+                 .instructions =
+                     "CLUSTER GETSLOTMIGRATIONS shows the state of an atomic one, and CLUSTER "
+                     "CANCELSLOTMIGRATIONS on the source cancels it."});
 }
 
 }  // namespace
@@ -454,7 +459,7 @@ void CheckSlotOwners(Diagnosis& d) {
   CheckSyncShards(d);
   CheckCoverage(d);
   CheckOpenSlots(d);
-  CheckAtomicMigrations(d);
+  CheckRunningMigrations(d);
 }
 
 }  // namespace gossamer::sim::audit

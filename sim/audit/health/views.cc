@@ -57,7 +57,8 @@ std::string AddressOrId(const NodesConfNode& seen) {
 void CompareLine(const Diagnosis& d, size_t viewer, size_t subject, const NodesConfNode& seen,
                  ViewComparison* out) {
   const ObservedNode& node = d.node(subject);
-  if (seen.slots != node.line.slots && SlotsOfLine(seen) != SlotsOfLine(node.line) &&
+  if (!node.report.migrates_slots && seen.slots != node.line.slots &&
+      SlotsOfLine(seen) != SlotsOfLine(node.line) &&
       !std::ranges::binary_search(out->returned, subject)) {
     out->slots.Add(viewer, subject);
     const bool claims_more = SlotsOfLine(seen).count() > node.slots;

@@ -32,8 +32,10 @@ CopyState CompareConnected(const ObservedNode& replica, const ObservedNode& prim
   const uint64_t lag_bytes = distance(OffsetOf(replica), OffsetOf(primary));
   const bool comparable =
       HasSameId(replica, primary, "master_replid") && !primary.report.migrates_slots;
-  if (!comparable || distance(keys, primary_keys) <= lag_bytes / kShortestKeyBytes)
-    return CopyState::kContained;
+  if (!comparable) return CopyState::kContained;
+  // Under heavy writes, that bound would explain any difference.
+  if (const uint64_t apart = distance(keys, primary_keys); apart <= lag_bytes / kShortestKeyBytes)
+    return apart <= primary_keys / 100 ? CopyState::kContained : CopyState::kUnknown;
   return keys > primary_keys ? CopyState::kAhead : CopyState::kIncomplete;
 }
 
@@ -44,14 +46,13 @@ bool IsDisconnectedAhead(const ObservedNode& replica, const ObservedNode& primar
   // The primary was promoted, or has loaded a snapshot, at this offset of the replica's history.
   if (HasSameId(replica, primary, "master_replid2"))
     return OffsetOf(replica) >= primary.InfoNumber("second_repl_offset");
-  // Clients can refill a primary that has returned empty.
+  // It may have loaded outdated files, and clients can refill one that has returned empty.
   constexpr uint64_t kReplTimeoutS = 60;
   const std::optional<uint64_t> uptime_s = FieldNumber(primary.report.info, "uptime_in_seconds");
   const bool restarted =
       replica.traits.link == LinkState::kDown && uptime_s &&
       *uptime_s <= replica.InfoNumber("master_link_down_since_seconds") + kReplTimeoutS;
-  return keys > primary_keys ||
-         (restarted && primary.traits.persistence != Persistence::kAppendOnly);
+  return keys > primary_keys || restarted;
 }
 
 // ---- Settings ----
@@ -87,8 +88,7 @@ constexpr std::string_view kComparedElsewhere[] = {"*slave*",    "*ziplist*",  "
 constexpr std::string_view kTuningSettings[] = {"cluster-*",
                                                 "repl-*",
                                                 "dual-channel-*",
-                                                "min-replicas-*",
-                                                "min-sync-replicas",
+
                                                 "sync-*",
                                                 "appendonly",
                                                 "save",
@@ -134,7 +134,8 @@ std::vector<std::string> DifferentSettings(Aspect aspect, const ObservedNode& a,
     if (name == "requirepass" && a.report.users && b.report.users) continue;
     // A cluster ignores it, and older servers report 1 whatever is configured.
     if (name == "databases") continue;
-    const bool tuning = MatchesAny(kTuningSettings, name) && name != "cluster-databases";
+    const bool tuning = MatchesAny(kTuningSettings, name) && name != "cluster-databases" &&
+                        name != "cluster-preferred-endpoint-type";
     if (tuning == (aspect == Aspect::kTuning)) names.push_back(name);
   }
   return names;
@@ -211,6 +212,8 @@ bool IsKnown(Aspect aspect, const ObservedNode& node) {
 }
 
 std::vector<std::string> Differences(Aspect aspect, const ObservedNode& a, const ObservedNode& b) {
+  // Many defaults change between versions.
+  if (aspect == Aspect::kTuning && a.traits.version.number != b.traits.version.number) return {};
   if (aspect >= Aspect::kSettings) return DifferentSettings(aspect, a, b);
   std::optional<ServerFields> first = DefinitionsOf(aspect, a);
   std::optional<ServerFields> second = DefinitionsOf(aspect, b);

@@ -14,6 +14,13 @@ std::string PathInDirectory(const ObservedNode& node, std::string_view name) {
   return std::string(FieldText(node.report.config, "dir")).append("/").append(name);
 }
 
+bool IsDiskless(const ObservedNode& node) {
+  const std::string_view load = FieldText(node.report.config, "repl-diskless-load");
+  return node.traits.persistence == Persistence::kNone &&
+         FieldText(node.report.config, "repl-diskless-sync") == "yes" && !load.empty() &&
+         load != "disabled";
+}
+
 // Two processes of one container cannot have the same ID, or lock the same nodes.conf.
 bool AreInContainers(const ObservedCluster& cluster, const Nodes& nodes) {
   std::set<std::string> processes;
@@ -53,7 +60,7 @@ std::optional<std::string> PathOf(NodeFile file, const ObservedNode& node) {
   }
   const auto name = config.find(file == NodeFile::kSnapshot ? "dbfilename" : "appendfilename");
   if (name == config.end() || !config.contains("dir")) return std::nullopt;
-  if (HasLostDirectory(node)) return "";
+  if (HasLostDirectory(node) || (file == NodeFile::kSnapshot && IsDiskless(node))) return "";
   const auto directory = config.find("appenddirname");
   const bool nested = file == NodeFile::kAppendOnly && directory != config.end();
   return PathInDirectory(node, nested ? directory->second + "/" + name->second : name->second);
@@ -76,8 +83,7 @@ std::vector<Nodes> NodesSharing(NodeFile file, const ObservedCluster& cluster) {
 }
 
 std::string SeparationText(NodeFile file) {
-  constexpr const char* kTexts[] = {"its own dir or dbfilename",
-                                    "its own dir, appenddirname or appendfilename",
+  constexpr const char* kTexts[] = {"its own dbfilename", "its own appenddirname or appendfilename",
                                     "its own configuration file"};
   return kTexts[static_cast<size_t>(file)];
 }

@@ -23,7 +23,7 @@ bool HasLostDirectory(const ObservedNode& node);
 std::vector<Nodes> NodesByMachine(const ObservedCluster& cluster);
 // Returns the groups of nodes that have the same path on the same file system.
 std::vector<Nodes> NodesSharing(NodeFile file, const ObservedCluster& cluster);
-// Returns "its own dir or dbfilename".
+// Returns "its own dbfilename".
 std::string SeparationText(NodeFile file);
 
 }  // namespace gossamer::sim::audit

@@ -131,7 +131,8 @@ class ClusterObserver {
     ReplaceFlags(kRoleFlags, own->flags, &line);
     line.replicaof = own->replicaof;
     line.config_epoch = own->config_epoch;
-    line.slots = own->slots;
+    // During a resharding, only the slots of one view fit together.
+    if (!node->report.migrates_slots) line.slots = own->slots;
   }
 
   // Of two claims to a slot, the one with the higher config epoch wins.

@@ -1,11 +1,13 @@
 #include "sim/audit/remedy/checks.h"
 
 #include <algorithm>
+#include <set>
 #include <utility>
 #include <vector>
 
 #include "absl/strings/str_cat.h"
 #include "sim/audit/observe/node_files.h"
+#include "sim/text/escape.h"
 
 namespace gossamer::sim::audit {
 namespace {
@@ -44,9 +46,20 @@ class CheckWriter {
 
   Block Compare(const char* claim) const {
     Script commands;
-    for (const size_t node : nodes_) {
+    Nodes by_shard = nodes_;
+    const auto shard_of = [this](size_t node) {
+      return cluster_.nodes[node].primary.value_or(node);
+    };
+    // A primary comes last, so that writes in between do not put its replicas ahead.
+    std::ranges::stable_sort(by_shard, {}, [&](size_t node) {
+      return std::pair(shard_of(node), shard_of(node) == node);
+    });
+    for (const size_t node : by_shard) {
+      const std::string role =
+          shard_of(node) == node ? "" : ", replica of " + cluster_.nodes[shard_of(node)].label;
+      commands.push_back("echo " + ShellWord("== " + cluster_.nodes[node].label + role));
       const Script one =
-          QueryEach(cluster_, {node}, "info", {"grep -E '^(role|master_repl_offset|db[0-9]+):'"});
+          QueryEach(cluster_, {node}, "info", {"grep -E '^(master_repl_offset|db[0-9]+):'"});
       commands.insert(commands.end(), one.begin(), one.end());
     }
     return {Block::Kind::kCheck, absl::StrCat("Check that ", claim), commands};
@@ -67,14 +80,32 @@ class CheckWriter {
   }
 
   Block KeysInOwnSlots() const {
-    std::string text = "Check that no slot is open, or has keys on a second primary." +
-                       ClusterCommandCaveat(cluster_);
+    std::string text =
+        "Check that no slot is open, or has keys on a second primary, which can take minutes." +
+        ClusterCommandCaveat(cluster_);
     text.pop_back();
     return {Block::Kind::kCheck,
             text,
             {ClusterCommand(cluster_, "check") + " \\",
              "  --cluster-search-multiple-owners >/dev/null && echo ok"},
             "ok"};
+  }
+
+  // No command of a server shows its files.
+  Block NoIncludedDefinitions() const {
+    std::set<std::string> paths;
+    for (const size_t node : nodes_)
+      paths.insert(ShellWord(PathOf(NodeFile::kConfiguration, cluster_.nodes[node]).value_or("")));
+    const std::string claim =
+        "Check that no included file or command line defines a user or loads a module, or the node "
+        "will not start again. ";
+    if (paths.contains(ShellWord(""))) {
+      return {Block::Kind::kCheck, claim + "Look for include lines in these files",
+              Piped(QueryEach(cluster_, nodes_, "info server"), {"grep ^config_file: | sort -u"})};
+    }
+    return {Block::Kind::kCheck, claim + "On each host, this lists the included files",
+            ForLoop("file", {paths.begin(), paths.end()},
+                    {R"(sed -n '/^[[:space:]]*include/p' "$file")"})};
   }
 
   // One node stands for all, since their users and logins are compared too.
@@ -87,9 +118,11 @@ class CheckWriter {
     Script commands = {"(u=$(" + on_node("config get masteruser | sed 1d)"),
                        " p=$(" + on_node("config get masterauth | sed 1d)")};
     if (has_dry_run) commands.push_back(" " + on_node(R"(acl dryrun "${u:-default}" psync 0 0)"));
-    commands.emplace_back(R"( export VALKEYCLI_AUTH="$p" REDISCLI_AUTH="$p")");
-    commands.push_back(
-        " " + on_node(version.IsRedisBefore(600) ? "ping)" : R"(--user "${u:-default}" ping))"));
+    commands.emplace_back(R"( unset VALKEYCLI_AUTH REDISCLI_AUTH)");
+    commands.emplace_back(R"( [ -z "$p" ] || export REDISCLI_AUTH="$p")");
+    // A node without a password replies to PING after a failed login too.
+    commands.push_back(" " + AnonymousCommandOn(cluster_, nodes_.front(),
+                                                R"(${u:+--user} ${u:+"$u"} ping 2>&1 | sed q))"));
     return {Block::Kind::kCheck,
             absl::StrCat("Check that a replica can log in with its primaryauth",
                          has_dry_run ? ", and may sync" : ""),
@@ -132,8 +165,9 @@ Block CheckBlock(const ObservedCluster& cluster, Check check, const Nodes& nodes
       return write.Same("the nodes have as many functions", "info memory",
                         "'^number_of_functions:[0-9]+'");
     case Check::kSameUsers:
-      return write.Same("the nodes have the same ACL users", "acl list",
-                        "'user [^ ]+ (on|off) .*'");
+      // Redis 7.0 lists the rules of a user in no fixed order.
+      return write.Same("the nodes have the same ACL users", "acl list", "'user [^ ]+ .*'",
+                        {"awk '/^user/ {for (i=3; i<=NF; i++) print $1, $2, $i}'", "sort -u"});
     case Check::kSameSettings:
       return write.Same(
           "the nodes have the same persistence, limits and logins", "config get '*'",
@@ -149,6 +183,8 @@ Block CheckBlock(const ObservedCluster& cluster, Check check, const Nodes& nodes
       return write.OwnDataFile("a snapshot file", "dbfilename");
     case Check::kOwnAppendOnlyFiles:
       return write.OwnDataFile("append-only files", "append.*name");
+    case Check::kNoIncludedDefinitions:
+      return write.NoIncludedDefinitions();
     case Check::kOwnConfiguration:
       break;
   }

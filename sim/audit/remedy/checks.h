@@ -41,6 +41,7 @@ enum class Check : uint8_t {
   kSavesSucceed,
   kOwnSnapshot,
   kOwnAppendOnlyFiles,
+  kNoIncludedDefinitions,
   kOwnConfiguration,
 };
 

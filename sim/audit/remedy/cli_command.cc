@@ -17,7 +17,7 @@ namespace {
 // With the indentation of a report, such a line fits into 80 columns.
 constexpr size_t kScriptColumns = 65;
 
-std::string CliOf(const ObservedCluster& cluster) {
+std::string CliOf(const ObservedCluster& cluster, bool with_user = true) {
   const auto runs = [&](ServerVersion::Product product) {
     return std::ranges::any_of(cluster.nodes, [&](const ObservedNode& node) {
       return node.traits.version.product == product;
@@ -27,7 +27,9 @@ std::string CliOf(const ObservedCluster& cluster) {
                                            : runs(ServerVersion::Product::kRedis) &&
                                                  !runs(ServerVersion::Product::kValkey);
   const std::string& options = cluster.given.cli_options;
-  return absl::StrCat(redis ? "redis-cli" : "valkey-cli", options.empty() ? "" : " ", options);
+  const std::string& user = cluster.given.cli_user;
+  return absl::StrCat(redis ? "redis-cli" : "valkey-cli", options.empty() ? "" : " ", options,
+                      user.empty() || !with_user ? "" : " --user " + ShellWord(user));
 }
 
 bool HasOwnAddress(const ObservedNode& node) {
@@ -44,22 +46,6 @@ std::string PortOf(const ObservedNode& node) {
 
 // The clients split this at the last colon, and take no brackets around an IPv6 address.
 std::string AddressOf(const ObservedNode& node) { return HostOf(node) + ":" + PortOf(node); }
-
-Script ForLoop(const std::string& variable, const std::vector<std::string>& values,
-               const Script& body) {
-  Script script = {"for " + variable + " in"};
-  for (const std::string& value : values) {
-    if (&value != values.data() && script.back().size() + value.size() > kScriptColumns) {
-      script.back() += " \\";
-      script.emplace_back("   ");
-    }
-    script.back() += " " + value;
-  }
-  script.back() += "; do";
-  for (const std::string& line : body) script.push_back("  " + line);
-  script.emplace_back("done");
-  return script;
-}
 
 Script NodeLoop(const ObservedCluster& cluster, const std::vector<std::string>& addresses,
                 const std::string& command, Filters filters) {
@@ -85,6 +71,13 @@ std::vector<std::string> AddressesThatMayHang(const ObservedCluster& cluster) {
 }
 
 }  // namespace
+
+std::string AnonymousCommandOn(const ObservedCluster& cluster, size_t node,
+                               const std::string& command) {
+  const ObservedNode& to = cluster.nodes[node];
+  return absl::StrCat(CliOf(cluster, /*with_user=*/false), " -h ", ShellWord(HostOf(to)), " -p ",
+                      ShellWord(PortOf(to)), " ", command);
+}
 
 std::string CommandAt(const ObservedCluster& cluster, const std::string& host, uint16_t port,
                       const std::string& command) {
@@ -156,6 +149,22 @@ Script QueryDistinct(const ObservedCluster& cluster, const std::vector<Nodes>& g
                  Piped(NodeLoop(cluster, {R"($(echo "$nodes"))"}, command, filters), {"sort -u"}));
 }
 
+Script ForLoop(const std::string& variable, const std::vector<std::string>& values,
+               const Script& body) {
+  Script script = {"for " + variable + " in"};
+  for (const std::string& value : values) {
+    if (&value != values.data() && script.back().size() + value.size() > kScriptColumns) {
+      script.back() += " \\";
+      script.emplace_back("   ");
+    }
+    script.back() += " " + value;
+  }
+  script.back() += "; do";
+  for (const std::string& line : body) script.push_back("  " + line);
+  script.emplace_back("done");
+  return script;
+}
+
 Script Piped(Script script, Filters filters) {
   for (const std::string& filter : filters) {
     script.back() += " |";
@@ -173,6 +182,10 @@ Script Until(Script script) {
     script.back() += "; do sleep 1; done";
   }
   return script;
+}
+
+std::string AddressArguments(const ObservedCluster& cluster, size_t node) {
+  return ShellWord(HostOf(cluster.nodes[node])) + " " + ShellWord(PortOf(cluster.nodes[node]));
 }
 
 std::string IdArgument(const ObservedCluster& cluster, size_t node) {

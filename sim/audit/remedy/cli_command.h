@@ -23,6 +23,9 @@ using Filters = std::initializer_list<std::string>;
 std::string CommandAt(const ObservedCluster& cluster, const std::string& host, uint16_t port,
                       const std::string& command);
 std::string CommandOn(const ObservedCluster& cluster, size_t node, const std::string& command);
+// The same without --user.
+std::string AnonymousCommandOn(const ObservedCluster& cluster, size_t node,
+                               const std::string& command);
 // Returns "valkey-cli --cluster verb HOST:PORT", with a node that is up.
 std::string ClusterCommand(const ObservedCluster& cluster, const std::string& verb);
 // Returns a sentence after a space if such a command can hang, and else nothing.
@@ -31,6 +34,8 @@ std::string ClusterCommandCaveat(const ObservedCluster& cluster);
 Nodes ReachableNodes(const ObservedCluster& cluster);
 // Returns one --cluster call, or a command per running node where that could hang on a silent one.
 Script CommandsOnAll(const ObservedCluster& cluster, const std::string& command);
+// Returns "HOST PORT".
+std::string AddressArguments(const ObservedCluster& cluster, size_t node);
 // Returns the node's ID as an argument.
 std::string IdArgument(const ObservedCluster& cluster, size_t node);
 
@@ -41,6 +46,8 @@ Script QueryEach(const ObservedCluster& cluster, const Nodes& nodes, const std::
 // Returns one that prints the distinct filtered replies within each group.
 Script QueryDistinct(const ObservedCluster& cluster, const std::vector<Nodes>& groups,
                      const std::string& command, Filters filters);
+Script ForLoop(const std::string& variable, const std::vector<std::string>& values,
+               const Script& body);
 Script Piped(Script script, Filters filters);
 // Returns a loop that ends when the pipeline succeeds.
 Script Until(Script script);

@@ -8,6 +8,8 @@
 #include "sim/audit/observe/copies.h"
 #include "sim/audit/observe/node_files.h"
 #include "sim/audit/observe/read_traits.h"
+#include "sim/audit/remedy/slot_drain.h"
+#include "sim/scenario/generate/node_contents.h"
 
 namespace gossamer::sim::audit {
 namespace {
@@ -107,6 +109,15 @@ void RequireContained(const ObservedCluster& cluster, size_t replica, size_t pri
 
 bool IsChained(const ObservedCluster& cluster, const ObservedNode& node) {
   return node.primary && cluster.nodes[*node.primary].is_replica();
+}
+
+// True unless it has no user or module that an included file could define.
+bool RewritesDefinitions(const ObservedNode& node) {
+  const std::optional<ServerFields>& users = node.report.users;
+  const bool stock_users =
+      users && users->size() == 1 && users->begin()->second == "on nopass ~* &* +@all";
+  return ModulesIn(node.report.info) != ServerFields() ||
+         (!stock_users && FieldText(SettingsOf(node), "aclfile").empty());
 }
 
 bool CannotLogIn(const ObservedNode& node) {
@@ -222,8 +233,9 @@ void IsAsDurableAsPrimary(const ObservedCluster& cluster, const Remedy& remedy,
   const auto possible = [&cluster](Remedy::Kind kind) {
     return EvaluatePreconditions(cluster, {kind}).violated.empty();
   };
-  if (remedy.kind != Remedy::Kind::kRebalance && possible(Remedy::Kind::kEnableAof) &&
-      possible(Remedy::Kind::kRewriteConfig))
+  const bool is_step =
+      remedy.kind == Remedy::Kind::kFailover || remedy.kind == Remedy::Kind::kReplicate;
+  if (is_step && possible(Remedy::Kind::kEnableAof) && possible(Remedy::Kind::kRewriteConfig))
     return;
   ViolateFor(cluster, weaker,
              "A restart of $ would lose more than one of the present primary. First configure the "
@@ -244,6 +256,10 @@ void CanReplicate(const ObservedCluster& cluster, const Remedy& remedy, OpenPrec
            cluster.Config(node, "masteruser") != FieldText(cluster.usual_config, "masteruser");
   };
   AskFor(Check::kReplicationLogin, Among(cluster, nodes, unknown), open);
+}
+
+void LoadsTheData(const ObservedCluster& cluster, const Remedy& remedy, OpenPreconditions* open) {
+  const Nodes nodes = Involved(cluster, remedy);
   for (const Remedy::Target& target : remedy.targets) {
     const bool promoted = remedy.kind == Remedy::Kind::kFailover;
     const ObservedNode& primary = cluster.nodes[promoted ? target.node : *target.primary];
@@ -252,7 +268,7 @@ void CanReplicate(const ObservedCluster& cluster, const Remedy& remedy, OpenPrec
     };
     ViolateFor(
         cluster, Among(cluster, promoted ? nodes : Nodes{target.node}, too_old),
-        "$ may be unable to load a snapshot of " + primary.label + ". Finish the upgrade first.",
+        "$ may be unable to load the data of " + primary.label + ". Finish the upgrade first.",
         open);
   }
 }
@@ -310,6 +326,7 @@ void ConfigIsFitToSave(const ObservedCluster& cluster, const Remedy& remedy,
              "the command line instead.",
              open);
   RequireOwnFile(cluster, nodes, NodeFile::kConfiguration, Check::kOwnConfiguration, open);
+  AskFor(Check::kNoIncludedDefinitions, Among(cluster, nodes, RewritesDefinitions), open);
   // A restart would have undone a mistake that was made with CONFIG SET or ACL SETUSER.
   ViolateFor(cluster, Among(cluster, nodes, CannotLogIn),
              "The primaryauth of $ is missing or wrong. Correct it first.", open);
@@ -340,9 +357,8 @@ void IsUnused(const ObservedCluster& cluster, const Remedy& remedy, OpenPrecondi
            std::ranges::any_of(node.line.migrating, with_target);
   };
   ViolateFor(cluster, cluster.UpWhere(migrates),
-             "Forgetting would close the open slots of $ and strand their keys. First repeat "
-             "CLUSTER SETSLOT "
-             "IMPORTING or MIGRATING there, with the ID of the new primary.",
+             "Forgetting would close the open slots of $ and strand their keys. First finish their "
+             "migration, or repeat CLUSTER SETSLOT with the ID of the new primary.",
              open);
   // A node that returns is ignored, or brings a forgotten ID back.
   const Nodes down = cluster.Where([](const ObservedNode& n) { return !n.up && !n.lost_address; });
@@ -357,6 +373,12 @@ void PrimariesAreReachable(const ObservedCluster& cluster, const Remedy& /*remed
              "--cluster fix refuses to run while a listed primary is unreachable. First bring back "
              "or forget $.",
              open);
+}
+
+void NoSlotIsHalfMigrated(const ObservedCluster& cluster, const Remedy& /*remedy*/,
+                          OpenPreconditions* open) {
+  if (!DrainTargets(cluster).empty())
+    Violate("--cluster fix can lose the keys of open slots. Finish their migration first.", open);
 }
 
 void SlotsAreCovered(const ObservedCluster& cluster, const Remedy& /*remedy*/,

@@ -8,6 +8,7 @@
 #include "absl/strings/str_cat.h"
 #include "core/bus/types.h"
 #include "sim/audit/observe/copies.h"
+#include "sim/audit/remedy/slot_drain.h"
 #include "sim/text/escape.h"
 
 namespace gossamer::sim::audit {
@@ -106,23 +107,34 @@ void AwaitLinks(const ObservedCluster& cluster, const Remedy& remedy, Runbook* o
 void SaveSnapshots(const ObservedCluster& cluster, const Remedy& remedy, Runbook* out) {
   const Nodes nodes = NodesOfTargets(remedy);
   Script commands;
-  for (const size_t node : nodes) commands.push_back(CommandOn(cluster, node, "bgsave"));
+  Script waits;
+  for (const size_t node : nodes) {
+    commands.push_back(CommandOn(cluster, node, "bgsave schedule"));
+    Append(Until({absl::StrCat("[ \"$(", CommandOn(cluster, node, "lastsave"), ")\" -gt ",
+                               cluster.nodes[node].InfoNumber("rdb_last_save_time"), " ]")}),
+           &waits);
+  }
+  Append(UntilEach(cluster, nodes, "info persistence", "rdb_bgsave_in_progress:0"), &waits);
   AddRun(commands, out);
-  AddWait("the snapshot is written, then copy the file to a safe place",
-          UntilEach(cluster, nodes, "info persistence",
-                    "-E 'rdb_(bgsave_in_progress:0|last_bgsave_status:ok)'", 2),
-          out);
+  AddWait("the snapshot is written, then copy the file to a safe place", waits, out);
 }
 
 // Simultaneous elections compete for one epoch, so each waits for the one before.
 void ForceFailovers(const ObservedCluster& cluster, const Remedy& remedy, Runbook* out) {
-  const bool takeover = remedy.kind == Remedy::Kind::kTakeover;
   for (const size_t node : NodesOfTargets(remedy)) {
-    AddRun({CommandOn(cluster, node,
-                      takeover ? "cluster failover takeover" : "cluster failover force")},
-           out);
+    AddRun({CommandOn(cluster, node, "cluster failover force")}, out);
     AddWait("it is a primary", UntilEach(cluster, {node}, "role", "-x master"), out);
   }
+}
+
+// Once a majority is back, another replica can be elected, which a late takeover would depose.
+void TakeOver(const ObservedCluster& cluster, const Remedy& remedy, Runbook* out) {
+  const Nodes nodes = NodesOfTargets(remedy);
+  Script commands;
+  for (const size_t node : nodes)
+    commands.push_back(CommandOn(cluster, node, "cluster failover takeover"));
+  AddRun(commands, out, nodes.size() > 1 ? "Run together" : "Run");
+  AddWait("each is a primary", UntilEach(cluster, nodes, "info replication", "role:master"), out);
 }
 
 void MeetNodes(const ObservedCluster& cluster, const Remedy& remedy, Runbook* out) {
@@ -162,6 +174,18 @@ void ForgetNodes(const ObservedCluster& cluster, const Remedy& remedy, Runbook* 
          shortened ? "Run, and before version 7.2 repeat on every node within 60 s"
                    : "Run within 60 s");
   AddWait("all nodes have forgotten", UntilEach(cluster, nodes, "cluster nodes", patterns, 0), out);
+}
+
+void FinishMigrations(const ObservedCluster& cluster, const Remedy& remedy, Runbook* out) {
+  AddSlotDrains(cluster, out);
+  Script waits;
+  for (const Remedy::Target& target : remedy.targets) {
+    const std::string open_slot = "-e '->-'" + IdArgument(cluster, target.node) + " -e '-<-'" +
+                                  IdArgument(cluster, *target.primary);
+    Append(UntilEach(cluster, {*target.primary, target.node}, "cluster nodes", open_slot, 0),
+           &waits);
+  }
+  AddWait("the slots are closed", waits, out);
 }
 
 void FixSlots(const ObservedCluster& cluster, const Remedy& remedy, Runbook* out) {

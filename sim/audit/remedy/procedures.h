@@ -12,20 +12,22 @@ namespace gossamer::sim::audit {
 
 using Procedure = void(const ObservedCluster& cluster, const Remedy& remedy, Runbook* out);
 
-Procedure AwaitLinks;
-Procedure SaveSnapshots;
-Procedure ForceFailovers;
-Procedure MeetNodes;
-Procedure ForgetNodes;
-Procedure FixSlots;
-Procedure RebalanceSlots;
-Procedure FailOver;
-Procedure MoveReplicas;
-Procedure SetOption;
-Procedure EnableAof;
-Procedure RewriteConfig;
-Procedure LowerMinimum;
-Procedure RestoreMinimum;
+void AwaitLinks(const ObservedCluster& cluster, const Remedy& remedy, Runbook* out);
+void SaveSnapshots(const ObservedCluster& cluster, const Remedy& remedy, Runbook* out);
+void ForceFailovers(const ObservedCluster& cluster, const Remedy& remedy, Runbook* out);
+void TakeOver(const ObservedCluster& cluster, const Remedy& remedy, Runbook* out);
+void MeetNodes(const ObservedCluster& cluster, const Remedy& remedy, Runbook* out);
+void ForgetNodes(const ObservedCluster& cluster, const Remedy& remedy, Runbook* out);
+void FinishMigrations(const ObservedCluster& cluster, const Remedy& remedy, Runbook* out);
+void FixSlots(const ObservedCluster& cluster, const Remedy& remedy, Runbook* out);
+void RebalanceSlots(const ObservedCluster& cluster, const Remedy& remedy, Runbook* out);
+void FailOver(const ObservedCluster& cluster, const Remedy& remedy, Runbook* out);
+void MoveReplicas(const ObservedCluster& cluster, const Remedy& remedy, Runbook* out);
+void SetOption(const ObservedCluster& cluster, const Remedy& remedy, Runbook* out);
+void EnableAof(const ObservedCluster& cluster, const Remedy& remedy, Runbook* out);
+void RewriteConfig(const ObservedCluster& cluster, const Remedy& remedy, Runbook* out);
+void LowerMinimum(const ObservedCluster& cluster, const Remedy& remedy, Runbook* out);
+void RestoreMinimum(const ObservedCluster& cluster, const Remedy& remedy, Runbook* out);
 
 // True for a moved node that could be elected with the data of its former shard.
 bool IsElectableWhileSyncing(const ObservedCluster& cluster, const ObservedNode& node);

@@ -34,7 +34,8 @@ struct Remedy {
     kTakeover,
     kMeet,
     kForget,
-    kCloseSlots,     // --cluster fix, for open slots
+    kFinishMigration,
+    kCloseSlots,     // --cluster fix, for open slots without a target
     kCoverSlots,     // the same for slots without an owner
     kReassignSlots,  // the same for slots of ghost nodes
     kRebalance,

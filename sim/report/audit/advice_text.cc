@@ -144,7 +144,8 @@ void AddSettings(const Audit& audit, std::span<const Setting::Kind> kinds,
   Runbook rewrite = RunbookOf(audit.facts.observed, {Remedy::Kind::kRewriteConfig});
   const char* const where = rewrite.withheld()
                                 ? "the configuration of every node."
-                                : "any configuration that is generated or read-only.";
+                                : "any configuration that is generated or read-only, and to "
+                                  "included files or command lines that would override it.";
   advice->push_back(
       {Advice::Kind::kSetting,
        lines.size() > 1 ? "Keep the settings after a restart" : "Keep the setting after a restart",

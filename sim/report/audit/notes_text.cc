@@ -34,8 +34,13 @@ std::vector<std::string> NotesOf(const Audit& audit) {
   note_if(cluster.sources.used_password && cluster.service == nullptr,
           "The commands take the password from the environment: export REDISCLI_AUTH, which every "
           "version of valkey-cli and redis-cli reads.");
-  note_if(cluster.given.cli_options.find("--user") != std::string::npos,
-          "The commands need a user that may run them, which a read-only one may not.");
+  note_if(cluster.sources.saved && cluster.service == nullptr &&
+              (audit.has_advice() || !audit.facts.problems.empty()),
+          "If the nodes need TLS or a user, give the client those options with a shell alias. For "
+          "a password, export REDISCLI_AUTH.");
+  note_if(cluster.sources.restricted_user && cluster.service == nullptr,
+          "Your user lacks permissions for the commands, so they log in as the default user. For "
+          "another administrator, audit as that user.");
   if (audit.is_down() || audit.runs == 0) return notes;
   note_if(audit.omitted.cases > 0, "Sampled: " + Plural(audit.omitted.cases, "case") +
                                        " did not fit the time budget. Every loss that the "

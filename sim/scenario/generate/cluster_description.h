@@ -69,6 +69,7 @@ struct ClusterSources {
   // The ACL rules that the user lacks to compare the nodes' contents, such as "+acl|list".
   std::set<std::string> missing_permissions = {};
   bool used_password = false;
+  bool restricted_user = false;  // the user who has read the cluster may not change it
 };
 
 struct ClusterDescription {

@@ -57,8 +57,9 @@ std::optional<ServerFields> ModulesIn(const ServerFields& info) {
   for (const auto& [name, version] : info) {
     if (name.starts_with(kModuleField)) modules[name.substr(kModuleField.size())] = version;
   }
-  // Valkey 9.1 lists the scripting engine, which other servers have built in.
+  // These are built into Valkey 9.1 and Redis 8.
   modules.erase("lua");
+  modules.erase("vectorset");
   return modules;
 }
 

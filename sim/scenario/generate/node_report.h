@@ -45,7 +45,9 @@ struct NodeReport {
   bool lacks_primary_auth = false;  // it requires a password, and has none for a primary
   // Whether its ACL lets the user in its own primaryuser replicate from it.
   std::optional<bool> permits_replication = std::nullopt;
-  bool migrates_slots = false;  // CLUSTER GETSLOTMIGRATIONS lists an unfinished migration
+  // CLUSTER GETSLOTMIGRATIONS lists an unfinished migration, or its slots changed while it was
+  // read.
+  bool migrates_slots = false;
   // Whether all nodes that were read would accept its primaryuser and primaryauth.
   std::optional<bool> primary_auth_accepted = std::nullopt;
   bool denies_replconf = false;  // its ACL denies REPLCONF to that user, but may allow PSYNC

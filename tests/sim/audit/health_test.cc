@@ -238,7 +238,7 @@ TEST(HealthTest, TextFromTheClusterIsNotExpanded) {
 TEST(HealthTest, AReplacedPrimaryBlocksTheRepairOfOpenSlots) {
   ReportedCluster c;
   c.Stop(c.AddIdleNode('a'));
-  c.OwnView(2).nodes[2].migrating = {{6000, c.line(0).name}};
+  c.OwnView(2).nodes[2].importing = {{6000, c.line(0).name}};
   EXPECT_THAT(c.Facts().problems.at(0).runbook.open.violated,
               ElementsAre(HasSubstr("or forget 10.0.0.6:6379")));
 }
@@ -348,7 +348,7 @@ TEST(HealthTest, NoClusterCallBesideASilentNode) {
   EXPECT_THAT(Worst(c).runbook.commands, testing::Contains(CommandTo(4, forget)));
   c.report(3).contact = Contact::kSilent;
   EXPECT_THAT(c.Facts().problems.back().runbook.commands, testing::SizeIs(4));
-  c.OwnView(2).nodes[2].migrating = {{6000, c.line(0).name}};
+  c.OwnView(2).nodes[2].importing = {{6000, c.line(0).name}};
   EXPECT_THAT(Worst(c).runbook.destroys, HasSubstr("10.0.0.5:6379 and 10.0.0.3:6379, and hangs"));
 }
 

@@ -139,10 +139,10 @@ TEST(RemedyTest, TuningIsReportedButWithholdsNothing) {
 TEST(RemedyTest, NoReplicaMovesToAShardWithOtherUsers) {
   FullyReadCluster c({"ab", "bb", "ca"});
   for (const size_t node : {2, 3}) c.report(node).users->emplace("shop", "on");
-  EXPECT_EQ(c.Kinds(), "");
+  EXPECT_EQ(c.Kinds(), "users_differ");
   const Audit audit = c.AuditWithoutSimulation();
   EXPECT_THAT(audit.steps, IsEmpty());
-  EXPECT_THAT(CautionOf(AdviceOf(audit).at(0)), HasSubstr("ACL user shop"));
+  EXPECT_THAT(CautionOf(AdviceOf(audit).at(1)), HasSubstr("ACL user shop"));
   EXPECT_THAT(AdditionsOf(audit), IsEmpty());
 }
 
@@ -185,9 +185,53 @@ TEST(RemedyTest, ADeadPrimaryIsForgottenBeforeSlotsAreClosedUnlessThatStrandsKey
   const size_t dead = c.AddIdleNode('a');
   c.Stop(dead);
   c.OwnView(2).nodes[2].importing = {{7, c.line(0).name}};
+  EXPECT_THAT(AdviceOf(c.AuditWithoutSimulation()).at(0).runbook.commands,
+              ElementsAre(HasSubstr("getkeysinslot")));
+  c.OwnView(2).nodes[2].importing = {{6000, c.line(0).name}};  // of which it is the owner
   EXPECT_EQ(AdviceOf(c.AuditWithoutSimulation()).at(0).runbook.name, "forget");
   c.OwnView(2).nodes[2].importing = {{7, c.line(dead).name}};
   EXPECT_THAT(c.Facts().problems.back().runbook.open.violated, Contains(HasSubstr("strand")));
+}
+
+TEST(RemedyTest, KeysMoveOnlyToATargetThatCanLoadAndServeThem) {
+  void (*const obstacles[])(FullyReadCluster&) = {
+      [](auto& c) { c.info(2)["valkey_version"] = "8.1.0"; },
+      [](auto& c) {
+        c.info(2).insert({{"maxmemory", "900"}, {"maxmemory_policy", "allkeys-lru"}});
+      },
+      [](auto& c) { c.report(0).users->emplace("shop", "on"); }};
+  for (const auto obstacle : obstacles) {
+    FullyReadCluster c;
+    c.OwnView(2).nodes[2].importing = {{7, c.line(0).name}};
+    EXPECT_FALSE(c.Facts().problems.at(0).runbook.withheld());
+    obstacle(c);
+    EXPECT_TRUE(c.Facts().problems.at(0).runbook.withheld());
+  }
+}
+
+TEST(RemedyTest, ARewriteOfUsersNeedsALookAtIncludedFiles) {
+  FullyReadCluster c;
+  EXPECT_THAT(c.Open(Remedy::Kind::kRewriteConfig).checks,
+              ElementsAre(Key(Check::kNoIncludedDefinitions)));
+  for (size_t node = 0; node < 6; ++node) c.Set(node, "aclfile", "users.acl");
+  EXPECT_THAT(c.Open(Remedy::Kind::kRewriteConfig).checks, IsEmpty());
+}
+
+TEST(CopiesTest, ARunningReshardingIsNoConflict) {
+  FullyReadCluster c;
+  c.OwnView(2).nodes[2].slots.front().first -= 1;
+  c.report(2).foreign_keys->emplace(5459, 3);
+  EXPECT_THAT(c.Kinds(), HasSubstr("two_owners"));
+  c.report(0).migrates_slots = c.report(2).migrates_slots = true;
+  EXPECT_EQ(c.Kinds(), "slot_migration");
+}
+
+TEST(CopiesTest, AnAppendOnlyFileDoesNotProveThatARestartedPrimaryIsCurrent) {
+  FullyReadCluster c;
+  c.BreakLink(3, "5");
+  c.info(2)["master_replid"] = "y";
+  c.info(2)["uptime_in_seconds"] = "2";
+  EXPECT_EQ(c.Kinds(), "last_copy");
 }
 
 TEST(CopiesTest, TheHistoryDecidesWhetherADisconnectedReplicaIsAhead) {
@@ -212,6 +256,7 @@ TEST(CopiesTest, WritesBetweenTwoReadingsAreNoDifference) {
   c.SetKeys(2, 110);
   c.info(2)["master_repl_offset"] = "1300";
   EXPECT_EQ(c.Kinds(), "");
+  EXPECT_THAT(c.Open(Remedy::Kind::kFailover, {3}).checks, ElementsAre(Key(Check::kSameKeyCount)));
   c.SetKeys(2, 500);
   EXPECT_EQ(c.Kinds(), "copies_differ");
 }

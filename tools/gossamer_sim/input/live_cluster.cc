@@ -9,6 +9,7 @@
 #include <cstddef>
 #include <cstdint>
 #include <functional>
+#include <map>
 #include <memory>
 #include <optional>
 #include <set>
@@ -132,7 +133,8 @@ class ClusterSurvey {
     TryAnnouncedAddress(&seed.report());
     MarkTakenAddresses();
     CompareLogins(&seed);
-    StoreReports(std::move(seed.report()));
+    StoreReports(seed.report());
+    if (depth == ReadDepth::kContents && topology_.has_cluster_nodes) MarkMovingSlots(&seed);
     return std::nullopt;
   }
 
@@ -234,6 +236,15 @@ class ClusterSurvey {
     return slots;
   }
 
+  bool MayAdminister(NodeProbe* seed) const {
+    const std::string& user = arguments_.connection.user;
+    if (user.empty()) return true;
+    std::vector<resp::Reply> replies;
+    return !seed->forbidden().acl_dry_run &&
+           !seed->session().Call({{"ACL", "DRYRUN", user, "CLUSTER", "FAILOVER"}}, &replies) &&
+           sim::ReadDryRunReply(replies[0]) != false;
+  }
+
   void ReadContents(const std::vector<SurveyPeer*>& peers, NodeProbe* seed) {
     ContentsReader reader;
     const auto read = [&](const NodesConfNode* node, NodeProbe* probe) {
@@ -248,6 +259,19 @@ class ClusterSurvey {
     RunSurveyRound(peers, kLaterRoundThreads,
                    [&](SurveyPeer& peer) { read(peer.node, &peer.probe); });
     sources_.missing_permissions = reader.MissingPermissions();
+    sources_.restricted_user = !sources_.missing_permissions.empty() || !MayAdminister(seed);
+  }
+
+  // Views and key counts are read at different times, which a resharding would turn into conflicts.
+  void MarkMovingSlots(NodeProbe* seed) {
+    seed->ReadView();
+    std::map<NodeName, const NodesConfNode*> earlier;
+    for (const NodesConfNode& node : topology_.view.nodes) earlier[node.name] = &node;
+    for (const NodesConfNode& node : seed->report().view->nodes) {
+      const NodesConfNode* const before = earlier[node.name];
+      if (before != nullptr && !before->replicaof && !node.replicaof && before->slots != node.slots)
+        sources_.reports[node.name.str()].migrates_slots = true;
+    }
   }
 
   void FindSeedAddress() {

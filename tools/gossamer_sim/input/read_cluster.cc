@@ -18,9 +18,11 @@ std::string ValkeyCliOptions(const ConnectionArguments& connection) {
   if (connection.tls) words.emplace_back("--tls");
   if (connection.insecure) words.emplace_back("--insecure");
   const std::pair<std::string, const std::string*> options[] = {
-      {"--cacert", &connection.ca_file},        {"--cacertdir", &connection.ca_directory},
-      {"--cert", &connection.certificate_file}, {"--key", &connection.key_file},
-      {"--sni", &connection.server_name},       {"--user", &connection.user}};
+      {"--cacert", &connection.ca_file},
+      {"--cacertdir", &connection.ca_directory},
+      {"--cert", &connection.certificate_file},
+      {"--key", &connection.key_file},
+      {"--sni", &connection.server_name}};
   for (const auto& [name, value] : options) {
     if (!value->empty()) words.push_back(name + " " + sim::ShellWord(sim::Printable(*value)));
   }
@@ -37,6 +39,7 @@ ExitCode ReadCluster(const ClusterArguments& arguments, sim::audit::GivenFacts g
     return code;
   sources.default_rules = sim::KnownReleases().back().rules;
   given.cli_options = ValkeyCliOptions(arguments.connection);
+  if (!sources.restricted_user) given.cli_user = sim::Printable(arguments.connection.user);
   const auto gathered = sim::audit::GatherFacts(std::move(sources), std::move(given));
   if (!gathered.ok()) return FailWith(gathered.error());
   *facts = gathered.value();
