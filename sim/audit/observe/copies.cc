@@ -189,10 +189,12 @@ CopyState CompareData(const ObservedNode& replica, const ObservedNode& primary) 
 
 bool IsSuspiciouslyEmpty(const ObservedCluster& cluster, const ObservedNode& node) {
   constexpr uint64_t kManyKeys = 20;
-  return node.slots > 0 && KeyCountOf(node) == 0u &&
-         std::ranges::any_of(cluster.nodes, [&](const ObservedNode& other) {
-           return other.slots > 0 && KeyCountOf(other) >= kManyKeys * other.slots / node.slots + 1;
-         });
+  if (node.slots == 0 || KeyCountOf(node) != 0u) return false;
+  // With few hash tags, most shards are empty.
+  const Nodes filled = cluster.Where([&](const ObservedNode& other) {
+    return other.slots > 0 && KeyCountOf(other) > kManyKeys * other.slots / node.slots;
+  });
+  return filled.size() * 2 >= cluster.Where([](const auto& n) { return n.slots > 0; }).size();
 }
 
 bool HasTooLowLimit(const ObservedNode& node, const ObservedNode& primary, const char* limit,

@@ -167,7 +167,8 @@ Block CheckBlock(const ObservedCluster& cluster, Check check, const Nodes& nodes
     case Check::kSameUsers:
       // Redis 7.0 lists the rules of a user in no fixed order.
       return write.Same("the nodes have the same ACL users", "acl list", "'user [^ ]+ .*'",
-                        {"awk '/^user/ {for (i=3; i<=NF; i++) print $1, $2, $i}'", "sort -u"});
+                        {"awk '/^user/ {for (i=3; i<=NF; i++) print $1, $2, $i}'",
+                         "grep -vE 'payload$|resetchannels$|alldbs$'", "sort -u"});
     case Check::kSameSettings:
       return write.Same(
           "the nodes have the same persistence, limits and logins", "config get '*'",

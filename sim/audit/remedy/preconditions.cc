@@ -139,7 +139,14 @@ void ReplicasAreInSync(const ObservedCluster& cluster, const Remedy& remedy,
       return node.primary && CompareData(node, cluster.nodes[*node.primary]) == state;
     });
   };
-  AskFor(Check::kSameKeyCount, replicas_in(CopyState::kUnknown), open);
+  const Nodes unknown = replicas_in(CopyState::kUnknown);
+  AskFor(Check::kSameKeyCount, unknown, open);
+  const Nodes apart = Among(cluster, unknown, [&](const auto& n) {
+    return KeyCountOf(n) && KeyCountOf(cluster.nodes[*n.primary]);
+  });
+  if (!apart.empty())
+    open->conditions.push_back("Only if current writes explain why the key count of " +
+                               cluster.Names(apart) + " differs from the primary's");
   ViolateFor(cluster, replicas_in(CopyState::kIncomplete),
              "Keys are missing on $. Force a full sync first.", open);
 }
@@ -356,10 +363,12 @@ void IsUnused(const ObservedCluster& cluster, const Remedy& remedy, OpenPrecondi
     return std::ranges::any_of(node.line.importing, with_target) ||
            std::ranges::any_of(node.line.migrating, with_target);
   };
-  ViolateFor(cluster, cluster.UpWhere(migrates),
-             "Forgetting would close the open slots of $ and strand their keys. First finish their "
-             "migration, or repeat CLUSTER SETSLOT with the ID of the new primary.",
-             open);
+  ViolateFor(
+      cluster, cluster.UpWhere(migrates),
+      "Forgetting would close the open slots of $ and strand their keys. First finish their "
+      "migration, or repeat CLUSTER SETSLOT with the ID of the new primary. If the target is lost "
+      "with all its replicas, CLUSTER SETSLOT STABLE gives up the keys that had moved.",
+      open);
   // A node that returns is ignored, or brings a forgotten ID back.
   const Nodes down = cluster.Where([](const ObservedNode& n) { return !n.up && !n.lost_address; });
   if (down.empty()) return;

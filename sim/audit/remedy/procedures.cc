@@ -50,8 +50,12 @@ Script UntilLinked(const ObservedCluster& cluster, const Nodes& replicas) {
 
 // A voter that has not learned of a replica's new primary denies it the vote in a later step.
 Script UntilAllKnow(const ObservedCluster& cluster, size_t replica, size_t primary) {
-  return UntilEach(cluster, ReachableNodes(cluster),
-                   "cluster replicas " + IdArgument(cluster, primary),
+  // Each step of a large cluster would otherwise list all addresses while a node is down.
+  constexpr size_t kMostAddresses = 100;
+  Nodes nodes = ReachableNodes(cluster);
+  if (nodes.size() > kMostAddresses && !ClusterCommandCaveat(cluster).empty())
+    nodes.resize(kMostAddresses);
+  return UntilEach(cluster, nodes, "cluster replicas " + IdArgument(cluster, primary),
                    IdArgument(cluster, replica));
 }
 

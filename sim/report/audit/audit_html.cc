@@ -234,14 +234,15 @@ std::string AuditHtml(const Audit& audit, std::string_view version) {
   const std::string title = "audit of " + audit.facts.source;
   std::string side = MapCard(audit) + ListCard("What no command can fix", AdditionsOf(audit));
   if (audit.timeout_search) side += ListCard("Node timeout", {TimeoutText(audit)});
-  side += DurabilityCard(audit) + ListCard("Notes", summary.notes);
-  const std::string left = ProblemsCard(audit) + FindingsCard(audit) + AdviceCard(audit);
-  const std::string body =
-      html::Masthead(title, summary.setup) +
-      html::VerdictHeading(summary.status, summary.tone, summary.verdict) +
-      html::Paragraph(summary.lead, "lead") +
-      Element("div", "two", Element("div", "", left) + Element("div", "", side)) +
-      Element("section", "card details", DetailsFold(audit));
+  // A phone shows the three parts in this order.
+  const std::string parts =
+      Element("div", "", ProblemsCard(audit) + FindingsCard(audit)) +
+      Element("div", "side", side + AdviceCard(audit)) +
+      Element("div", "", DurabilityCard(audit) + ListCard("Notes", summary.notes));
+  const std::string body = html::Masthead(title, summary.setup) +
+                           html::VerdictHeading(summary.status, summary.tone, summary.verdict) +
+                           html::Paragraph(summary.lead, "lead") + Element("div", "two", parts) +
+                           Element("section", "card details", DetailsFold(audit));
   return html::Page(title, version, html::Scripts::kNone, Element("div", "audit", body),
                     {kAuditStyle, "tools/manual/simulator/audit.md"});
 }

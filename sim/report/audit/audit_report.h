@@ -12,7 +12,8 @@
 
 namespace gossamer::sim::audit {
 
-// Returns about one screen, or with `verbose` every finding with its details and every step.
+// Returns the worst findings and the first steps, or with `verbose` every finding with its details
+// and every step.
 std::string AuditText(const Audit& audit, bool verbose, const Paint& paint);
 // Returns the problems and findings of an audit without simulation, to be shown while one runs.
 std::string AuditPreviewText(const Audit& audit, const Paint& paint);

@@ -52,6 +52,7 @@ class Node(socketserver.ThreadingTCPServer):
         self.address = f"127.0.0.1:{self.server_address[1]}"
         self.needs_password = False
         self.commands: set[str] = set()
+        self.log: list[str] = []
         self.config: dict[str, str] | None = {"cluster-node-timeout": "5000", "cluster-require-full-coverage": "no"}
         self.replies: dict[str, Reply] = {
             "PING": b"+PONG\r\n",
@@ -63,8 +64,10 @@ class Node(socketserver.ThreadingTCPServer):
     def answer(self, words: list[str]) -> Reply:
         command = " ".join(words[:2]) if words[0] in ("CLUSTER", "CONFIG") else words[0]
         self.commands.add(command)
-        if words[:2] == ["ACL", "GETUSER"] and "ACL GETUSER" in self.replies:
-            return self.replies["ACL GETUSER"]
+        self.log.append(" ".join(words))
+        for exact in (" ".join(words), " ".join(words[:2])):
+            if exact != command and exact in self.replies:
+                return self.replies[exact]
         if command == "CONFIG GET" and self.config is not None:
             return [words[2], self.config[words[2]]] if words[2] in self.config else []
         return self.replies.get(command, b"-ERR unknown command\r\n")
@@ -105,6 +108,26 @@ class LiveInput(unittest.TestCase):
             checked = self.sim("check", file.name)
         self.assertIn(f"{self.seed.address} in zone zone-a", checked.stderr)
         self.assertIn("valid but badly placed", checked.stdout)
+
+    def audit_with_keys(self, replies: dict[str, Reply]) -> str:
+        self.peer.replies["CLUSTER NODES"] = str(self.seed.replies["CLUSTER NODES"]).replace("myself,", "").replace("@2 ", "@2 myself,")
+        for node in (self.seed, self.peer):
+            node.replies |= {"INFO": "valkey_version:8.1.3\r\ndb0:keys=3,expires=0\r\n", **replies}
+        return self.sim("audit", self.seed.address, "--json", "--no-simulation", code=1).stdout
+
+    def test_audit_finds_foreign_keys_and_prints_no_password_hash(self) -> None:
+        for node, digest in ((self.seed, "5ec" * 21), (self.peer, "6ec" * 21)):
+            node.replies["ACL LIST"] = [f"user shop on #{digest} +@all"]
+        report = self.audit_with_keys({"CLUSTER COUNTKEYSINSLOT": b":0\r\n", "CLUSTER COUNTKEYSINSLOT 7": b":3\r\n"})
+        self.assertIn(f"Primary {self.peer.address} has 3 keys in slots that it does not own: 7.", report)
+        self.assertIn("in the ACL user shop", report)
+        self.assertNotRegex(report, "ec[56]ec")
+
+    def test_audit_names_missing_permissions_and_sends_each_denied_command_once(self) -> None:
+        denied = ("ACL LIST", "CLUSTER COUNTKEYSINSLOT")
+        report = self.audit_with_keys({command: b"-NOPERM\r\n" for command in denied})
+        self.assertIn("the user lacks +acl|list +cluster|countkeysinslot", report)
+        self.assertEqual(sum(line.startswith(denied) for line in self.seed.log + self.peer.log), 2)
 
     def test_gaps_become_assumptions(self) -> None:
         self.seed.config = None
