@@ -69,6 +69,7 @@ gossamer_interop(waiting 4)
 
 gossamer_interop_slow(applications applications)
 gossamer_interop_slow(audit audit)
+gossamer_interop_slow(audit_commands audit_commands)
 gossamer_interop_slow(audit_judge audit_judge)
 gossamer_interop_slow(durable_failover durable_failover)
 gossamer_interop_slow(durable_mixed durable_mixed)

@@ -9,26 +9,27 @@ import sys
 import textwrap
 
 import case
-from judge import damage
+from judge import plan
 from judge.cluster import PROGRAM
 from judge.trial import Trial
 
-KINDS = {kind.__name__: kind for kind in damage.KINDS}
+KINDS = {kind.__name__: kind for kind in plan.KINDS}
 
 
-def seed_range(text):
-    first, _, last = text.partition("-")
-    return range(int(first), int(last or first) + 1)
+def seed_list(text):
+    ranges = [part.split("-") for part in text.split(",")]
+    return [seed for ends in ranges for seed in range(int(ends[0]), int(ends[-1]) + 1)]
 
 
 def parse_arguments():
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("server", help="gossamer-server; unused, but passed to every interop test")
     parser.add_argument("simulator", type=os.path.abspath, help="gossamer-sim")
-    parser.add_argument("--seeds", type=seed_range, default="6-11", metavar="FIRST[-LAST]")
-    parser.add_argument("--parallel", type=int, default=3, help="clusters that run at a time")
+    parser.add_argument("--seeds", type=seed_list, default="1-7", metavar="FIRST[-LAST],...")
+    parser.add_argument("--parallel", type=int, default=4, help="clusters that run at a time")
     parser.add_argument("--damage", action="append", choices=KINDS, default=[],
                         help="inject this instead of the seed's damage; repeatable")
+    parser.add_argument("--access", choices=plan.ACCESS, help="give the audit this instead of the seed's access")
     parser.add_argument("--verbose", action="store_true", help="describe passing seeds too")
     return parser.parse_args()
 
@@ -37,7 +38,8 @@ def show(trial, arguments):
     print(f"seed {trial.seed}: {trial.result}: {'; '.join(trial.summary)}")
     if trial.problems or arguments.verbose:
         again = [sys.argv[0], arguments.server, arguments.simulator, f"--seeds {trial.seed}",
-                 *(f"--damage {kind}" for kind in arguments.damage)]
+                 *(f"--damage {kind}" for kind in arguments.damage),
+                 *([f"--access {arguments.access}"] if arguments.access else [])]
         lines = [*(f"problem: {problem}" for problem in trial.problems),
                  f"repeat with {PROGRAM}: {' '.join(again)}", *trial.details]
         print(textwrap.indent("\n".join(lines), "    "))
@@ -49,7 +51,7 @@ def main():
     case.need(PROGRAM, "redis-server")
     case.need("redis-cli", "redis-tools")
     kinds = [KINDS[name] for name in arguments.damage]
-    trials = [Trial(arguments.simulator, seed, kinds) for seed in arguments.seeds]
+    trials = [Trial(arguments.simulator, seed, kinds, arguments.access) for seed in arguments.seeds]
     pool = concurrent.futures.ThreadPoolExecutor(arguments.parallel)
     try:
         for done in concurrent.futures.as_completed([pool.submit(one.run) for one in trials]):

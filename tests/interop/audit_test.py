@@ -4,14 +4,15 @@
 The test depends on real times, so it belongs to the slow ones.
 """
 
+import contextlib
 import json
 import os
-import shlex
 import shutil
 import subprocess
 import time
 
 import case
+from judge.shell import Shell
 from servers import until, until_agree, until_ok
 
 PROGRAM = shutil.which("valkey-server") or "redis-server"
@@ -44,11 +45,9 @@ class Audit(case.Case):
         before = self.audit(hosts, 1)
         fatal = [finding for finding in before["findings"] if finding["today"]["risk"] == "critical"]
         self.assertEqual([finding["cases"] for finding in fatal], [[["h2"]]])
-        for item in before["advice"]:
-            for command in item["commands"]:
-                program, *words = shlex.split(command)
-                self.assertIn("OK", self.run_program(shutil.which(program) or "redis-cli", *words))
-            self.in_sync(nodes)
+        with contextlib.closing(Shell(self.directory, nodes)) as shell:
+            for item in before["advice"]:
+                self.assertIsNone(shell.follow(item))
         until_ok(nodes)
         after = self.audit(hosts, 0)
         self.assertEqual(after["advice"], [])

@@ -1,103 +1,64 @@
-"""Runs printed commands with the real CLI, and waits for their effects as an operator would."""
+"""An operator who does what the advice says, and adds no caution of their own."""
 
+import contextlib
+import json
 import re
-import shlex
-import shutil
-import subprocess
 
-from judge.rest import poll, settle
-from servers import PATIENCE, info
-
-# `--cluster call` exits with 0 whatever the nodes reply.
-ERROR_REPLY = re.compile(r"^\S+:\d+: ([A-Z]{3,} |Failed!)", re.M)
-FAILOVER_ATTEMPTS = 3
+from judge import promise, rest
+from judge.shell import Shell, blocks
 
 
-def running_node(cluster, address):
-    nodes = [node for node in cluster.running if node.name == address]
-    assert nodes, f"no node runs at {address}"
-    return nodes[0]
+def links_to_repair(cluster, item):
+    """The nodes whose replication password the item tells the operator to correct."""
+    if item["withheld"]:
+        return []
+    if item["remedy"] == "resync" or (item["remedy"] == "manual" and re.search("(primary|master)auth", item["title"])):
+        return [node for node in cluster.running if node.name in json.dumps(item) and node.setting("masterauth") == "wrong"]
+    return []
 
 
-class Command:
-    def __init__(self, cluster, line):
-        self.cluster = cluster
-        self.line = line
-        program, *words = shlex.split(line)
-        assert program in ("valkey-cli", "redis-cli"), f"not a CLI command: {line}"
-        if words[0] not in ("-h", "--cluster"):
-            words = ["-h", cluster.entry.ip, "-p", str(cluster.entry.port), *words]
-        self._arguments = [shutil.which(program) or "redis-cli", "-e", *words]
-        if words[0] == "-h":
-            address, action = f"{words[1]}:{words[3]}", words[4:]
-        else:
-            address, action = words[2], words[3:] if words[1] == "call" else words
-        self.node = running_node(cluster, address)
-        self.action = [word.lower() for word in action]
-        if self.does("cluster meet"):
-            self._peer = running_node(cluster, ":".join(action[2:4]))
+class Operator:
+    def __init__(self, cluster):
+        self.done = []  # remedies
+        self.objection = None  # of the check that stopped the operator
+        self.predictable = True  # whether exactly the plain commands have run, as the audit's prediction assumes
+        self._cluster = cluster
 
-    def does(self, text):
-        return self.action[:len(text.split())] == text.split()
+    def follow(self, advice, service):
+        resorts = []
+        concerned = {line: promise.concerned_keys(self._cluster, line) for item in advice for line in promise.last_resorts(item)}
+        with contextlib.closing(Shell(self._cluster.path, self._cluster.servers)) as shell:
+            for item in advice:
+                try:
+                    self._follow_item(shell, item)
+                    rest.until_no_worse(self._cluster, service)
+                except AssertionError as error:
+                    raise AssertionError(f"\"{item['title']}\": {error}") from None
+                if self.objection:
+                    self.predictable = False
+                    break
+                resorts += promise.last_resorts(item)
+        if self.done:
+            rest.until_serving(self._cluster, service)
+        if not self.objection:
+            promise.until_recovered(self._cluster, {key for line in resorts for key in concerned[line]}, resorts)
 
-    def send(self):
-        try:
-            done = subprocess.run(self._arguments, input="yes\n" * 10, stdout=subprocess.PIPE,
-                                  stderr=subprocess.STDOUT, text=True, timeout=PATIENCE,
-                                  check=False)
-        except subprocess.TimeoutExpired:
-            raise AssertionError(f"`{self.line}` hangs") from None
-        assert done.returncode == 0 and not ERROR_REPLY.search(done.stdout), (
-            f"`{self.line}` fails:\n{done.stdout[-1500:]}")
-
-    def finish(self):
-        if self.does("cluster replicate"):
-            primary = self.cluster.by_id().get(self.action[2])
-            poll(lambda: primary and self.node.follows(primary), f"the sync after `{self.line}`")
-        elif self.does("cluster failover"):
-            self._finish_failover()
-        elif self.does("cluster meet"):
-            # It may have to outlast the ban of a CLUSTER FORGET.
-            poll(self._has_met, f"all to know the node after `{self.line}`", 3 * PATIENCE)
-        elif self.does("cluster reset"):
-            self.node.refresh_id()
-        elif self.does("config set appendonly yes"):
-            poll(self._has_rewritten, f"the append-only files after `{self.line}`")
-
-    def _finish_failover(self):
-        """The server gives up after 5 s, which a busy machine can exceed."""
-        def timeouts():
-            return self.node.log().count("Manual failover timed out")
-        for attempt in range(FAILOVER_ATTEMPTS):
-            before = timeouts()
-            if attempt:
-                self.send()
-            poll(lambda: self.node.role == "master" or timeouts() > before, f"`{self.line}`")
-            settle(self.cluster)
-            if self.node.role == "master":
-                return
-        raise AssertionError(f"`{self.line}` does not promote the node")
-
-    def _has_met(self):
-        if self._peer.id not in self.node.nodes():
-            self.send()
-        nodes = {self.node, self._peer, *self.cluster.members}
-        ids = {node.id for node in nodes}
-        return all(ids <= node.nodes().keys() for node in nodes)
-
-    def _has_rewritten(self):
-        return all(not node.rewriting() and info(node)["aof_last_bgrewrite_status"] == "ok"
-                   for node in self.cluster.running)
-
-
-def apply(cluster, lines):
-    """Runs one step. Consecutive CLUSTER REPLICATE commands are sent together, as in a swap."""
-    pending = []
-    for command in [Command(cluster, line) for line in lines]:
-        if not all(one.does("cluster replicate") for one in [*pending, command]):
-            while pending:
-                pending.pop().finish()
-        command.send()
-        pending.append(command)
-    for command in pending:
-        command.finish()
+    def _follow_item(self, shell, item):
+        if item["withheld"]:
+            assert not (item["commands"] or promise.last_resorts(item) or blocks(item, "run")), "it is withheld, but has commands"
+            return
+        links = links_to_repair(self._cluster, item)
+        if not links and not blocks(item, "run"):
+            # The judge cannot do this step, but later items may rely on its checks.
+            self.objection = shell.follow({**item, "runbook": blocks(item, "check")})
+            return
+        if item["conditional"]:
+            # A last resort presumes that the nodes that do not answer are gone for good.
+            self._cluster.kill_paused()
+        if links or item["conditional"]:
+            self.predictable = False
+        self.objection = shell.follow(item, lambda: [node.repair_link() for node in links])
+        if not self.objection:
+            self.done.append(item["remedy"])
+        for node in self._cluster.running:
+            node.refresh_id()

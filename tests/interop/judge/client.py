@@ -2,6 +2,7 @@
 
 import binascii
 import collections
+import contextlib
 import dataclasses
 
 from servers import Reply, owners
@@ -9,6 +10,11 @@ from servers import Reply, owners
 # Two keys share each slot, so that an open slot can have one on each side.
 KEYS = [f"{{tag{tag}}}{i}" for tag in range(16) for i in range(2)]
 MAX_REDIRECTS = 5
+# The suffix of keys that may be lost.
+WORTHLESS = "-worthless"
+USER, PASSWORD = "shop", "shop-secret"
+LIBRARY = """#!lua name=shop
+redis.register_function{function_name='release', callback=function() return 'current' end, flags={'no-writes'}}"""
 
 
 def slot(key):
@@ -25,7 +31,7 @@ def key_owners(cluster):
     return {key: nodes.get(slots.get(slot(key))) for key in KEYS}
 
 
-def send(cluster, node, *words):
+def send(cluster, node, *words, connection=lambda node: node):
     """Follows redirects. Returns the reply and the error code, of which one is None."""
     code = None
     for _ in range(MAX_REDIRECTS):
@@ -33,8 +39,8 @@ def send(cluster, node, *words):
             return None, "no server"
         try:
             if code == "ASK":
-                node("ASKING")
-            return node(*words), None
+                connection(node)("ASKING")
+            return connection(node)(*words), None
         except Reply as error:
             code, *rest = str(error).split()
         if code not in ("MOVED", "ASK"):
@@ -49,17 +55,21 @@ class Service:
     write_errors: dict
     intact: set  # keys that were read with the right value
     stored: set  # keys that any running node holds, even if it does not serve them
+    denied: set  # (what, key) for all that fails with the application's login
 
     @property
     def down(self):
         return bool(self.read_errors or self.write_errors)
 
+    @property
+    def missing(self):
+        """(what, key) for all that a sound cluster offers and this one does not."""
+        harm = {"keys are on no node": set(KEYS) - self.stored, "keys cannot be read": set(KEYS) - self.intact,
+                "keys get an error": self.read_errors, "keys cannot be written": self.write_errors}
+        return self.denied | {(what, key) for what, keys in harm.items() for key in keys}
+
     def worse_than(self, before):
-        harm = {"are lost": (before.stored - self.stored)
-                | (before.intact - self.intact - self.read_errors.keys()),
-                "can no longer be read": self.read_errors.keys() - before.read_errors.keys(),
-                "can no longer be written": self.write_errors.keys() - before.write_errors.keys()}
-        return [f"{len(keys)} keys {what}" for what, keys in harm.items() if keys]
+        return (self.missing - before.missing) | {("keys are on no node", key) for key in before.stored - self.stored}
 
     def __str__(self):
         parts = [f"{len(self.intact)} of {len(KEYS)} keys read"]
@@ -69,9 +79,39 @@ class Service:
         return ", ".join(parts)
 
 
-def probe(cluster):
-    found = Service({}, {}, set(), {key for node in cluster.running for key in node("KEYS", "*")})
+def describe(missing):
+    counts = collections.Counter(what for what, _ in missing)
+    return ", ".join(f"{count} {what}" for what, count in sorted(counts.items())) or "nothing is missing"
+
+
+def denied_to_application(cluster, nodes):
+    with contextlib.ExitStack() as stack:
+        connections = {}
+
+        def log_in(node):
+            if node not in connections:
+                connection = stack.enter_context(contextlib.closing(node.connect()))
+                connection("AUTH", USER, PASSWORD)
+                connections[node] = connection
+            return connections[node]
+        for key, owner in nodes.items():
+            for words, expected in ((["GET", key], [value(key)]), (["SET", key, value(key), "XX"], ["OK", None]),
+                                    (["FCALL", "release", 1, key], ["current"])):
+                reply, error = send(cluster, owner, *words, connection=log_in)
+                if error or reply not in expected:
+                    yield f"keys fail the application's {words[0]}", key
+
+
+def refill(cluster):
     for key, owner in key_owners(cluster).items():
+        send(cluster, owner, "SET", key, value(key))
+
+
+def probe(cluster):
+    stored = {key for node in cluster.running for key in send(cluster, node, "KEYS", "*")[0] or [] if not key.endswith(WORTHLESS)}
+    nodes = key_owners(cluster)
+    found = Service({}, {}, set(), stored, set(denied_to_application(cluster, nodes)))
+    for key, owner in nodes.items():
         reply, error = send(cluster, owner, "GET", key)
         if error:
             found.read_errors[key] = error

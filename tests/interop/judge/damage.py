@@ -1,4 +1,4 @@
-"""The kinds of damage. No node is the victim of two, so that one does not undo the other."""
+"""Damage to nodes, links and slots. No node is the victim of two, so that one does not undo the other."""
 
 import contextlib
 import dataclasses
@@ -20,6 +20,8 @@ class Damage:
     present: typing.Callable = lambda: True
     visible: typing.Callable = lambda: True  # whether the cluster's members show a trace of it
     heals: bool = False  # whether it may end by itself
+    privileged: bool = False  # whether it is hidden from the restricted ACL user
+    pattern: str = ""  # that its health entry matches
     kind: str = ""
 
     def __str__(self):
@@ -42,6 +44,11 @@ def kill(nodes):
     return Damage(nodes)
 
 
+def cut_link(replica):
+    replica.configure("masterauth", "wrong")
+    replica("CLIENT", "KILL", "TYPE", "master")
+
+
 def link_down(replica):
     return Damage([replica],
                   present=lambda: replica.replication().get("master_link_status") == "down")
@@ -61,7 +68,7 @@ def open_slot(cluster, rng):
     target("CLUSTER", "SETSLOT", client.slot(key), "IMPORTING", source.id)
     source("CLUSTER", "SETSLOT", client.slot(key), "MIGRATING", target.id)
     try:
-        source("MIGRATE", target.ip, target.port, key, 0, 60000)
+        source.migrate(key, target)
     except Reply as error:
         if "NOREPLICAS" not in str(error):
             raise
@@ -86,8 +93,8 @@ def unassigned_slot(cluster, rng):
 def failing_saves(cluster, rng):
     [node] = victims(cluster.primaries, rng)
     # A snapshot cannot be renamed to the name of a directory.
-    (node.path / "dump.rdb").unlink(missing_ok=True)
-    (node.path / "dump.rdb").mkdir()
+    node.snapshot.unlink(missing_ok=True)
+    node.snapshot.mkdir()
     node.configure("save", "3600 1")
     node("BGSAVE", "SCHEDULE")
     until(lambda: info(node)["rdb_last_bgsave_status"] == "err", "the save to fail")
@@ -111,8 +118,7 @@ def never_synced(cluster, rng):
 
 def broken_link(cluster, rng):
     [replica] = victims(cluster.replicas, rng)
-    replica.configure("masterauth", "wrong")
-    replica("CLIENT", "KILL", "TYPE", "master")
+    cut_link(replica)
     return link_down(replica)
 
 
@@ -131,8 +137,7 @@ def unequal_replicas(cluster, rng):
         raise NoVictim
     primary, *replicas = rng.choice(shards)
     stale, *current = victims(replicas, rng, len(replicas))
-    stale.configure("masterauth", "wrong")
-    stale("CLIENT", "KILL", "TYPE", "master")
+    cut_link(stale)
     # It has the hash tag of a key in this shard.
     primary("SET", min(primary("KEYS", "*")) + "later", 1)
     until(lambda: all(node("DBSIZE") == primary("DBSIZE") for node in current), "the write")
@@ -164,7 +169,7 @@ def reset_node(cluster, rng):
     [node] = victims(cluster.running, rng)
     node.kill()
     node.erase_data()
-    (node.path / "nodes.conf").unlink()
+    node.cluster_file.unlink()
     node.start()
     return Damage([node], named=False)
 
@@ -205,7 +210,7 @@ LIGHT = [ghost_node, open_slot, dead_replica, dead_primary]
 
 def inject(cluster, kinds, rng):
     done = []
-    for kind in sorted(kinds, key=KINDS.index):
+    for kind in kinds:
         with contextlib.suppress(NoVictim):
             if len(cluster.members) > 2:
                 done.append(dataclasses.replace(kind(cluster, rng), kind=kind.__name__))

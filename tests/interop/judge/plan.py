@@ -2,8 +2,12 @@
 
 import dataclasses
 
-from judge import damage
+from judge import damage, latent
 
+# In the order of injection. A node without its directory would not survive the news of other damage.
+KINDS = sorted(latent.KINDS + damage.KINDS, key=lambda kind: (kind is not damage.ghost_node, kind is latent.deleted_directory))
+# What the audit gets: the default user, the restricted ACL user, or a file with CLUSTER NODES.
+ACCESS = ["full", "restricted", "saved"]
 PERSISTENCE = [{"appendonly": "yes", "save": '""'}, {"appendonly": "no", "save": "3600 1"},
                {"appendonly": "no", "save": '""'}]
 
@@ -35,6 +39,7 @@ class Plan:
     shards: list  # of lists of members, the primary first
     idle: list
     damage: list
+    access: str = "full"
 
     @property
     def members(self):
@@ -65,8 +70,8 @@ def vary_settings(members, rng):
 
 
 def choose(seed, rng):
-    """Every third seed is a cluster that advice can fix."""
-    fixable = seed % 3 == 0
+    """Odd seeds take the kinds of latent damage in turn. They and every third seed have a layout that advice can fix."""
+    fixable = seed % 2 == 1 or seed % 3 == 0
     hosts = rng.randint(3 if fixable else 2, 5)
     settings = common_settings(rng)
 
@@ -78,10 +83,14 @@ def choose(seed, rng):
     idle = rng.choice([0, 0, 1, 2])
     if fixable:
         idle = max(idle, sizes.count(1))
+    if seed % 2 == 1:
+        kinds = [latent.KINDS[seed // 2 % len(latent.KINDS)], *rng.sample([damage.ghost_node, damage.dead_replica], rng.random() < 0.2)]
+        idle = max(idle, latent.keys_on_idle_node in kinds)
+    elif fixable:
         kinds = rng.sample(damage.LIGHT, rng.choice([0, 0, 1]))
     else:
         kinds = rng.sample(damage.KINDS, rng.randint(1, 2))
-    plan = Plan([members(size) for size in sizes], members(idle), kinds)
+    plan = Plan([members(size) for size in sizes], members(idle), kinds, rng.choices(ACCESS, [3, 1, 1])[0])
     if rng.random() < 0.4:
         vary_settings(plan.members, rng)
     return plan

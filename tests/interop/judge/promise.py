@@ -2,7 +2,7 @@
 
 import dataclasses
 
-from judge import advice, client, rest, verdict
+from judge import client, rest, verdict
 from servers import owners
 
 # Refusals of writes that a new owner of the slots does not end, and the settings that do.
@@ -23,35 +23,34 @@ def choose_fault(cluster, report, rng):
     return rng.choices(list(faults), list(faults.values()))[0] if faults else None
 
 
-def survive(cluster, event, place, before):
+def survive(cluster, event, place, before, excused):
     for node in cluster.at(place):
         node.harmed = True
         node.kill()
         if event == "restart":
-            # The directory that makes saves fail would also prevent the start.
-            if (node.path / "dump.rdb").is_dir():
-                (node.path / "dump.rdb").rmdir()
             node.start()
     assert cluster.running, "no node is left"
-    rest.until_serving(cluster, dataclasses.replace(before, stored=before.intact))
+    # The rating is about slots and data. Users and functions that differ are health entries.
+    denied = before.denied | excused
+    rest.until_serving(cluster, dataclasses.replace(before, stored=before.intact, denied=denied))
 
 
-def last_resorts(report):
-    return [line for item in report["advice"] if item.get("conditional")
-            for line in item["conditional"]["commands"]]
+def last_resorts(item):
+    return [line.lower() for line in item["conditional"]["commands"]] if item["conditional"] else []
 
 
-def concerned_keys(cluster, command):
-    """The keys that `command` should bring back into service."""
+def concerned_keys(cluster, line):
+    """The keys that the command should bring back into service."""
     slots = owners(cluster.entry)
-    if command.does("cluster failover"):
-        wanted = {command.node.myself["primary"]}
-    elif command.does("--cluster fix") or "addslots" in " ".join(command.action):
+    nodes = [node for node in cluster.running if f"-h {node.ip} -p {node.port} " in line]
+    if "cluster failover" in line:
+        wanted = {node.myself["primary"] for node in nodes}
+    elif "--cluster fix" in line or "addslots" in line:
         wanted = {None}
-        if "--cluster-fix-with-unreachable" in command.line:
+        if "--cluster-fix-with-unreachable" in line:
             wanted |= set(slots.values()) - {node.id for node in cluster.running}
     else:
-        wanted = {command.node.id} if command.does("config set") else set()
+        wanted = {node.id for node in nodes if "config set" in line}
     return {key for key in client.KEYS if slots.get(client.slot(key)) in wanted}
 
 
@@ -59,35 +58,13 @@ def unserved(cluster, keys, commands):
     """Those of `keys` that still fail, unless the cause is one that the commands do not address."""
     service = client.probe(cluster)
     excused = {None} | {code for code, setting in REFUSALS.items()
-                        if not any(one.does(f"config set {setting}") for one in commands)}
+                        if not any(f"config set {setting}" in line for line in commands)}
     if any(not (owner and owner.up) for owner in client.key_owners(cluster).values()):
         excused.add("CLUSTERDOWN")
     return [key for key in keys
             if {service.read_errors.get(key), service.write_errors.get(key)} - excused]
 
 
-def check_promotion(cluster, command):
-    """The other replicas copy the promoted one. No key is ever deleted, so more keys are newer."""
-    for node in cluster.running:
-        if node.myself["primary"] == command.node.myself["primary"]:
-            assert node("DBSIZE") <= command.node("DBSIZE"), (
-                f"`{command.line}` erases keys of {node.name}")
-
-
-def recover(cluster, lines, before):
-    # A last resort presumes that the nodes that do not answer are gone for good.
-    for node in cluster.servers:
-        if not node.up:
-            node.kill()
-    commands = [advice.Command(cluster, line) for line in lines]
-    keys = set().union(*(concerned_keys(cluster, command) for command in commands))
-    for command in commands:
-        # Once a takeover has restored the majority, other replicas are elected without help.
-        if not (command.does("cluster failover") and command.node.role == "master"):
-            if command.does("cluster failover"):
-                check_promotion(cluster, command)
-            command.send()
-            command.finish()
-    rest.until_serving(cluster, dataclasses.replace(before, stored=before.intact))
+def until_recovered(cluster, keys, commands):
     rest.poll(lambda: not unserved(cluster, keys, commands),
               lambda: f"the shards to serve again ({client.probe(cluster)})")

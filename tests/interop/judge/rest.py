@@ -30,6 +30,11 @@ def state(cluster):
             for node in cluster.running]
 
 
+def may_sync(primary):
+    """On Valkey 9.1, a replica that is refused reports a sync in progress."""
+    return primary and primary.up and primary("ACL", "DRYRUN", "default", "SYNC") == "OK"
+
+
 def unfinished(cluster):
     """Yields what is certain to change."""
     nodes = cluster.by_id()
@@ -39,7 +44,7 @@ def unfinished(cluster):
             if flags & SUSPECTED if up else not flags & GONE:
                 yield f"{node.name} has the flags {sorted(flags)} for {name}"
         replication = node.replication()
-        if node.rewriting() or replication.get("master_sync_in_progress") == "1":
+        if node.rewriting() or (replication.get("master_sync_in_progress") == "1" and may_sync(nodes.get(node.myself["primary"]))):
             yield f"{node.name} is syncing or rewriting its append-only file"
         good = replication.get("min_slaves_good_slaves")
         if good and int(good) != sum(other.follows(node) for other in cluster.running):
@@ -70,11 +75,13 @@ def settle(cluster):
     poll(at_rest, lambda: "; ".join(["a steady state", *unfinished(cluster)]), 3 * PATIENCE)
 
 
+def until_no_worse(cluster, before):
+    def harm():
+        return client.probe(cluster).worse_than(before)
+    poll(lambda: not harm(), lambda: f"the earlier service: {client.describe(harm())} ({client.probe(cluster)})")
+
+
 def until_serving(cluster, before):
-    """Waits until clients lastingly get all that they got `before`, and returns what they get."""
-    def missing():
-        now = client.probe(cluster)
-        return f"the earlier service: {', '.join(now.worse_than(before))} ({now})"
+    """Waits until clients lastingly get all that they got `before`."""
     settle(cluster)
-    poll(lambda: not client.probe(cluster).worse_than(before), missing)
-    return client.probe(cluster)
+    until_no_worse(cluster, before)

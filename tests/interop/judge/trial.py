@@ -1,17 +1,18 @@
-"""One seed, from building the cluster to testing the second audit's promise."""
+"""One seed, from building the cluster to comparing it with a twin that got no advice."""
 
 import contextlib
 import random
-import tempfile
 import traceback
 
-import case
-from judge import advice, client, damage, plan, promise, rest, verdict
-from judge.cluster import Cluster
+from judge import advice, client, damage, plan, promise, rest, treatment, verdict
+from judge.cluster import new_cluster
+
+# Some advice is given only once the repairs are done.
+ROUNDS = 2
 
 
 class Trial:
-    def __init__(self, simulator, seed, kinds=None):
+    def __init__(self, simulator, seed, kinds=None, access=None):
         self.seed = seed
         self.summary = []
         self.details = []
@@ -20,7 +21,9 @@ class Trial:
         self._simulator = simulator
         self._rng = random.Random(seed)
         self._plan = plan.choose(seed, self._rng)
-        self._plan.damage = kinds or self._plan.damage
+        self._plan.damage = sorted(kinds or self._plan.damage, key=plan.KINDS.index)
+        self._access = access or self._plan.access
+        self._twins = {}
         self._stage = "setup"
         self._damages = []
 
@@ -31,8 +34,7 @@ class Trial:
         return "inconclusive" if self._stalled else "FAIL"
 
     def run(self):
-        with (tempfile.TemporaryDirectory(dir=case.MEMORY) as directory,
-              contextlib.closing(Cluster(directory)) as cluster):
+        with new_cluster() as cluster:
             try:
                 self._judge(cluster)
             except Exception as error:  # The other seeds go on.
@@ -45,55 +47,105 @@ class Trial:
     def _judge(self, cluster):
         self._set_up(cluster)
         first, service = self._audit(cluster, "first audit")
-        self._blame(cluster, verdict.check_damage(first, self._damages))
+        self._blame(cluster, verdict.check_damage(first, verdict.readable(self._damages, self._access)))
         if self._plan.uniform and not self._damages and not service.down:
             self._blame(cluster, verdict.check_healthy(first))
         self.summary += [f"{one.kind} has healed" for one in self._damages if not one.present()]
-        healing = [one for one in self._damages if one.heals and one.present()]
-        self._apply(cluster, first, service)
-        second, service = self._audit(cluster, "second audit")
-        # The prediction does not cover damage that ends without advice.
-        if all(one.present() for one in healing) or "cluster meet" in str(first["advice"]):
-            self._blame(cluster, verdict.check_prediction(first, second))
-        self._test_promise(cluster, second, service)
+        last, advised = self._advise(cluster, first, service)
 
-    def _set_up(self, cluster):
+        self._stage = "restart and failovers"
+        missing = treatment.apply(cluster)
+        self._record(f"after the {self._stage}: {client.describe(missing)}", cluster.entry("CLUSTER", "NODES").splitlines())
+        if last is first:
+            # Nothing was done, so the cluster is its own twin.
+            self._twins[True] = missing
+        else:
+            if missing and (worse := missing - self._twin(damaged=True)):
+                self._blame(cluster, [f"only with the advice, {client.describe(worse)}"])
+            self._blame(cluster, self._check_warned("last", last, lambda: missing - advised.missing))
+        self._blame(cluster, self._check_warned("first", first, lambda: self._twin(damaged=True) - service.missing))
+        if self._access != "saved" and not self.problems:
+            self._test_promise(cluster, missing)
+
+    def _build(self, cluster, kinds):
         cluster.build(self._plan)
-        self._record("shards", (" ".join(node.name for node in one) for one in cluster.shards))
-        self._record("settings", (f"{node.name} {node.settings}" for node in cluster.servers))
         client.probe(cluster)  # Its writes give the replicas an offset.
         rest.settle(cluster)
-        self._damages = damage.inject(cluster, self._plan.damage, self._rng)
+        # A generator of its own gives a twin the same victims.
+        return damage.inject(cluster, kinds, random.Random(f"damage {self.seed}"))
+
+    def _set_up(self, cluster):
+        self._damages = self._build(cluster, self._plan.damage)
+        self._record("shards", (" ".join(node.name for node in one) for one in cluster.shards))
+        self._record("settings", (f"{node.name} {node.settings}" for node in cluster.servers))
         self._record("damage", self._damages)
         kinds = " + ".join(one.kind for one in self._damages) or "no damage"
-        self.summary.append(f"{len(cluster.servers)} nodes, {kinds}")
+        self.summary.append(f"{len(cluster.servers)} nodes, {kinds}, {self._access} access")
 
     def _audit(self, cluster, stage):
         self._stage = stage
-        report, service = verdict.audit(self._simulator, cluster)
+        report, service = verdict.audit(self._simulator, cluster, self._access)
         self._record(f"at the {stage}: {service}", cluster.entry("CLUSTER", "NODES").splitlines())
         self._record(stage, verdict.describe(report))
-        self.summary.append(f"{'down' if service.down else 'serving'}, risk {report['risk']}")
-        self._blame(cluster, verdict.check_service(report, service))
+        self.summary.append(report["status"])
+        self._blame(cluster, verdict.check_limits(report, self._access))
+        if self._access != "saved":
+            self._blame(cluster, verdict.check_service(report, service))
         return report, service
 
-    def _apply(self, cluster, report, service):
-        steps = [item for item in report["advice"] if item["commands"]]
-        self.summary.append(f"steps: {len(steps)}")
-        for item in steps:
-            self._stage = f"advice \"{item['title']}\""
-            advice.apply(cluster, item["commands"])
-            service = rest.until_serving(cluster, service)
+    def _advise(self, cluster, report, service):
+        """Returns the last report, and what clients found then."""
+        for number in range(1, ROUNDS + 1):
+            self._stage = f"advice {number}"
+            healing = [one for one in self._damages if one.heals and one.present()]
+            operator = advice.Operator(cluster)
+            operator.follow(report["advice"], service)
+            self.summary.append(" ".join(operator.done) or "no steps")
+            if operator.objection:
+                self.summary.append("stopped by a check")
+                self._record("stopped by a check", [operator.objection])
+                if self._plan.uniform and not self._damages and not service.down:
+                    self._blame(cluster, [f"a healthy, uniform cluster fails a check: {operator.objection}"])
+            if not operator.done:
+                break
+            earlier, (report, service) = report, self._audit(cluster, f"audit after advice {number}")
+            # The prediction does not cover damage that ends without advice, and a saved list does not show new settings.
+            if operator.predictable and self._access != "saved" and (all(one.present() for one in healing) or "meet" in operator.done):
+                self._blame(cluster, verdict.check_prediction(earlier, report))
+            if operator.objection:
+                break
+        return report, service
 
-    def _test_promise(self, cluster, report, service):
-        if service.down and (lines := promise.last_resorts(report)):
-            self._stage = "last resort"
-            self.summary.append(self._stage)
-            promise.recover(cluster, lines, service)
-        elif fault := promise.choose_fault(cluster, report, self._rng):
+    def _twin(self, damaged):
+        """What is missing when the same cluster gets the treatment without the advice."""
+        if damaged not in self._twins:
+            with new_cluster() as twin:
+                self._build(twin, self._plan.damage if damaged else [])
+                rest.settle(twin)
+                client.probe(twin)  # The same writes reach its files.
+                self._twins[damaged] = treatment.apply(twin)
+                nodes = twin.entry("CLUSTER", "NODES").splitlines()
+            self.summary.append("twin" if damaged else "undamaged twin")
+            self._record(f"{self.summary[-1]}: {client.describe(self._twins[damaged])}", nodes)
+        return self._twins[damaged]
+
+    def _check_warned(self, which, report, harm):
+        """`harm` is a function because it may need a twin."""
+        if report["status"] == "OK" and harm():
+            yield f"the {which} status is OK, but {client.describe(harm())}"
+        elif not report["health"] and self._damages and verdict.readable(self._damages, self._access) == self._damages and harm():
+            if caused := harm() - self._twin(damaged=False):
+                yield f"the {which} audit has no health entry, but because of the damage {client.describe(caused)}"
+
+    def _test_promise(self, cluster, missing):
+        for node in cluster.running:
+            node("CONFIG", "SET", "cluster-migration-barrier", 1)
+        client.refill(cluster)  # A shard that the restart has emptied would have nothing to lose.
+        report, service = self._audit(cluster, "audit after the failovers")
+        if fault := promise.choose_fault(cluster, report, self._rng):
             self._stage = " of ".join(fault)
             self.summary.append(self._stage)
-            promise.survive(cluster, *fault, service)
+            promise.survive(cluster, *fault, service, {one for one in missing if "application" in one[0]})
 
     def _record(self, title, lines):
         self.details += [title, *(f"  {line}" for line in lines)]

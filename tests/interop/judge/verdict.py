@@ -1,9 +1,12 @@
 """Runs the audit, and compares its report with the facts. Each check yields what is wrong."""
 
+import hashlib
 import json
+import re
 import subprocess
 
 from judge import client, rest
+from judge.cluster import AUDITOR
 from servers import PATIENCE
 
 OPTIONS = ["--json", "-q", "--skip", "durability", "--seed-count", "1", "--jobs", "1"]
@@ -11,9 +14,13 @@ REQUIRED = {"risk", "risk_after", "status", "unchecked", "health", "findings", "
 ATTEMPTS = 5
 
 
-def run_audit(simulator, node):
-    done = subprocess.run([simulator, "audit", node.name, *OPTIONS], capture_output=True,
-                          text=True, timeout=10 * PATIENCE, check=False)
+def run_audit(simulator, node, access, *options, saved=None):
+    source = {"full": [node.name], "restricted": [node.name, "--user", AUDITOR[0], "--pass", AUDITOR[1]], "saved": ["-"]}[access]
+    done = subprocess.run([simulator, "audit", *source, *OPTIONS, *options], input=saved or node("CLUSTER", "NODES"),
+                          capture_output=True, text=True, timeout=10 * PATIENCE, check=False)
+    for secret in filter(None, (client.PASSWORD, AUDITOR[1], node.password)):
+        for text in (json.dumps(secret)[1:-1], hashlib.sha256(secret.encode()).hexdigest()[:16]):
+            assert text not in done.stdout + done.stderr, f"the audit prints {secret} or its hash"
     assert done.stdout.startswith("{"), f"the audit exits with {done.returncode}: {done.stderr}"
     report = json.loads(done.stdout)
     assert REQUIRED <= report.keys(), f"the report lacks {sorted(REQUIRED - report.keys())}"
@@ -22,12 +29,18 @@ def run_audit(simulator, node):
     return report
 
 
-def audit(simulator, cluster):
+def zones(cluster):
+    """One for each host. Without zones, the status could never be OK."""
+    hosts = {peer["address"].partition(":")[0] for peer in cluster.entry.nodes().values() if not peer["flags"] & {"noaddr", "handshake"}}
+    return ",".join(f"zone-{ip}={ip}" for ip in sorted(hosts))
+
+
+def audit(simulator, cluster, access):
     """The report and what a client finds, both for the same state of the cluster."""
     for _ in range(ATTEMPTS):
         rest.settle(cluster)
         state, service = rest.state(cluster), client.probe(cluster)
-        report = run_audit(simulator, cluster.entry)
+        report = run_audit(simulator, cluster.entry, access, *([] if access == "saved" else ["--zones", zones(cluster)]))
         if (state, service) == (rest.state(cluster), client.probe(cluster)):
             return report, service
     raise AssertionError("the cluster changes during every audit")
@@ -44,11 +57,21 @@ def check_service(report, service):
         yield "requests fail, but no health entry is critical"
 
 
+def readable(damages, access):
+    """Those that the audit has the means to find."""
+    return [one for one in damages if access == "full" or (access == "restricted" and not one.privileged)]
+
+
+def check_limits(report, access):
+    if access != "full" and (report["status"] == "OK" or not report["unchecked"]):
+        yield f"with {access} access, the status is {report['status']}, and {report['unchecked']} is unchecked"
+
+
 def check_damage(report, damages):
-    health = json.dumps(report["health"])
     for damage in damages:
+        health = " ".join(text for text in map(json.dumps, report["health"]) if re.search(damage.pattern, text))
         named = not damage.named or any(node.name in health for node in damage.nodes)
-        if damage.present() and damage.visible() and not (report["health"] and named):
+        if damage.present() and damage.visible() and not (health and named):
             yield f"no health entry for {damage}"
 
 
@@ -84,8 +107,8 @@ def describe(report):
         if (today, after) != ("none", "none"):
             yield f"finding: {today} -> {after}: {finding['title']}. {finding['reason']}"
     for item in report["advice"]:
-        yield f"{item['kind']}: {item['title']}"
-        yield from (f"  {line}" for line in item["commands"])
-        if resort := item.get("conditional"):
-            yield f"  last resort: {resort['condition']}"
-            yield from (f"    {line}" for line in resort["commands"])
+        yield f"{item['remedy']}: {item['title']}"
+        yield from (f"  withheld: {reason}" for reason in item["withheld"])
+        if item["conditional"]:
+            yield f"  condition: {item['conditional']['condition']}"
+        yield from (f"  {block['kind']}: {line}" for block in item["runbook"] for line in block["commands"])

@@ -1,0 +1,149 @@
+"""Runs the blocks of a runbook verbatim, with `sh` and the real CLI."""
+
+import os
+import pathlib
+import re
+import shlex
+import shutil
+import signal
+import subprocess
+import tempfile
+
+from servers import PATIENCE
+
+CLIS = ("valkey-cli", "redis-cli")
+# The CLI exits with 0 whatever the nodes reply.
+ERROR_REPLY = re.compile(r"^(\S+:\d+: )?((ERR|NO[A-Z]+|WRONGPASS|MISCONF|LOADING|OOM) |Failed!)", re.M)
+FAILOVER_ATTEMPTS = 3
+FAILOVER_S = 15
+# Some commands visit thousands of slots one by one.
+COMMAND_S = 10 * PATIENCE
+# A wrong or missing address must not reach another server on this machine.
+GUARD = """#!/bin/sh
+case " $* " in {patterns}) exec {program} "$@";; esac
+echo "$*" >> {refused}
+exit 1
+"""
+
+
+class Hangs(AssertionError):
+    pass
+
+
+def script(block):
+    return "\n".join(block["commands"])
+
+
+def blocks(item, kind):
+    return [block for block in item["runbook"] if block["kind"] == kind]
+
+
+def includes_users(output):
+    """`output` names configuration files, or has their include lines."""
+    def read(prefix, text):
+        return "".join(pathlib.Path(name).read_text() for name in re.findall(rf"^{prefix}(/.*)", text, re.M))
+    return re.search("^(user|loadmodule) ", read("include ", read("config_file:", output) + output), re.M)
+
+
+class Shell:
+    def __init__(self, directory, servers, password=None, options=()):
+        """The CLI always gets `options`, as with an alias."""
+        self.path = pathlib.Path(tempfile.mkdtemp(dir=directory))
+        self._servers = servers
+        self._refused = self.path / "refused"
+        # Not in `directory`, which may be mounted noexec.
+        self._programs = tempfile.TemporaryDirectory()
+        patterns = "|".join(f'*" -h {one.address} -p {one.port} "*|*" {one.address}:{one.port} "*' for one in servers)
+        for name in CLIS:
+            guard = pathlib.Path(self._programs.name, name)
+            program = shlex.join([shutil.which(name) or shutil.which("redis-cli"), *options])
+            guard.write_text(GUARD.format(patterns=patterns, program=program, refused=shlex.quote(str(self._refused))))
+            guard.chmod(0o755)
+        self._environment = {"PATH": f"{self._programs.name}:{os.environ['PATH']}", **({"REDISCLI_AUTH": password} if password else {})}
+
+    def close(self):
+        self._programs.cleanup()
+
+    def execute(self, block, patience=COMMAND_S):
+        """Returns the exit code, stdout and stderr."""
+        with subprocess.Popen(["sh", "-c", script(block)], cwd=self.path, env=self._environment, text=True, errors="replace",
+                              stdin=subprocess.PIPE, stdout=subprocess.PIPE, stderr=subprocess.PIPE, start_new_session=True) as process:
+            try:
+                output, errors = process.communicate("yes\n" * 10, patience)
+            except subprocess.TimeoutExpired:
+                raise Hangs(f"`{script(block)}` does not return") from None
+            finally:
+                if process.returncode is None:
+                    os.killpg(process.pid, signal.SIGKILL)
+                assert not self._refused.exists(), f"not addressed to a node: {self._refused.read_text()[:200]}"
+        return process.returncode, output.strip(), errors.strip()
+
+    def named(self, block):
+        """The nodes that the block asks, in its order."""
+        nodes = {str(node.port): node for node in self._servers if node.up}
+        ports = nodes if "--cluster " in script(block) else re.findall(r"(?:-p |:)(\d+)\b", script(block))
+        return [nodes[port] for port in dict.fromkeys(ports) if port in nodes]
+
+    def _looks_right(self, check, item, output):
+        """What a person makes of an answer that has no expected text."""
+        if "two numbers of a line must be equal" in check["text"]:
+            return all(re.fullmatch(r"(\d+) \1", line) for line in output.split("\n"))
+        if "no included file or command line" in check["text"]:
+            return not (includes_users(output) or any("--user" in node.process.args for node in self._servers))
+        assert "more keys or a higher offset" in check["text"], f"the judge cannot read the answer to: {check}"
+        nodes = {node.name: node for node in self._servers}
+        copies = {nodes[name]: [sum(map(int, re.findall(rf"{field}(\d+)", text))) for field in (":keys=", "offset:")]
+                  for name, text in re.findall(r"^== (\S+\d)(.*?)(?=^==|\Z)", output, re.M | re.S)}
+        if "than its primary" in check["text"]:
+            kept = [node for node in copies if node.role == "master"]
+        else:
+            kept = [node for block in blocks(item, "run") for node in self.named(block) if node in copies]
+        assert kept, f"`{script(check)}` does not show the copy that is kept: {output}"
+        shard = {node: node.myself["primary"].strip("-") or node.id for node in copies}
+        return all(mine >= theirs for node in kept for other in copies if shard[other] == shard[node]
+                   for mine, theirs in zip(copies[node], copies[other]))
+
+    def objection(self, check, item):
+        """None if the check gives the expected answer."""
+        _, output, errors = self.execute(check)
+        assert not re.search(r"^(sh|awk|sed|grep): ", errors, re.M), f"`{script(check)}` fails: {errors}"
+        passes = self._looks_right(check, item, output) if check["expect"] is None else output == check["expect"]
+        return None if passes else f"{check['text']} Expected {check['expect']!r}, got {output!r} {errors}"
+
+    def run(self, block):
+        code, output, errors = self.execute(block)
+        assert code == 0 and not ERROR_REPLY.search(f"{output}\n{errors}"), f"`{script(block)}` fails:\n{output[-1500:]}\n{errors}"
+
+    def wait(self, block, patience):
+        code, _, errors = self.execute(block, patience)
+        assert code == 0, f"`{script(block)}` fails: {errors}"
+
+    def follow(self, item, by_hand=lambda: None):
+        """Stops at the first check that objects, and returns why. `by_hand` does the step of an item without a run block."""
+        manual, last = not blocks(item, "run"), None
+        for block in item["runbook"]:
+            if block["kind"] == "check":
+                if objection := self.objection(block, item):
+                    return objection
+            elif block["kind"] == "run":
+                self.run(last := block)
+            elif last and item["remedy"] == "failover":
+                self._finish_failover(last, block)
+            else:
+                if manual:
+                    by_hand()
+                    manual = False
+                # A MEET may have to outlast the ban of a CLUSTER FORGET.
+                self.wait(block, PATIENCE * (3 if item["remedy"] == "meet" else 1))
+        if manual:
+            by_hand()
+        return None
+
+    def _finish_failover(self, run, wait):
+        """The server gives up after 5 s, which a busy machine can exceed."""
+        for _ in range(FAILOVER_ATTEMPTS - 1):
+            try:
+                return self.wait(wait, FAILOVER_S)
+            except Hangs:
+                self.execute(run)
+        return self.wait(wait, PATIENCE)
