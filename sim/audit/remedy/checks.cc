@@ -148,6 +148,8 @@ Block CheckBlock(const ObservedCluster& cluster, Check check, const Nodes& nodes
       return write.Each("the replicas are in sync", "info replication", "master_link_status:up");
     case Check::kSameKeyCount:
       return write.SameKeyCount();
+    case Check::kIsEmpty:
+      return write.Each("each idle node is empty", "dbsize", "-x 0");
     case Check::kHasKeys:
       return write.Each("each replica to be promoted has keys", "dbsize", "'^[1-9]'");
     case Check::kPrimaryHasData:

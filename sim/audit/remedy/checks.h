@@ -28,6 +28,7 @@ struct Block {
 enum class Check : uint8_t {
   kInSync,
   kSameKeyCount,
+  kIsEmpty,
   kHasKeys,
   kPrimaryHasData,
   kNewestReplica,

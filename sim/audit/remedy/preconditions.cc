@@ -164,6 +164,15 @@ void NoReplicaIsAhead(const ObservedCluster& cluster, const Remedy& remedy,
   }
 }
 
+void IdleNodesAreEmpty(const ObservedCluster& cluster, const Remedy& remedy,
+                       OpenPreconditions* open) {
+  const Nodes idle = Among(cluster, Involved(cluster, remedy),
+                           [](const auto& n) { return !n.is_replica() && n.slots == 0; });
+  ViolateFor(cluster, Among(cluster, idle, [](const auto& n) { return KeyCountOf(n) > 0u; }),
+             "There are keys on $. Save and delete them first.", open);
+  AskFor(Check::kIsEmpty, Among(cluster, idle, [](const auto& n) { return !KeyCountOf(n); }), open);
+}
+
 void PromotedHasTheData(const ObservedCluster& cluster, const Remedy& remedy,
                         OpenPreconditions* open) {
   const auto uncounted = [](const ObservedNode& node) { return !KeyCountOf(node); };

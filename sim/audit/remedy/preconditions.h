@@ -19,6 +19,9 @@ void ReplicasAreInSync(const ObservedCluster& cluster, const Remedy& remedy,
 // A full sync replaces a replica's data and files, whatever the primary has.
 void NoReplicaIsAhead(const ObservedCluster& cluster, const Remedy& remedy,
                       OpenPreconditions* open);
+// A primary that has keys refuses to become a replica.
+void IdleNodesAreEmpty(const ObservedCluster& cluster, const Remedy& remedy,
+                       OpenPreconditions* open);
 // FORCE and TAKEOVER ignore the age of the data, and the other replicas copy the result.
 void PromotedHasTheData(const ObservedCluster& cluster, const Remedy& remedy,
                         OpenPreconditions* open);
