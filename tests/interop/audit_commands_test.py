@@ -98,6 +98,7 @@ SCENARIOS = [
     Scenario("rebalance", empty_shard, hosts="ab bc", idle="ca"),
     Scenario("enable_aof set_option rewrite_config replicate failover", hosts="aa ac bb"),
     Scenario("lower_minimum restore_minimum", hosts="aa bb ca", minimum=1),
+    Scenario("replicate set_option", hosts="ab bc c", idle="a"),
     Scenario("resync", damage.broken_link, sources=("full",)),
     Scenario("promote_copy", latent.empty_primary, sources=("full",)),
     Scenario("save_copy", latent.old_snapshot, sources=("full",), serves=False),

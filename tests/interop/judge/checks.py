@@ -208,15 +208,23 @@ def open_slot(subject):
     target("CLUSTER", "SETSLOT", min(source.slots), "STABLE")
 
 
-@noticed_by("keys on a second primary")
-def stranded_key(subject):
-    source, target = two_primaries(subject)
+def stranded(source, target):
     key = latent.strand(source, target)
     yield
     target("CLUSTER", "SETSLOT", client.slot(key), "IMPORTING", source.id)
     with source.writable(), target.writable():
         target.migrate(key, source)
     target("CLUSTER", "SETSLOT", client.slot(key), "STABLE")
+
+
+@noticed_by("keys on a second primary")
+def stranded_key(subject):
+    yield from stranded(*two_primaries(subject))
+
+
+@noticed_by("idle node is empty")
+def key_on_idle_node(subject):
+    yield from stranded(two_primaries(subject)[0], subject.node)
 
 
 def emptied(node):
