@@ -125,20 +125,24 @@ void SaveSnapshots(const ObservedCluster& cluster, const Remedy& remedy, Runbook
 
 // Simultaneous elections compete for one epoch, so each waits for the one before.
 void ForceFailovers(const ObservedCluster& cluster, const Remedy& remedy, Runbook* out) {
-  for (const size_t node : NodesOfTargets(remedy)) {
-    AddRun({CommandOn(cluster, node, "cluster failover force")}, out);
-    AddWait("it is a primary", UntilEach(cluster, {node}, "role", "-x master"), out);
+  const char* const command = remedy.kind == Remedy::Kind::kTakeover ? "cluster failover takeover"
+                                                                     : "cluster failover force";
+  for (const Remedy::Target& target : remedy.targets) {
+    const std::string line = CommandOn(cluster, target.node, command);
+    AddRun({line}, out);
+    if (!target.primary ||
+        cluster.sources.placeholder_ids.contains(cluster.nodes[*target.primary].line.name.str())) {
+      out->blocks.back().text = "Unless its shard has a new primary by now, run";
+      AddWait("it is a primary", UntilEach(cluster, {target.node}, "role", "-x master"), out);
+      continue;
+    }
+    // Once a majority is back, another replica can be elected, which the command would depose.
+    const std::string own_line = CommandOn(cluster, target.node, "cluster nodes | grep myself");
+    const std::string old_id = IdArgument(cluster, *target.primary);
+    out->blocks.back().commands = {"if " + own_line + " |", "  grep -q " + old_id + "; then",
+                                   "  " + line, "fi"};
+    AddWait("the old primary is replaced", Until(Piped({own_line}, {"grep -qv " + old_id})), out);
   }
-}
-
-// Once a majority is back, another replica can be elected, which a late takeover would depose.
-void TakeOver(const ObservedCluster& cluster, const Remedy& remedy, Runbook* out) {
-  const Nodes nodes = NodesOfTargets(remedy);
-  Script commands;
-  for (const size_t node : nodes)
-    commands.push_back(CommandOn(cluster, node, "cluster failover takeover"));
-  AddRun(commands, out, nodes.size() > 1 ? "Run together" : "Run");
-  AddWait("each is a primary", UntilEach(cluster, nodes, "info replication", "role:master"), out);
 }
 
 void MeetNodes(const ObservedCluster& cluster, const Remedy& remedy, Runbook* out) {

@@ -15,7 +15,6 @@ using Procedure = void(const ObservedCluster& cluster, const Remedy& remedy, Run
 void AwaitLinks(const ObservedCluster& cluster, const Remedy& remedy, Runbook* out);
 void SaveSnapshots(const ObservedCluster& cluster, const Remedy& remedy, Runbook* out);
 void ForceFailovers(const ObservedCluster& cluster, const Remedy& remedy, Runbook* out);
-void TakeOver(const ObservedCluster& cluster, const Remedy& remedy, Runbook* out);
 void MeetNodes(const ObservedCluster& cluster, const Remedy& remedy, Runbook* out);
 void ForgetNodes(const ObservedCluster& cluster, const Remedy& remedy, Runbook* out);
 void FinishMigrations(const ObservedCluster& cluster, const Remedy& remedy, Runbook* out);

@@ -46,7 +46,7 @@ constexpr RemedyRow kRemedies[] = {
      .condition =
          "Only if the old primary is stopped, and no replica has replaced it since the audit"},
     {.name = "takeover",
-     .procedure = TakeOver,
+     .procedure = ForceFailovers,
      .destroys = kPromotionLoses,
      .preconditions = {PromotedHasTheData, DirectoriesExist},
      .condition = "Only if each old primary is stopped, and not just cut off"},
