@@ -29,10 +29,12 @@ inline std::string_view KnownFileDamageOf(const ProgramFailure& failure) {
 }
 
 inline std::string_view KnownCrashOf(const ProgramFailure& failure) {
-  if (failure.text.find("!isPausedActions") == std::string::npos) return KnownFileDamageOf(failure);
+  const auto says = [&](const char* part) { return failure.text.find(part) != std::string::npos; };
+  if (says("myself->numslots == 0") && says("`cluster addslots") && says("`cluster replicate"))
+    return "replica_adds_slots";
+  if (!says("!isPausedActions")) return KnownFileDamageOf(failure);
   if (HasFrame(failure, "propagateSyncSlotsFinish")) return "import_fails_during_pause";
-  const bool resets = failure.text.find("`cluster reset") != std::string::npos ||
-                      failure.text.find("`cluster replicate NO ONE") != std::string::npos;
+  const bool resets = says("`cluster reset") || says("`cluster replicate NO ONE");
   return resets ? "reset_during_pause" : "";
 }
 
