@@ -5,6 +5,7 @@ gossamer_subdirectories(
   bus
   cluster
   resp
+  reconcile
   scripting
   keyspace
   replication

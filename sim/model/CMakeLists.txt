@@ -150,7 +150,8 @@ gossamer_layer(sim_model
     world.h
   DEPS
     gossamer::sim_engine gossamer::sim_scenario gossamer::sim_clients gossamer::sim_history gossamer::cluster gossamer::bus gossamer::slots gossamer::base
-    absl::flat_hash_map absl::function_ref absl::inlined_vector absl::status absl::statusor)
+    absl::flat_hash_map absl::function_ref absl::inlined_vector absl::status absl::statusor
+  PRIVATE_DEPS gossamer::reconcile)
 
 # The code that runs for every event is compiled as one unit, so that calls between its classes can be inlined.
 get_target_property(per_event gossamer_sim_model SOURCES)

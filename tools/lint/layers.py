@@ -28,6 +28,7 @@ CORE: dict[str, tuple[str, ...]] = {
     ),
     "cluster": ("base", "slots", "bus"),
     "resp": ("base",),
+    "reconcile": ("base", "slots", "bus", "cluster/text", "resp"),
     "scripting": ("base", "resp"),
     "keyspace": ("base", "slots"),
     "replication": ("base", "resp"),

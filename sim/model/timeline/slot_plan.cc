@@ -1,53 +1,20 @@
 #include "sim/model/timeline/slot_plan.h"
 
-#include <algorithm>
-#include <cstddef>
+#include <utility>
+
+#include "core/reconcile/slot_plan.h"
 
 namespace gossamer::sim {
-namespace {
 
-// Returns how many slots each holder ends with. Ties go to the first.
-std::vector<uint32_t> SharesOf(const std::vector<SlotHolder>& holders, bool evens_out) {
-  std::vector<uint32_t> shares;
-  uint32_t loose = 0;
-  for (const SlotHolder& holder : holders) {
-    shares.push_back(holder.leaves || evens_out ? 0 : holder.slots.count());
-    loose += holder.slots.count() - shares.back();
-  }
-  for (; loose > 0; --loose) {
-    size_t poorest = holders.size();
-    for (size_t i = 0; i < holders.size(); ++i) {
-      if (holders[i].leaves) continue;
-      if (poorest == holders.size() || shares[i] < shares[poorest]) poorest = i;
-    }
-    ++shares[poorest];
-  }
-  return shares;
-}
-
-}  // namespace
-
+// NOLINTNEXTLINE(performance-unnecessary-value-param): the signature is released.
 std::vector<SlotMove> PlanMoves(std::vector<SlotHolder> holders, bool evens_out) {
-  std::stable_sort(holders.begin(), holders.end(), [](const SlotHolder& a, const SlotHolder& b) {
-    return a.slots.count() > b.slots.count();
-  });
-  const std::vector<uint32_t> shares = SharesOf(holders, evens_out);
-  std::vector<uint32_t> counts;
-  for (const SlotHolder& holder : holders) counts.push_back(holder.slots.count());
+  std::vector<reconcile::Holder> numbered;
+  numbered.reserve(holders.size());
+  for (const SlotHolder& one : holders)
+    numbered.push_back({numbered.size(), one.slots, one.leaves});
   std::vector<SlotMove> moves;
-  size_t to = 0;
-  for (size_t from = 0; from < holders.size(); ++from) {
-    holders[from].slots.ForEach([&](Slot slot) {
-      if (counts[from] <= shares[from]) return;
-      while (counts[to] >= shares[to]) ++to;
-      const bool goes_on = !moves.empty() && moves.back().from == holders[from].node &&
-                           moves.back().to == holders[to].node;
-      if (!goes_on) moves.push_back({holders[from].node, holders[to].node, {}});
-      moves.back().slots.push_back(slot);
-      --counts[from];
-      ++counts[to];
-    });
-  }
+  for (const auto& [from, to, slots] : reconcile::PlanTransfers(std::move(numbered), evens_out))
+    moves.push_back({holders[from].node, holders[to].node, {slots.begin(), slots.end()}});
   return moves;
 }
 
