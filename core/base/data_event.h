@@ -141,6 +141,7 @@ enum class DataEventType : uint8_t {
   kDataDiverged,
   kSyncPeerRefused,
   kOldBackupRemoved,
+  kAofOutdated,
 };
 
 struct DataEvent {

@@ -131,6 +131,8 @@ absl::Status DataNode::EndLoading() {
       .skipped_writes = loader_->skipped_writes(),
       .exist = loader_->append_only() || loader_->dump() != nullptr,
       .asynchronous = marker && marker->owner && marker->asynchronous};
+  if (files.append_only && files.position && !files.position->id.empty())
+    append_only_.KeepSnapshotIfAhead(files.position->offset);
   if (files.position && HasExactStream(marker)) {
     ContinueStream(*files.position, loader_->stream_tail(), loader_->stream_database(),
                    IdAfterRestart(files.position->id, env_.NewId()), &data_);

@@ -6,6 +6,7 @@
 #include "core/base/check.h"
 #include "core/commands/transfer/aof_replay.h"
 #include "core/persistence/crc64.h"
+#include "core/storage/outdated_aof.h"
 
 namespace gossamer {
 namespace {
@@ -17,6 +18,9 @@ Duration DelayAfter(uint64_t failures) {
   if (failures <= kSoon) return Seconds(5);
   return Seconds(60) * (int64_t{1} << std::min(failures - kSoon - 1, kMaxDoublings));
 }
+
+// Returns a number that changes with the data.
+uint64_t ChangesOf(const DataState& data) { return data.stats.changes + data.data_sets; }
 
 }  // namespace
 
@@ -35,6 +39,13 @@ absl::StatusOr<std::vector<StartFile>> AppendOnlyFile::FilesToLoad(bool wanted) 
       files.push_back({files_.PathOf(file), StartFile::Kind::kIncrement});
     }
     if (!files.empty()) files.back().last = true;
+  }
+  if (!files.empty() && !begun_) {
+    const absl::StatusOr<OutdatedAof::Verdict> verdict = OutdatedAof(options_, &storage_).Judge();
+    if (!verdict.ok()) return verdict.status();
+    outdated_ = *verdict != OutdatedAof::Verdict::kCurrent;
+    superseded_ = *verdict == OutdatedAof::Verdict::kSnapshotIsNewer;
+    if (superseded_) files.clear();
   }
   if (files.empty()) files.push_back({DumpPath(options_), StartFile::Kind::kDump});
   return files;
@@ -61,7 +72,18 @@ absl::Status AppendOnlyFile::Begin() {
   keeps_obsolete_ = options_.aof_keeps_obsolete;
   on_ = options_.append_only;
   data_.aof.on = on_;
-  if (!on_) return absl::OkStatus();
+  begun_ = true;
+  if (!on_) {
+    changes_in_files_ = ChangesOf(data_);
+    WatchForMissedWrites();
+    if (!marker_.empty()) {
+      storage_.Warning({DataEventType::kAofOutdated},
+                       "The append-only file in " + options_.aof_directory +
+                           " was not loaded because of appendonly no; it may have newer data");
+    }
+    return absl::OkStatus();
+  }
+  if (absl::Status replaced = ReplaceIfOutdated(); !replaced.ok()) return replaced;
   RemoveObsolete();
   // DEVIATION: Valkey begins with no data where there is only an RDB file. A user who turns the
   // directive on wants to keep what there is.
@@ -107,6 +129,8 @@ void AppendOnlyFile::Configure() {
                     "The append-only file is enabled; its first rewrite is scheduled");
     return StartAnew();
   }
+  if (!anew_) changes_in_files_ = ChangesOf(data_);
+  WatchForMissedWrites();
   if (file_ != nullptr) SyncInBackground();
   file_ = nullptr;
   if (rewrite_ != nullptr)
@@ -281,6 +305,7 @@ void AppendOnlyFile::GiveUpFiles() {
 }
 
 void AppendOnlyFile::Write() {
+  if (!marker_.empty() && ChangesOf(data_) != changes_in_files_) MarkIfOutdated();
   if (!on_) return;
   if (data_.data_sets != data_set_) StartAnew();
   // An error refuses all writes, so it has to be able to end without one.
@@ -453,6 +478,7 @@ absl::Status AppendOnlyFile::BeginRewrite() {
     }
   }
   facts_.scheduled = false;
+  if (!on_) changes_in_files_ = ChangesOf(data_);
   new_base_ = files_.NextBase(options_.aof_begins_with_dump);
   rewrite_ = storage_.BeginDump(files_.PathOf(new_base_), BaseOptions(), &data_,
                                 [this](const absl::Status& saved) { OnRewritten(saved); });
@@ -490,6 +516,8 @@ void AppendOnlyFile::OnRewritten(absl::Status status) {
     facts_.bytes = storage_.SizeOf(files_.PathOf(new_base_)).value_or(0) + file_bytes_;
     facts_.bytes_at_rewrite = facts_.bytes;
     RemoveObsolete();
+    marker_.clear();
+    if (!on_) WatchForMissedWrites();
     return storage_.Notice({DataEventType::kAofRewriteFinished},
                            "Background AOF rewrite finished successfully");
   }

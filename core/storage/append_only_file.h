@@ -49,8 +49,11 @@ class AppendOnlyFile {
   AppendOnlyFile& operator=(const AppendOnlyFile&) = delete;
 
   // Returns the files to load at startup: those of the append-only file, or the RDB file if there
-  // is no append-only file yet or `wanted` is false.
+  // is no append-only file yet, if it has been superseded (outdated_aof.h) or `wanted` is false.
   absl::StatusOr<std::vector<StartFile>> FilesToLoad(bool wanted);
+  // If the RDB file is beyond `offset`, where the loaded append-only file ends, this warns and
+  // gives it a second name, which the next save does not replace.
+  void KeepSnapshotIfAhead(int64_t offset);
   // Begins to write, if it is on. To be called once the files are loaded.
   absl::Status Begin();
   // Follows a change of the configuration.
@@ -90,6 +93,10 @@ class AppendOnlyFile {
   std::string CheckInvariants() const;
 
  private:
+  absl::Status ReplaceIfOutdated();
+  // The files on disk are not continued, so the next change of the data outdates them.
+  void WatchForMissedWrites();
+  void MarkIfOutdated();
   Snapshot::Options BaseOptions() const;
   // Writes a base file for an empty data set and adds it to *manifest.
   absl::Status WriteEmptyBase(AofManifest* manifest);
@@ -149,6 +156,13 @@ class AppendOnlyFile {
   Instant rewrite_began_;
   Instant rewrite_not_before_;
   AofFacts facts_;
+
+  bool begun_ = false;
+  bool outdated_ = false;    // as found at startup
+  bool superseded_ = false;  // the RDB file is loaded instead
+  std::string marker_;       // to be written at the first missed write
+  uint64_t changes_in_files_ = 0;
+  Instant marker_not_before_;
 };
 
 }  // namespace gossamer

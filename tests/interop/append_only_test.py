@@ -117,6 +117,88 @@ class Kills(case.Case):
                                        r"after \d+ of \d+ bytes; set aof-load-truncated yes")
 
 
+class Outdated(case.Case):
+    """The file has missed writes while it was off."""
+
+    def written_while_off(self, restart=True, **options):
+        server = self.fleet.ours(**{**ALONE, "save": "3600 1", **options})
+        server("SET", "key", "old")
+        if restart:
+            server.stop()
+            server.start(appendonly="no")
+        else:
+            server("CONFIG", "SET", "appendonly", "no")
+        server("SET", "key", "new")
+        server.stop()
+        return server
+
+    def test_the_later_snapshot_is_loaded_and_the_old_file_is_kept(self):
+        for restart in (True, False):
+            server = self.written_while_off(restart)
+            server.start(appendonly="no")
+            server.kill()
+            server.start(appendonly="yes")
+            self.assertEqual(server("GETSET", "key", "newest"), "new")
+            self.assertIn("lacks the writes made while it was off. Loaded", server.log())
+            server.kill()
+            server.start()
+            self.assertEqual(server("GET", "key"), "newest")
+            server.kill()
+            (kept,) = glob.glob("appendonlydir.outdated-*", root_dir=server.directory)
+            server.start(appenddirname=kept)
+            self.assertEqual(server("GET", "key"), "old")
+
+    def test_without_a_snapshot_the_loss_is_logged(self):
+        server = self.written_while_off(save="")
+        server.start(appendonly="yes")
+        self.assertEqual(server("GET", "key"), "old")
+        self.assertIn("No later snapshot has them", server.log())
+
+    def test_a_mistaken_start_without_writes_changes_nothing(self):
+        server = self.fleet.ours(**ALONE)
+        server("SET", "key", "kept")
+        server.kill()
+        server.start(appendonly="no", save="3600 1")
+        self.assertIn("was not loaded because of appendonly no", server.log())
+        server.stop()
+        server.start(appendonly="yes")
+        self.assertEqual(server("GET", "key"), "kept")
+
+    def test_a_rewrite_makes_it_current(self):
+        server = self.written_while_off()
+        server.start()
+        server("CONFIG", "SET", "appendonly", "yes")
+        rewrite(server)
+        server("SET", "key", "newest")
+        server.kill()
+        server.start(appendonly="yes")
+        self.assertEqual(server("GET", "key"), "newest")
+
+    def test_a_damaged_marker_stops_the_start(self):
+        server = self.written_while_off()
+        os.truncate(f"{server.directory}/appendonlydir/.appendonly.aof.outdated", 5)
+        self.assertRaisesRegex(AssertionError, "outdated is damaged", server.start, appendonly="yes")
+
+    def test_a_cluster_node_notices_it_without_the_marker(self):
+        """As after a time under an earlier release."""
+        server = self.fleet.ours(appendonly="yes", save="3600 1")
+        server("CLUSTER", "ADDSLOTSRANGE", 0, 16383)
+        for value in ("yes", "yes", "no"):
+            server.stop()
+            server.start(appendonly=value)
+            until(lambda: server.info()["cluster_state"] == "ok", "the slots to be served")
+            server("SET", "key", value)
+        server.stop()
+        self.assertNotIn("ahead-of-aof", server.log())
+        os.remove(f"{server.directory}/appendonlydir/.appendonly.aof.outdated")
+        server.start(appendonly="yes")
+        self.assertIn("may have writes that the loaded append-only file lacks", server.log())
+        server.stop()
+        server.start(appendonly="no", dbfilename="dump.rdb.ahead-of-aof", cluster_allow_reads_when_down="yes")
+        until(lambda: server.info()["cluster_state"] == "ok", "the slots to be served")
+        self.assertEqual(server("GET", "key"), "no")
+
+
 class Files(case.Case):
     def test_redis_reads_ours_and_we_read_its(self):
         ours = self.fleet.ours(**ALONE)

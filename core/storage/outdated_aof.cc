@@ -1,0 +1,209 @@
+#include "core/storage/outdated_aof.h"
+
+#include <array>
+#include <string_view>
+#include <vector>
+
+#include "absl/strings/str_cat.h"
+#include "core/base/integer_text.h"
+#include "core/base/sha1.h"
+#include "core/base/strings.h"
+#include "core/persistence/rdb_reader.h"
+#include "core/storage/append_only_file.h"
+
+namespace gossamer {
+namespace {
+
+// Returns at most `limit_bytes` from the start of a file, and nothing of a missing one.
+absl::StatusOr<std::string> ReadHead(Storage* storage, const std::string& path,
+                                     size_t limit_bytes = 4096) {
+  const auto file = storage->Open(path, Storage::Mode::kRead);
+  if (absl::IsNotFound(file.status())) return std::string();
+  std::string head;
+  std::array<char, 4096> piece;
+  while (head.size() < limit_bytes) {
+    const absl::StatusOr<size_t> got = file.ok() ? (*file)->Read(piece) : file.status();
+    if (!got.ok()) return Explained(got.status(), "cannot read " + path);
+    if (*got == 0) break;
+    head.append(piece.data(), *got);
+  }
+  return head.substr(0, limit_bytes);
+}
+
+// The fields that precede the keys of an RDB file. Those that it lacks are zero.
+struct DumpHeader final : RdbSink {
+  explicit DumpHeader(std::string_view head) { RdbReader(this).Feed(head).IgnoreError(); }
+
+  void OnAux(std::string_view name, std::string_view value) override {
+    if (name == "ctime") created_s = ParseInteger(value).value_or(0);
+    if (name == "repl-offset") offset = ParseInteger(value).value_or(0);
+  }
+  absl::Status OnString(DatabaseId, std::string_view, std::string_view,
+                        const RdbKeyFacts&) override {
+    return absl::CancelledError();
+  }
+  absl::Status OnElements(DatabaseId, std::string_view, ValueType,
+                          std::span<const std::string_view>, const RdbKeyFacts&) override {
+    return absl::CancelledError();
+  }
+
+  int64_t created_s = 0;
+  int64_t offset = 0;
+};
+
+std::vector<AofFile> PartsOf(const AofManifest& manifest) {
+  std::vector<AofFile> parts = manifest.increments;
+  if (manifest.base) parts.push_back(*manifest.base);
+  return parts;
+}
+
+}  // namespace
+
+std::string OutdatedAof::PathOf(const std::string& name) const {
+  return StoredPath(options_, options_.aof_directory + "/" + name);
+}
+
+std::string OutdatedAof::MarkerPath() const {
+  return PathOf("." + options_.aof_name + ".outdated");
+}
+
+// The files may belong to another running server, so this neither locks nor changes them.
+absl::StatusOr<AofManifest> OutdatedAof::ReadManifest() const {
+  constexpr size_t kManifestLimitBytes = size_t{16} << 20;
+  const auto text = ReadHead(&storage_, PathOf(ManifestName()), kManifestLimitBytes);
+  AofManifest manifest;
+  const absl::Status parsed = text.ok() ? ParseAofManifest(*text, &manifest) : text.status();
+  if (!parsed.ok()) return parsed;
+  return manifest;
+}
+
+absl::StatusOr<OutdatedAof::Fingerprints> OutdatedAof::TakeFingerprints() const {
+  const absl::StatusOr<AofManifest> manifest = ReadManifest();
+  if (!manifest.ok()) return manifest.status();
+  std::string sizes;
+  for (const AofFile& part : PartsOf(*manifest)) {
+    const absl::StatusOr<uint64_t> bytes = storage_.Stat(PathOf(part.name));
+    if (!bytes.ok()) return Explained(bytes.status(), "cannot read " + PathOf(part.name));
+    absl::StrAppend(&sizes, part.name, " ", *bytes, " ");
+  }
+  const std::string path = DumpPath(options_);
+  const absl::StatusOr<std::string> head = ReadHead(&storage_, path);
+  if (!head.ok()) return head.status();
+  const absl::StatusOr<uint64_t> bytes = head->empty() ? 0 : storage_.Stat(path);
+  if (!bytes.ok()) return Explained(bytes.status(), "cannot read " + path);
+  // Not a CRC-64, which is the same for all small files that end in their own.
+  return Fingerprints{TextOf(Sha1(sizes)), TextOf(Sha1(absl::StrCat(*bytes, *head))),
+                      DumpHeader(*head).created_s};
+}
+
+absl::StatusOr<std::string> OutdatedAof::PrepareMarker(WallTime now) const {
+  if (!storage_.SizeOf(PathOf(ManifestName()))) return std::string();
+  const absl::StatusOr<Verdict> verdict = Judge();
+  if (!verdict.ok()) return verdict.status();
+  if (*verdict != Verdict::kCurrent) return std::string();
+  const absl::StatusOr<Fingerprints> files = TakeFingerprints();
+  if (!files.ok()) return files.status();
+  return absl::StrCat(files->aof, " ", files->snapshot, " ", now.ms() / 1000, "\n");
+}
+
+absl::StatusOr<OutdatedAof::Verdict> OutdatedAof::Judge() const {
+  const absl::StatusOr<std::string> marker = ReadHead(&storage_, MarkerPath());
+  if (!marker.ok()) return marker.status();
+  if (marker->empty()) return Verdict::kCurrent;
+  const std::vector<std::string_view> words = SplitWords(*marker, " \n");
+  const int64_t stopped_s = words.size() == 3 ? ParseInteger(words[2]).value_or(-1) : -1;
+  if (stopped_s < 0) {
+    return absl::DataLossError(MarkerPath() +
+                               " is damaged. Remove it to load the append-only file, or move its "
+                               "directory away to load the snapshot");
+  }
+  const absl::StatusOr<Fingerprints> files = TakeFingerprints();
+  if (!files.ok()) return files.status();
+  if (files->aof != words[0]) return Verdict::kCurrent;
+  // A snapshot that was under way at the time, or that has been restored, is different but older.
+  const bool is_newer = files->snapshot != words[1] && files->snapshot_created_s >= stopped_s;
+  return is_newer ? Verdict::kSnapshotIsNewer : Verdict::kLacksWrites;
+}
+
+absl::StatusOr<std::string> OutdatedAof::Preserve(WallTime now) const {
+  const absl::StatusOr<AofManifest> manifest = ReadManifest();
+  if (!manifest.ok()) return manifest.status();
+  std::string directory =
+      StoredPath(options_, absl::StrCat(options_.aof_directory, ".outdated-", now.ms()));
+  std::vector<AofFile> parts = PartsOf(*manifest);
+  parts.push_back({ManifestName(), 0});
+  absl::Status kept = storage_.MakeDirectory(directory);
+  for (const AofFile& part : parts) {
+    if (kept.ok()) kept = storage_.Link(PathOf(part.name), directory + "/" + part.name);
+  }
+  if (!kept.ok()) return Explained(kept, "cannot keep the old append-only file in " + directory);
+  return directory;
+}
+
+absl::StatusOr<bool> OutdatedAof::IsSnapshotAhead(const AofManifest& manifest,
+                                                  int64_t offset) const {
+  const absl::StatusOr<std::string> head = ReadHead(&storage_, DumpPath(options_));
+  if (!head.ok()) return head.status();
+  const DumpHeader snapshot(*head);
+  if (snapshot.offset <= offset) return false;
+  if (!manifest.base) return true;
+  // The offset of a snapshot from before the base may belong to another history.
+  const absl::StatusOr<std::string> base = ReadHead(&storage_, PathOf(manifest.base->name));
+  if (!base.ok()) return base.status();
+  return snapshot.created_s >= DumpHeader(*base).created_s;
+}
+
+// ---- What the append-only file does about it ----
+
+void AppendOnlyFile::WatchForMissedWrites() {
+  const auto marker = OutdatedAof(options_, &storage_).PrepareMarker(data_.now.wall);
+  marker_ = marker.value_or("");
+  if (marker.ok()) return;
+  storage_.Warning({DataEventType::kAofOutdated, 1},
+                   "The unused append-only file cannot be marked as outdated; remove it: " +
+                       std::string(marker.status().message()));
+}
+
+void AppendOnlyFile::MarkIfOutdated() {
+  if (data_.now.mono < marker_not_before_) return;
+  const std::string path = OutdatedAof(options_, &storage_).MarkerPath();
+  const absl::Status written = storage_.WriteAtomically(path, marker_);
+  if (written.ok()) return marker_.clear();
+  if (marker_not_before_ == Instant{}) {
+    storage_.Warning({DataEventType::kAofOutdated, 2},
+                     "cannot write " + path + ": " + std::string(written.message()));
+  }
+  marker_not_before_ = data_.now.mono + Seconds(5);
+}
+
+absl::Status AppendOnlyFile::ReplaceIfOutdated() {
+  if (!outdated_) return absl::OkStatus();
+  const OutdatedAof old(options_, &storage_);
+  const std::string dump = DumpPath(options_);
+  std::string outcome = "No later snapshot has them, so they are lost";
+  if (superseded_) {
+    const absl::StatusOr<std::string> kept = old.Preserve(data_.now.wall);
+    if (!kept.ok()) return kept.status();
+    const absl::Status adopted = files_.AdoptBase(dump, files_.NextBase(true));
+    if (!adopted.ok()) return Explained(adopted, "cannot adopt " + dump);
+    outcome = "Loaded " + dump + " instead; the old files are in " + *kept;
+  }
+  storage_.Remove(old.MarkerPath());
+  storage_.Warning({DataEventType::kAofOutdated, EventVariant(3, superseded_)},
+                   "The append-only file lacks the writes made while it was off. " + outcome);
+  return absl::OkStatus();
+}
+
+void AppendOnlyFile::KeepSnapshotIfAhead(int64_t offset) {
+  const auto ahead = OutdatedAof(options_, &storage_).IsSnapshotAhead(files_.manifest(), offset);
+  if (ahead.ok() && !*ahead) return;
+  const std::string dump = DumpPath(options_);
+  const std::string copy = dump + ".ahead-of-aof";
+  const absl::Status kept = ahead.ok() ? storage_.Link(dump, copy) : ahead.status();
+  storage_.Warning(
+      {DataEventType::kAofOutdated, EventVariant(4, kept.ok())},
+      dump + " may have writes that the loaded append-only file lacks. " +
+          (kept.ok() ? "It is kept as " + copy : "Copy it: " + std::string(kept.message())));
+}
+
+}  // namespace gossamer
