@@ -18,6 +18,7 @@ gossamer_subdirectories(
   core/bus
   core/cluster
   core/resp
+  core/reconcile
   core/keyspace
   core/scripting
   core/replication

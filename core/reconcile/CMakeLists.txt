@@ -1,5 +1,5 @@
 gossamer_layer(reconcile
-  SOURCES slot_plan.cc
-  HEADERS slot_plan.h
+  SOURCES apply.cc heal.cc move_slots.cc observation.cc reconcile.cc restart.cc retire.cc slot_plan.cc step_run.cc survey.cc
+  HEADERS observation.h reconcile.h slot_plan.h step_run.h survey.h
   DEPS gossamer::cluster_text gossamer::resp gossamer::slots)
 gossamer_cold(gossamer_reconcile)

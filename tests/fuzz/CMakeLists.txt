@@ -6,6 +6,10 @@ gossamer_fuzz(nodes_conf
   SOURCES nodes_conf_fuzz.cc
   DEPS gossamer::cluster)
 
+gossamer_fuzz(reconcile
+  SOURCES reconcile_fuzz.cc
+  DEPS gossamer::reconcile)
+
 gossamer_fuzz(loader
   SOURCES loader_fuzz.cc
   DEPS gossamer::base gossamer::sim_scenario)

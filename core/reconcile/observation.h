@@ -1,0 +1,98 @@
+// An Observation is what the nodes of a cluster have replied to a fixed list of queries.
+//
+// It may be partial, and its nodes are not asked at the same moment. Replies are untrusted. Thread
+// safety: values and pure functions.
+#ifndef GOSSAMER_CORE_RECONCILE_OBSERVATION_H_
+#define GOSSAMER_CORE_RECONCILE_OBSERVATION_H_
+
+#include <cstdint>
+#include <map>
+#include <optional>
+#include <span>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "absl/status/statusor.h"
+#include "core/resp/reply_parser.h"
+#include "core/slots/slot_set.h"
+
+namespace gossamer::reconcile {
+
+using Arguments = std::vector<std::string>;
+
+struct Address {
+  std::string host;  // a name, or an IP address without brackets
+  uint16_t port = 0;
+
+  // Reads HOST:PORT. An IPv6 address may have brackets.
+  static std::optional<Address> Parse(std::string_view text);
+  std::string Text() const { return host + ":" + std::to_string(port); }
+
+  friend bool operator==(const Address&, const Address&) = default;
+  friend bool operator<(const Address& a, const Address& b) {
+    return a.host != b.host ? a.host < b.host : a.port < b.port;
+  }
+};
+
+// A line of CLUSTER NODES.
+struct Entry {
+  std::string id;
+  Address address;  // with the IP address; empty after another node has answered there
+  uint16_t bus_port = 0;
+  std::string hostname;
+  std::string primary;  // the ID that a replica follows
+  uint64_t epoch = 0;
+  std::vector<SlotRange> slots;
+  bool is_replica = false;
+  bool down = false;    // flagged fail?, fail or noaddr
+  bool silent = false;  // down, not connected, or with an unanswered ping
+  bool no_failover = false;
+
+  SlotSet SlotsAsSet() const;
+};
+
+struct Node {
+  Address address;  // at which it was asked
+  Entry self;
+  std::map<std::string, Entry> table;     // by ID, with itself and without handshakes
+  std::map<Slot, std::string> migrating;  // to that ID
+  std::map<Slot, std::string> importing;
+  std::map<std::string, std::string, std::less<>> fields;  // of INFO, CLUSTER INFO and CONFIG GET
+  bool has_keys = false;
+  bool in_atomic_migration = false;
+  std::string migration_failure;  // of its latest atomic migration
+
+  // These return an empty string or 0 for a missing field.
+  std::string Field(std::string_view name) const;
+  int64_t Number(std::string_view name) const;
+  const Entry* Find(const std::string& id) const;
+  SlotSet AssignedSlots() const;
+  bool owns_slots() const { return !self.is_replica && !self.slots.empty(); }
+  bool has_record() const { return !Field("sync_record_id").empty(); }
+};
+
+// What Kubernetes says of a pod.
+struct PodStatus {
+  bool outdated = false;  // older than its StatefulSet
+  bool ready = false;
+};
+
+struct Observation {
+  // The error of a node that was asked in vain is Unauthenticated if it rejects the password,
+  // FailedPrecondition if it is loading or busy, and otherwise Unavailable or InvalidArgument.
+  std::map<Address, absl::StatusOr<Node>> nodes;
+  // Only with Wanted::restarts_pods. A pod that is terminating or missing has an error.
+  std::map<Address, absl::StatusOr<PodStatus>> pods;
+};
+
+// Returns the commands to send to each node. Migrations matter with Wanted::assigns_slots().
+std::vector<Arguments> Queries(bool with_migrations);
+
+// Reads the replies to Queries(). `ip` is where the connection went.
+absl::StatusOr<Node> ParseNode(const Address& address, const std::string& ip,
+                               std::span<const resp::Reply> replies);
+
+}  // namespace gossamer::reconcile
+
+#endif  // GOSSAMER_CORE_RECONCILE_OBSERVATION_H_

@@ -1,0 +1,113 @@
+// NextStep() is the logic of the Helm chart: a function from the wanted and the observed state of a
+// cluster to the next step. README.md has the rules.
+//
+// A host observes what AddressesToObserve() names until that is nothing, carries out the step with
+// a StepRun, and repeats. It may stop at any point and begin again with an empty Memory. Thread
+// safety: pure functions. Errors: a step of kind kFail.
+#ifndef GOSSAMER_CORE_RECONCILE_RECONCILE_H_
+#define GOSSAMER_CORE_RECONCILE_RECONCILE_H_
+
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "core/base/time.h"
+#include "core/reconcile/observation.h"
+
+namespace gossamer::reconcile {
+
+enum class Goal : uint8_t {
+  kHeal,    // keeps `self` a member, and its table current
+  kStart,   // waits until a replica has replaced `self`, a primary that has crashed
+  kStop,    // hands the slots of `self` to a replica
+  kApply,   // heals all pods, forms the cluster, sets the mode, rebalances and restarts
+  kRetire,  // removes `leaving` from the cluster of `seed`
+};
+
+// The pods of a shard, each with the host name that it announces.
+using Shard = std::vector<Address>;
+
+struct Wanted {
+  Goal goal = Goal::kApply;
+  std::vector<Shard> shards;
+  Address self;
+  // With kApply, a node of another cluster whose primaries get the pods as replicas.
+  std::optional<Address> seed;
+  std::vector<std::string> leaving;  // IDs or HOST:PORT
+  std::optional<bool> synchronous;   // none: the mode stays as it is
+  bool rebalances = false;
+  bool atomic_migration = false;
+  bool restarts_pods = false;
+  bool spreads_primaries = false;
+  bool recreates_lost_shards = false;  // if none of their pods has a key
+  bool accepts_loss = false;           // the same with whatever keys are left
+  Duration dns_cache;                  // for how long clients may resolve a name to an old address
+  Duration linger;                     // for how long drained nodes go on redirecting clients
+
+  bool is_job() const { return goal == Goal::kApply || goal == Goal::kRetire; }
+  bool assigns_slots() const { return is_job() || recreates_lost_shards; }
+};
+
+// What the steps so far have done. No data depend on it.
+struct Memory {
+  uint64_t rounds = 0;
+  bool has_moved_slots = false;
+  bool has_lingered = false;
+};
+
+struct Command {
+  enum class Kind : uint8_t {
+    kOnce,
+    kCheckRemoval,    // CLUSTER CANREMOVE, which the server may lack
+    kAwaitPromotion,  // ROLE, until it is a primary's
+    kMoveKeys,        // the arguments are a slot, and the target's IP address and port
+  };
+
+  Address node;
+  Arguments arguments;
+  bool needs_previous = false;  // it is skipped unless the command before it has succeeded
+  Kind kind = Kind::kOnce;
+};
+
+struct Migration {
+  Address from;
+  Address to;
+  std::vector<Slot> slots;
+  bool atomic = false;
+};
+
+struct Step {
+  enum class Kind : uint8_t { kDone, kFail, kWait, kLinger, kSend, kEvictPod, kDeletePod };
+
+  Kind kind = Kind::kDone;
+  std::string text = {};  // for the log; the same text again means that there was no progress
+  std::vector<Command> commands = {};
+  Address pod = {};
+  std::optional<Migration> migration = {};  // what the commands amount to
+  bool unbounded = false;                   // a wait that the servers end by themselves
+  bool optional = false;                    // the goal is reached even if it keeps failing
+};
+
+// Reads `shards` from one line of addresses each, and `recreates_lost_shards` from the line
+// `recreate-lost-shards`. After an error `wanted` is unchanged.
+absl::Status ParseMembers(std::string_view text, Wanted* wanted);
+
+// Returns the nodes that have to be asked next.
+std::vector<Address> AddressesToObserve(const Wanted& wanted, const Observation& observed,
+                                        const Memory& memory);
+
+Step NextStep(const Wanted& wanted, const Observation& observed, const Memory& memory);
+
+// Returns an empty string if `wanted.self` serves or could take over without client errors.
+// `name_is_current` says whether its host name has been seen to lead to it.
+std::string WhyNotReady(const Wanted& wanted, const Observation& observed, bool name_is_current);
+
+// Says whether the node of this nodes.conf has to reach kStart after an unclean end.
+bool HadReplicas(std::string_view nodes_conf);
+// Says whether the node's files or its primary will have all of its data after a shutdown.
+bool EndsCleanly(const Node& node);
+
+}  // namespace gossamer::reconcile
+
+#endif  // GOSSAMER_CORE_RECONCILE_RECONCILE_H_

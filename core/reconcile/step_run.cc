@@ -1,0 +1,103 @@
+#include "core/reconcile/step_run.h"
+
+#include <algorithm>
+
+#include "core/base/strings.h"
+
+namespace gossamer::reconcile {
+namespace {
+
+// A manual failover gives up after 5 s, and a second command would cancel the first.
+constexpr Duration kPromotionPoll = Millis(100);
+constexpr int kPromotionPolls = 60;
+constexpr Duration kMigrateTimeout = Seconds(60);
+constexpr int64_t kOptionalAttempts = 3;
+
+bool Mentions(std::string_view text, std::string_view part) {
+  return text.find(part) != std::string_view::npos;
+}
+
+bool IsHarmless(const Command& command, const std::string& error) {
+  const bool checks = command.kind == Command::Kind::kCheckRemoval;
+  const bool forgets = command.arguments.size() > 1 && command.arguments[1] == "FORGET";
+  // Gossip may have been faster.
+  if (Mentions(error, "Unknown node")) return checks || forgets;
+  if (!checks) return false;
+  // The values may ask for a single copy. SOURCE: tools/manual/server/cluster.md.
+  const auto is_wanted = [](std::string_view reason) {
+    return Mentions(reason, "its primary would have the only copy") ||
+           Mentions(reason, "needs three nodes");
+  };
+  return Mentions(Lower(error), "unknown subcommand") ||
+         (!error.empty() && std::ranges::all_of(SplitWords(error, ";"), is_wanted));
+}
+
+}  // namespace
+
+std::optional<Request> StepRun::Next() const {
+  if (at_ == commands_.size()) return std::nullopt;
+  const Command& command = commands_[at_];
+  const Arguments& given = command.arguments;
+  if (command.kind == Command::Kind::kAwaitPromotion)
+    return Request{command.node, given, kPromotionPoll};
+  if (command.kind != Command::Kind::kMoveKeys) return Request{command.node, given};
+  if (keys_.empty()) return Request{command.node, {"CLUSTER", "GETKEYSINSLOT", given[0], "10"}};
+  Arguments migrate = {"MIGRATE", given[1], given[2],
+                       "",        "0",      std::to_string(kMigrateTimeout.ms())};
+  // While the source owns the slot and has a key, clients use that one and not the target's.
+  const bool source_owns =
+      at_ > 0 && std::ranges::count(commands_[at_ - 1].arguments, "MIGRATING") > 0;
+  if (source_owns) migrate.emplace_back("REPLACE");
+  if (!password_.empty()) migrate.insert(migrate.end(), {"AUTH", password_});
+  migrate.emplace_back("KEYS");
+  migrate.insert(migrate.end(), keys_.begin(), keys_.end());
+  return Request{command.node, std::move(migrate), {}, kMigrateTimeout * 2};
+}
+
+void StepRun::OnReply(const resp::Reply* reply) {
+  const Command& command = commands_[at_];
+  if (reply == nullptr) return Finish("no reply");
+  if (reply->kind == resp::Reply::Kind::kError)
+    return Finish(IsHarmless(command, reply->text) ? "" : "replies " + reply->text);
+  if (command.kind == Command::Kind::kAwaitPromotion) {
+    if (!reply->items.empty() && reply->items[0].text == "master") return Finish("");
+    if (++polls_ == kPromotionPolls) Finish("is still a replica");
+  } else if (command.kind != Command::Kind::kMoveKeys) {
+    Finish("");
+  } else if (!keys_.empty()) {
+    keys_.clear();
+  } else {
+    for (const resp::Reply& key : reply->items) keys_.push_back(key.text);
+    if (keys_.empty()) Finish(reply->kind == resp::Reply::Kind::kArray ? "" : "lists no keys");
+  }
+}
+
+void StepRun::Finish(const std::string& error) {
+  if (error_.empty() && !error.empty()) error_ = commands_[at_].node.Text() + ": " + error;
+  polls_ = 0;
+  keys_.clear();
+  ++at_;
+  while (!error.empty() && at_ < commands_.size() && commands_[at_].needs_previous) ++at_;
+}
+
+Step Progress::Admit(Step step, Instant now) {
+  ++memory_.rounds;
+  memory_.has_moved_slots = memory_.has_moved_slots || step.migration.has_value();
+  memory_.has_lingered = memory_.has_lingered || step.kind == Step::Kind::kLinger;
+  const bool is_first = seen_.empty();
+  repeats_ = seen_[step.text]++;
+  // A wait for another reason is no progress.
+  if (is_first || (is_new() && step.kind != Step::Kind::kWait)) advanced_at_ = now;
+  if (step.kind != Step::Kind::kWait) attempts_ = repeats_;
+  polls_ = advanced_at_ == now ? 0 : polls_ + 1;
+  if (step.unbounded && attempts_ == 0) advanced_at_ = now;
+  if (step.optional && repeats_ >= kOptionalAttempts)
+    return {Step::Kind::kDone, "this has failed, but the cluster works: " + step.text};
+  if (step.kind == Step::Kind::kDone || step.unbounded || now - advanced_at_ <= patience_)
+    return step;
+  return {Step::Kind::kFail, "timed out: " + step.text};
+}
+
+Duration Progress::pause() const { return std::min(Millis(100) * (polls_ + 1), Seconds(1)); }
+
+}  // namespace gossamer::reconcile

@@ -1,0 +1,216 @@
+#include "core/reconcile/survey.h"
+
+#include <algorithm>
+#include <utility>
+
+#include "core/cluster/text/ip_literal.h"
+
+namespace gossamer::reconcile {
+namespace {
+
+// The record of a new pod changes a moment after its server has started.
+constexpr Duration kDnsUpdateDelay = Seconds(3);
+
+}  // namespace
+
+Survey::Survey(const Wanted& wanted, const Observation& observed, const Memory& memory)
+    : wanted_(wanted), observed_(observed), memory_(memory) {
+  for (const Shard& shard : wanted.shards) {
+    for (const Address& pod : shard) {
+      pods_.push_back(pod);
+      shards_[pod.host] = &shard;
+    }
+  }
+  const auto add = [this](const Node* node) {
+    if (node != nullptr && by_id_.emplace(node->self.id, node).second) nodes_.push_back(node);
+  };
+  for (const Address& pod : pods_) add(At(pod));
+  for (const auto& [address, node] : observed.nodes) add(At(address));
+  const auto rank = [](const Node* node) {
+    return std::pair(node->Number("cluster_slots_assigned"), node->table.size());
+  };
+  for (const Node* node : nodes_) {
+    for (const auto& [id, entry] : node->table) {
+      if (!entry.hostname.empty()) hostnames_.emplace(id, entry.hostname);
+    }
+    const bool is_pod = shards_.contains(node->address.host);
+    if (is_pod && (anchor_ == nullptr || rank(node) > rank(anchor_))) anchor_ = node;
+  }
+  if (wanted.seed) anchor_ = At(*wanted.seed);
+}
+
+// A cached name or an old address may lead to another pod, even to one of another cluster.
+const Node* Survey::At(const Address& address) const {
+  const auto found = observed_.nodes.find(address);
+  if (found == observed_.nodes.end() || !found->second.ok()) return nullptr;
+  const Node& node = *found->second;
+  if (node.self.hostname == address.host || address == wanted_.seed) return &node;
+  if (!CanonicalIp(address.host)) return nullptr;
+  const auto knows_it = [&](const auto& other) {
+    const bool trusted = other.second.ok() && (other.first == wanted_.seed ||
+                                               other.second->self.hostname == other.first.host);
+    return trusted && other.second->Find(node.self.id) != nullptr;
+  };
+  return std::ranges::any_of(observed_.nodes, knows_it) ? &node : nullptr;
+}
+
+const Node* Survey::WithId(const std::string& id) const {
+  const auto found = by_id_.find(id);
+  return found == by_id_.end() ? nullptr : found->second;
+}
+
+std::vector<const Node*> Survey::Members() const {
+  std::vector<const Node*> members = nodes_;
+  std::erase_if(members, [this](const Node* node) {
+    return anchor_ == nullptr || anchor_->Find(node->self.id) == nullptr;
+  });
+  return members;
+}
+
+std::string Survey::WhySilent(const Address& address) const {
+  const auto found = observed_.nodes.find(address);
+  if (found == observed_.nodes.end()) return address.Text() + " does not answer";
+  if (found->second.ok()) return address.Text() + " leads to another node";
+  return address.Text() + " does not answer: " + std::string(found->second.status().message());
+}
+
+const Shard* Survey::ShardOf(const std::string& hostname) const {
+  const auto found = shards_.find(hostname);
+  return found == shards_.end() ? nullptr : found->second;
+}
+
+bool Survey::AllAnswer(const Shard& shard) const {
+  return std::ranges::all_of(shard, [this](const Address& pod) { return At(pod) != nullptr; });
+}
+
+const Node* Survey::OwnerOf(const Shard& shard) const {
+  const Node* owner = nullptr;
+  for (const Address& pod : shard) {
+    const Node* const node = At(pod);
+    if (node == nullptr || !node->owns_slots()) continue;
+    if (owner == nullptr || node->self.epoch > owner->self.epoch) owner = node;
+  }
+  return owner;
+}
+
+std::vector<const Node*> Survey::ReplicasOf(const std::string& id) const {
+  std::vector<const Node*> replicas = nodes_;
+  std::erase_if(replicas, [&id](const Node* node) { return node->self.primary != id; });
+  return replicas;
+}
+
+std::string Survey::HostnameOf(const std::string& id) const {
+  const auto found = hostnames_.find(id);
+  return found == hostnames_.end() ? std::string() : found->second;
+}
+
+std::optional<Address> Survey::NamedAddress(const Entry& entry) const {
+  const std::string hostname = HostnameOf(entry.id);
+  if (hostname.empty()) return std::nullopt;
+  if (const Shard* shard = ShardOf(hostname))
+    return *std::ranges::find(*shard, hostname, &Address::host);
+  // All pods of a release have the same port.
+  const uint16_t port = entry.address.port;
+  return Address{hostname, port != 0 ? port : wanted_.seed.value_or(wanted_.self).port};
+}
+
+const Node* Survey::ReplacementOf(const Entry& entry) const {
+  if (WithId(entry.id) != nullptr) return nullptr;
+  const std::optional<Address> address = NamedAddress(entry);
+  return address ? At(*address) : nullptr;
+}
+
+const Entry* Survey::LostOwnerOf(const Shard& shard) const {
+  const Entry* latest = nullptr;
+  for (const Node* node : nodes_) {
+    for (const auto& [id, entry] : node->table) {
+      if (entry.slots.empty() || ReplacementOf(entry) == nullptr) continue;
+      if (ShardOf(HostnameOf(id)) != &shard) continue;
+      if (latest == nullptr || entry.epoch > latest->epoch) latest = &entry;
+    }
+  }
+  return latest;
+}
+
+SlotSet Survey::UnownedSlots() const {
+  SlotSet unowned = SlotSet::All();
+  for (const Node* node : nodes_) unowned -= node->AssignedSlots();
+  return unowned;
+}
+
+std::string Survey::WhyNotInSync(const Node& node) const {
+  if (node.self.is_replica && node.Field("master_link_status") != "up")
+    return "the replica has not synced yet";
+  if (node.Number("sync_enabled") == 0) return "";
+  const Node* const primary = node.self.is_replica ? WithId(node.self.primary) : &node;
+  if (primary == nullptr) return "its primary does not answer";
+  // A replica that was away may hold an outdated record.
+  bool in_sync = node.Number("sync_is_in_sync") == 1 && primary->Field("sync_state") == "serving" &&
+                 primary->Number("sync_record_confirmed") == 1;
+  for (const char* name : {"sync_term", "sync_record_id", "sync_record_version"})
+    in_sync = in_sync && node.Field(name) == primary->Field(name);
+  if (in_sync) return "";
+  return "not in the in-sync set of a primary that serves: " + node.Field("sync_missing");
+}
+
+std::string Survey::WhyNoSuccessor(const Node& node) const {
+  if (std::string why = WhyNotInSync(node); !why.empty()) return why;
+  // One lookup proves nothing about the other caches, so only time does.
+  const int64_t needed_s = (wanted_.dns_cache + kDnsUpdateDelay).ms() / 1000;
+  const bool cached = wanted_.dns_cache.us > 0 && node.Number("uptime_in_seconds") < needed_s;
+  return cached ? "DNS caches may still have its old address" : "";
+}
+
+const Node* Survey::BestSuccessor(const std::vector<const Node*>& replicas) const {
+  const Node* best = nullptr;
+  for (const Node* node : replicas) {
+    if (!WhyNoSuccessor(*node).empty()) continue;
+    if (best == nullptr || node->Number("slave_repl_offset") > best->Number("slave_repl_offset"))
+      best = node;
+  }
+  return best;
+}
+
+// ---- Steps ----
+
+Step Wait(std::string text) { return {Step::Kind::kWait, std::move(text)}; }
+
+Step Send(const Node& node, const std::string& text, Arguments arguments) {
+  return {
+      Step::Kind::kSend, node.address.Text() + " " + text, {{node.address, std::move(arguments)}}};
+}
+
+Step Meet(const Node& node, const Node& peer) {
+  const Entry& to = peer.self;
+  return Send(node, "meets " + peer.address.Text(),
+              {"CLUSTER", "MEET", to.address.host, std::to_string(to.address.port),
+               std::to_string(to.bus_port)});
+}
+
+Step FailOver(const Node& replica, const std::string& option) {
+  Step step = Send(replica, "takes over", {"CLUSTER", "FAILOVER"});
+  if (!option.empty()) {
+    step.text += " with " + option;
+    step.commands[0].arguments.push_back(option);
+  }
+  step.commands.push_back({replica.address, {"ROLE"}, true, Command::Kind::kAwaitPromotion});
+  return step;
+}
+
+void Combine(MaybeStep step, MaybeStep* all) {
+  if (!step) return;
+  if (!*all || ((*all)->commands.empty() && !step->commands.empty())) {
+    *all = std::move(step);
+  } else if (!step->commands.empty()) {
+    (*all)->text += "\n" + step->text;
+    (*all)->commands.insert((*all)->commands.end(), step->commands.begin(), step->commands.end());
+  }
+}
+
+Arguments WithRanges(Arguments arguments, const SlotSet& slots) {
+  for (const SlotRange range : slots.Ranges())
+    arguments.insert(arguments.end(), {std::to_string(range.first), std::to_string(range.last)});
+  return arguments;
+}
+
+}  // namespace gossamer::reconcile

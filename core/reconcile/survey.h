@@ -1,0 +1,101 @@
+// A Survey answers the questions that the rules ask of an observation. Only this folder uses it.
+//
+// Pointers are null for what does not exist or has not answered. Thread safety: it does not change.
+#ifndef GOSSAMER_CORE_RECONCILE_SURVEY_H_
+#define GOSSAMER_CORE_RECONCILE_SURVEY_H_
+
+#include <map>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "core/reconcile/reconcile.h"
+
+namespace gossamer::reconcile {
+
+class Survey {
+ public:
+  // All of them outlive it.
+  Survey(const Wanted& wanted, const Observation& observed, const Memory& memory);
+
+  const Wanted& wanted() const { return wanted_; }
+  const Observation& observed() const { return observed_; }
+  const Memory& memory() const { return memory_; }
+  // Returns each node that has answered, once, with the pods first.
+  const std::vector<const Node*>& nodes() const { return nodes_; }
+  const std::vector<Address>& pods() const { return pods_; }
+  // Returns the node whose table defines the cluster.
+  const Node* anchor() const { return anchor_; }
+  // Returns the nodes that the anchor knows.
+  std::vector<const Node*> Members() const;
+
+  const Node* At(const Address& address) const;
+  const Node* WithId(const std::string& id) const;
+  std::string WhySilent(const Address& address) const;
+  const Shard* ShardOf(const std::string& hostname) const;
+  bool AllAnswer(const Shard& shard) const;
+  // Returns the pod that claims slots; of several, the one with the latest epoch.
+  const Node* OwnerOf(const Shard& shard) const;
+  std::vector<const Node*> ReplicasOf(const std::string& id) const;
+
+  // Returns the host name that any table has for the ID.
+  std::string HostnameOf(const std::string& id) const;
+  std::optional<Address> NamedAddress(const Entry& entry) const;
+  // Returns the node that now answers under the entry's host name with another ID. That is the
+  // only evidence of a lost volume.
+  const Node* ReplacementOf(const Entry& entry) const;
+  // Returns a former ID of one of the shard's pods that still has slots in some table.
+  const Entry* LostOwnerOf(const Shard& shard) const;
+  SlotSet UnownedSlots() const;
+
+  // These return an empty string if the node has every write that its shard's mode promises, and
+  // if clients would also find it.
+  std::string WhyNotInSync(const Node& node) const;
+  std::string WhyNoSuccessor(const Node& node) const;
+  const Node* BestSuccessor(const std::vector<const Node*>& replicas) const;
+
+ private:
+  const Wanted& wanted_;
+  const Observation& observed_;
+  const Memory& memory_;
+  std::vector<Address> pods_;
+  std::vector<const Node*> nodes_;
+  std::map<std::string, const Node*> by_id_;
+  std::map<std::string, const Shard*> shards_;  // by host name
+  std::map<std::string, std::string> hostnames_;
+  const Node* anchor_ = nullptr;
+};
+
+// A rule returns nothing if it has nothing to do or to wait for.
+using MaybeStep = std::optional<Step>;
+
+Step Wait(std::string text);
+Step Send(const Node& node, const std::string& text, Arguments arguments);
+Step Meet(const Node& node, const Node& peer);
+Step FailOver(const Node& replica, const std::string& option = "");
+// Adds an independent step to `all`. Commands take precedence over waiting.
+void Combine(MaybeStep step, MaybeStep* all);
+Arguments WithRanges(Arguments arguments, const SlotSet& slots);
+
+// heal.cc. With `admits`, pods join that have never been members.
+MaybeStep Heal(const Survey& survey, const Node& node, bool admits);
+MaybeStep SpreadNews(const Survey& survey);
+// Returns the node that the shard's other pods have to follow.
+const Node* LeaderOf(const Survey& survey, const Shard& shard);
+
+// move_slots.cc
+MaybeStep SettleSlots(const Survey& survey);
+// Drains `leaving` or, without any, evens the shares out. REQUIRES: the slots are settled.
+MaybeStep MoveSlots(const Survey& survey, const std::vector<const Node*>& leaving);
+
+// apply.cc, restart.cc and retire.cc
+MaybeStep Form(const Survey& survey);
+Step Apply(const Survey& survey);
+MaybeStep ReplaceBrokenPod(const Survey& survey);
+MaybeStep RestartPods(const Survey& survey);
+MaybeStep SpreadPrimaries(const Survey& survey);
+Step Retire(const Survey& survey);
+
+}  // namespace gossamer::reconcile
+
+#endif  // GOSSAMER_CORE_RECONCILE_SURVEY_H_

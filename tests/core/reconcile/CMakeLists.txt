@@ -1,0 +1,3 @@
+gossamer_test(reconcile_test
+  SOURCES reconcile_test.cc
+  DEPS gossamer::reconcile)

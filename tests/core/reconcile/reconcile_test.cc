@@ -1,0 +1,215 @@
+// The refusals. Each test shows that a step is taken, and that one changed fact prevents it.
+#include "core/reconcile/reconcile.h"
+
+#include <gmock/gmock.h>
+#include <gtest/gtest.h>
+
+#include <array>
+#include <set>
+#include <string>
+
+#include "core/base/words.h"
+#include "core/reconcile/step_run.h"
+
+namespace gossamer::reconcile {
+namespace {
+
+using ::testing::HasSubstr;
+
+Address Pod(size_t i) { return {"pod" + std::to_string(i) + ".db", 6379}; }
+std::string Id(size_t i) { return "id" + std::to_string(i); }
+
+// Three shards, whose primaries have the even numbers.
+class ReconcileTest : public ::testing::Test {
+ protected:
+  ReconcileTest() {
+    constexpr SlotRange kShares[] = {{0, 5460}, {5461, 10921}, {10922, 16383}};
+    for (size_t i = 0; i < nodes_.size(); ++i) {
+      Entry& entry = table_[Id(i)];
+      entry.id = Id(i);
+      entry.hostname = Pod(i).host;
+      entry.address = {"10.0.0." + std::to_string(i), 6379};
+      entry.is_replica = i % 2 == 1;
+      if (entry.is_replica) {
+        entry.primary = Id(i - 1);
+        wanted_.shards.push_back({Pod(i - 1), Pod(i)});
+      } else {
+        entry.slots = {kShares[i / 2]};
+      }
+      nodes_[i].address = Pod(i);
+      nodes_[i].self = entry;
+      nodes_[i].has_keys = true;
+      nodes_[i].fields = {{"cluster_state", "ok"},      {"cluster_slots_assigned", "16384"},
+                          {"master_link_status", "up"}, {"uptime_in_seconds", "100"},
+                          {"connected_slaves", "1"},    {"cluster-node-timeout", "15000"}};
+    }
+  }
+
+  void Cut(size_t i) {
+    table_[Id(i)].down = table_[Id(i)].silent = true;
+    unreachable_.insert(i);
+  }
+  void LoseVolume(size_t i) {
+    Cut(i);
+    unreachable_.erase(i);
+    Entry& self = nodes_[i].self;
+    self.id = "new" + std::to_string(i);
+    self.is_replica = nodes_[i].has_keys = false;
+    self.primary.clear();
+    self.slots.clear();
+    nodes_[i].fields["cluster_slots_assigned"] = "0";
+  }
+
+  Observation Observe() const {
+    Observation observed;
+    for (std::vector<Address> batch;
+         !(batch = AddressesToObserve(wanted_, observed, {})).empty();) {
+      for (const Address& address : batch) observed.nodes[address] = absl::UnavailableError("cut");
+      for (size_t i = 0; i < nodes_.size(); ++i) {
+        if (unreachable_.contains(i) || !observed.nodes.contains(Pod(i))) continue;
+        Node node = nodes_[i];
+        if (table_.contains(node.self.id)) node.table = table_;
+        node.table[node.self.id] = node.self;
+        observed.nodes[Pod(i)] = node;
+      }
+    }
+    return observed;
+  }
+  // Returns the commands of that pod's agent.
+  std::string Commands(size_t i, Goal goal = Goal::kHeal) {
+    wanted_.goal = goal;
+    wanted_.self = Pod(i);
+    return JoinedOf(NextStep(wanted_, Observe(), {}).commands,
+                    [](const Command& command) { return Joined(command.arguments, " "); });
+  }
+
+  Wanted wanted_;
+  std::array<Node, 6> nodes_;
+  std::map<std::string, Entry> table_;  // of all members
+  std::set<size_t> unreachable_;
+};
+
+TEST_F(ReconcileTest, AHealthyAgentAsksOnlyItsNodeAndItsPrimary) {
+  for (const size_t i : {0U, 1U}) {
+    EXPECT_EQ(Commands(i), "");
+    EXPECT_EQ(Observe().nodes.size(), i + 1);
+  }
+}
+
+TEST_F(ReconcileTest, OnlyAnEmptyFormerMemberRejoins) {
+  LoseVolume(1);
+  EXPECT_THAT(Commands(1), HasSubstr("MEET 10.0.0.0"));
+  nodes_[1].has_keys = true;
+  EXPECT_EQ(Commands(1), "");
+  nodes_[1].has_keys = false;
+  table_.erase(Id(1));
+  EXPECT_EQ(Commands(1), "");
+  EXPECT_THAT(Commands(1, Goal::kApply), HasSubstr("MEET 10.0.0.0"));
+}
+
+TEST_F(ReconcileTest, ANameThatLeadsToAStrangerIsNoPod) {
+  LoseVolume(1);
+  nodes_[0].self.hostname = "pod0.other";
+  EXPECT_EQ(Commands(1), "");
+}
+
+TEST_F(ReconcileTest, AnIdIsForgottenOnlyAfterItsPodHasAnotherCopy) {
+  Cut(1);
+  EXPECT_EQ(Commands(2) + Commands(2, Goal::kApply), "");
+  LoseVolume(1);
+  EXPECT_EQ(Commands(2), "");
+  nodes_[1].self.is_replica = true;
+  nodes_[1].self.primary = Id(0);
+  table_["new1"] = nodes_[1].self;
+  EXPECT_EQ(Commands(2), "CLUSTER CANREMOVE id1, CLUSTER FORGET id1");
+  nodes_[1].fields["master_link_status"] = "down";
+  EXPECT_EQ(Commands(2), "");
+  nodes_[1].fields["master_link_status"] = "up";
+  Cut(4);
+  EXPECT_EQ(Commands(2), "");
+}
+
+TEST_F(ReconcileTest, VotesAreBypassedOnlyIfTheVotersAreLost) {
+  Cut(0);
+  EXPECT_EQ(Commands(1), "");
+  LoseVolume(0);
+  EXPECT_EQ(Commands(1), "CLUSTER FAILOVER FORCE, ROLE");
+  Cut(2);
+  EXPECT_EQ(Commands(1), "");
+  LoseVolume(2);
+  EXPECT_EQ(Commands(1), "CLUSTER FAILOVER TAKEOVER, ROLE");
+  nodes_[4].self.slots.push_back({0, 0});
+  EXPECT_EQ(Commands(1), "");
+}
+
+TEST_F(ReconcileTest, AShardIsRecreatedOnlyOnRequestAndIfNoCopyCanExist) {
+  wanted_.recreates_lost_shards = true;
+  LoseVolume(2);
+  Cut(3);
+  EXPECT_EQ(Commands(2), "");
+  LoseVolume(3);
+  table_["new2"] = nodes_[2].self;
+  EXPECT_THAT(Commands(2), HasSubstr("ADDSLOTSRANGE 5461 10921"));
+  nodes_[3].has_keys = true;
+  EXPECT_EQ(Commands(2) + Commands(3), "");
+  nodes_[3].has_keys = wanted_.recreates_lost_shards = false;
+  EXPECT_EQ(Commands(2) + Commands(2, Goal::kApply), "");
+}
+
+TEST_F(ReconcileTest, AReplicaWaitsOutTheDnsCaches) {
+  wanted_.dns_cache = Seconds(30);
+  EXPECT_EQ(Commands(0, Goal::kStop), "CLUSTER FAILOVER, ROLE");
+  nodes_[1].fields["uptime_in_seconds"] = "30";
+  EXPECT_EQ(Commands(0, Goal::kStop), "");
+  EXPECT_EQ(Commands(1), "");
+  EXPECT_THAT(WhyNotReady(wanted_, Observe(), true), HasSubstr("DNS caches"));
+}
+
+TEST(ParseNodeTest, OnlyAnAnnouncedAddressOverridesThatOfTheConnection) {
+  const auto ip_with = [](const std::string& announced) {
+    const auto bulk = [](const std::string& text) {
+      return resp::Reply{resp::Reply::Kind::kBulk, text, 0, {}};
+    };
+    const std::vector<resp::Reply> replies = {
+        bulk(std::string(40, 'a') + " 10.0.0.1:1@2,pod0.db myself,master - 0 0 1 connected\n"),
+        bulk(""),
+        bulk(""),
+        {resp::Reply::Kind::kArray, "", 0, {bulk("cluster-announce-ip"), bulk(announced)}}};
+    return ParseNode(Pod(0), "10.0.0.2", replies).value().self.address.host;
+  };
+  EXPECT_EQ(ip_with("10.0.0.1"), "10.0.0.1");
+  EXPECT_EQ(ip_with(""), "10.0.0.2");
+}
+
+TEST(StepRunTest, ARefusedCheckSkipsTheRemoval) {
+  const auto forgets = [](const std::string& error) {
+    StepRun run({{Pod(0), {"CLUSTER", "CANREMOVE", "x"}, false, Command::Kind::kCheckRemoval},
+                 {Pod(0), {"CLUSTER", "FORGET", "x"}, true}},
+                "");
+    const resp::Reply reply{resp::Reply::Kind::kError, error, 0, {}};
+    run.OnReply(&reply);
+    return run.Next().has_value();
+  };
+  EXPECT_TRUE(forgets("ERR unknown subcommand 'CANREMOVE'"));
+  EXPECT_TRUE(forgets("ERR its primary would have the only copy"));
+  EXPECT_FALSE(forgets("ERR its primary would have the only copy; it has a seat"));
+  EXPECT_FALSE(forgets("LOADING"));
+}
+
+TEST(ProgressTest, ALongMigrationIsProgressButARepeatedOneIsNot) {
+  using enum Step::Kind;
+  Progress progress(Seconds(10));
+  const auto admit = [&progress](const Step& step, int64_t at_s) {
+    return progress.Admit(step, Instant{} + Seconds(at_s)).kind;
+  };
+  const Step move{kSend, "move"};
+  const Step copying{.kind = kWait, .text = "copying", .unbounded = true};
+  EXPECT_EQ(admit(move, 0), kSend);
+  EXPECT_EQ(admit(copying, 100), kWait);
+  EXPECT_EQ(admit(move, 101), kSend);
+  EXPECT_EQ(admit(copying, 200), kWait);
+  EXPECT_EQ(admit(move, 201), kFail);
+}
+
+}  // namespace
+}  // namespace gossamer::reconcile
