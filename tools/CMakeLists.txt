@@ -11,4 +11,5 @@ gossamer_subdirectories(
   sweep
   # Programs
   gossamer_sim
-  gossamer_server)
+  gossamer_server
+  gossamer_reconcile)

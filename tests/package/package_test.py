@@ -21,7 +21,7 @@ SIMULATOR_FILES = (
     "share/zsh/vendor-completions/_gossamer-sim", "share/fish/vendor_completions.d/gossamer-sim.fish",
     "share/gossamer/schema/scenario.schema.json", "share/gossamer/wireshark/cluster_bus.lua", "share/gossamer/many_machines/slurm.sh",
     QUICKSTART, "share/doc/gossamer/copyright", "share/doc/gossamer/copyright.uplot", "share/doc/gossamer/copyright.lua")
-SERVER_FILES = ("bin/gossamer-server", "bin/gossamer-backup", "lib/systemd/system/gossamer-server.service",
+SERVER_FILES = ("bin/gossamer-server", "bin/gossamer-backup", "bin/gossamer-reconcile", "lib/systemd/system/gossamer-server.service",
                 "share/doc/gossamer-server/README.md", "share/doc/gossamer-server/tools/manual/server/running.md",
                 "share/doc/gossamer-server/copyright", "share/doc/gossamer-server/copyright.lua")
 build = pathlib.Path()

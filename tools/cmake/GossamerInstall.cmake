@@ -48,7 +48,7 @@ install(FILES "${PROJECT_SOURCE_DIR}/third_party/lua/LICENSE" RENAME copyright.l
 
 set(server_files "${PROJECT_SOURCE_DIR}/tools/gossamer_server/package")
 if(TARGET gossamer-server)
-  install(TARGETS gossamer-server RUNTIME COMPONENT server)
+  install(TARGETS gossamer-server gossamer-reconcile RUNTIME COMPONENT server)
   install(PROGRAMS "${PROJECT_SOURCE_DIR}/tools/gossamer_server/backup.py" RENAME gossamer-backup TYPE BIN COMPONENT server)
   install(FILES "${server_files}/gossamer-server.service" DESTINATION lib/systemd/system COMPONENT server)
   install(FILES "${server_files}/server.conf" DESTINATION "${CMAKE_INSTALL_DATADIR}/gossamer-server" COMPONENT server)

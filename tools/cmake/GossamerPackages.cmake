@@ -3,7 +3,7 @@
 # Builds what the packages hold, and no test or benchmark.
 list(TRANSFORM layers PREPEND gossamer_ OUTPUT_VARIABLE libraries)
 add_custom_target(installed)
-add_dependencies(installed gossamer-sim gossamer-server ${libraries} ${generated})
+add_dependencies(installed gossamer-sim gossamer-server gossamer-reconcile ${libraries} ${generated})
 
 set(CPACK_GENERATOR DEB)
 set(CPACK_VERBATIM_VARIABLES ON)

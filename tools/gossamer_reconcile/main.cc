@@ -1,0 +1,168 @@
+// gossamer-reconcile runs core/reconcile against real servers, in the pods of the Helm chart.
+#include <unistd.h>
+
+#include <algorithm>
+#include <csignal>
+#include <span>
+#include <string>
+#include <utility>
+#include <vector>
+
+#include "core/base/ids.h"
+#include "core/base/integer_text.h"
+#include "core/base/words.h"
+#include "core/reconcile/step_run.h"
+#include "tools/gossamer_reconcile/agent.h"
+#include "tools/gossamer_reconcile/connections.h"
+#include "tools/gossamer_reconcile/pod_api.h"
+#include "tools/gossamer_reconcile/system.h"
+#include "tools/gossamer_server/os/atomic_file.h"
+#include "tools/gossamer_server/os/server_clock.h"
+
+namespace gossamer::reconcile {
+namespace {
+
+constexpr char kUsage[] = R"(Usage: gossamer-reconcile COMMAND
+Manages a cluster of the Gossamer Helm chart. A command that was interrupted can be repeated.
+
+  apply 'NODE...'...   forms, repairs and rebalances a cluster; each argument is one shard
+  retire NODE NODE...  removes the other nodes (also by ID) from the cluster of the first
+  recover              ACCEPTS DATA LOSS: puts shards that have lost every copy back in service
+  agent                keeps one pod in its shard, and answers its readiness probe
+
+A NODE is HOST:PORT. The chart sets these variables:
+
+  all      REDISCLI_AUTH, TLS (a folder with tls.crt, tls.key and ca.crt), DNS_CACHE_S, LINGER_S,
+           MIGRATION=atomic, PATIENCE_S (for how long there may be no progress; 300)
+  apply    JOIN=NODE, REBALANCE=no, SPREAD=yes, SYNC=yes|no; to restart outdated pods, API,
+           ACCOUNT (a folder with token and ca.crt) and NAMESPACE
+  recover  MEMBERS (a file with one shard per line)
+  agent    MEMBERS, NODE, SERVER_IP, PROBE_PORT, DATA, RUN, FAILOVER_S, HANDOVER_S
+
+The exit code is 1 if the command has failed, and 2 if it is invalid.)";
+
+// Reads arguments and variables, and keeps the first error.
+class Settings {
+ public:
+  const absl::Status& status() const { return status_; }
+  void Require(bool condition, const std::string& error) {
+    if (!condition) status_.Update(absl::InvalidArgumentError(error));
+  }
+
+  std::string Text(const char* name) {
+    Require(!Variable(name).empty(), std::string(name) + " is not set");
+    return Variable(name);
+  }
+  int64_t Number(const char* name, const char* otherwise, int64_t most) {
+    const int64_t number = ParseInteger(Variable(name, otherwise)).value_or(-1);
+    Require(number >= 0 && number <= most, name + (" must be 0 to " + std::to_string(most)));
+    return std::clamp<int64_t>(number, 0, most);
+  }
+  Duration Time(const char* name, const char* otherwise = "0") {
+    return Seconds(Number(name, otherwise, INT32_MAX));
+  }
+  std::optional<bool> Flag(const char* name) {
+    const std::string value = Variable(name);
+    if (value.empty()) return std::nullopt;
+    Require(value == "yes" || value == "no", std::string(name) + " must be yes or no");
+    return value == "yes";
+  }
+  Address AddressIn(const std::string& text) {
+    const std::optional<Address> address = Address::Parse(text);
+    Require(address.has_value(), Quoted(text) + " is not HOST:PORT");
+    return address.value_or(Address());
+  }
+
+  Wanted WantedBy(const std::string& command, std::span<const std::string> arguments) {
+    Wanted wanted;
+    wanted.dns_cache = Time("DNS_CACHE_S");
+    wanted.linger = Time("LINGER_S", "5");
+    wanted.atomic_migration = Variable("MIGRATION") == "atomic";
+    Require(Variable("MIGRATION", "atomic") == "atomic", "MIGRATION must be atomic or empty");
+    if (command == "apply") {
+      status_.Update(ParseMembers(Joined(arguments, "\n"), &wanted));
+      if (!Variable("JOIN").empty()) wanted.seed = AddressIn(Variable("JOIN"));
+      wanted.synchronous = Flag("SYNC");
+      wanted.rebalances = Flag("REBALANCE").value_or(true);
+      wanted.spreads_primaries = Flag("SPREAD").value_or(false);
+      wanted.restarts_pods = !Variable("NAMESPACE").empty();
+    } else if (command == "retire" && arguments.size() >= 2) {
+      wanted.goal = Goal::kRetire;
+      wanted.seed = AddressIn(arguments[0]);
+      for (const std::string& node : arguments.subspan(1))
+        wanted.leaving.push_back(NodeName::Parse(node) ? node : AddressIn(node).Text());
+    } else if (command == "recover" && arguments.empty()) {
+      status_.Update(ParseMembers(FileText(Text("MEMBERS")), &wanted));
+      wanted.accepts_loss = true;
+    } else {
+      Require(command == "agent" && arguments.empty(), "invalid command; see --help");
+      wanted.goal = Goal::kHeal;
+      wanted.self = AddressIn(Text("NODE"));
+    }
+    return wanted;
+  }
+
+  AgentOptions ForAgent() {
+    return {.server_ip = Variable("SERVER_IP", "127.0.0.1"),
+            .probe_port = static_cast<uint16_t>(Number("PROBE_PORT", "", UINT16_MAX)),
+            .members_path = Text("MEMBERS"),
+            .data_directory = Text("DATA"),
+            .run_directory = Text("RUN") + "/agent",
+            .failover_timeout = Time("FAILOVER_S"),
+            .handover_timeout = Time("HANDOVER_S", "60")};
+  }
+
+ private:
+  absl::Status status_;
+};
+
+absl::Status RunJob(const Wanted& wanted, Duration patience) {
+  using enum Step::Kind;
+  Connections connections;
+  PodApi api;
+  Progress progress(patience);
+  std::string last_error;
+  while (true) {
+    Observation observed = connections.Observe(wanted, progress.memory());
+    if (wanted.restarts_pods) api.Observe(wanted, &observed);
+    const Step step =
+        progress.Admit(NextStep(wanted, observed, progress.memory()), server::MonotonicNow());
+    if (step.kind == kFail) return absl::AbortedError(step.text);
+    if (progress.is_new() || step.kind == kDone) Log(step.text);
+    if (step.kind == kDone) return absl::OkStatus();
+    std::string error = connections.Run(step.commands);
+    if (step.kind == kEvictPod || step.kind == kDeletePod)
+      error = std::string(api.End(step.pod, step.kind == kEvictPod).message());
+    if (std::exchange(last_error, error) != error) Log(error);
+    Sleep(step.kind == kLinger ? wanted.linger : progress.pause());
+  }
+}
+
+int Main(std::span<const std::string> arguments) {
+  if (arguments.empty() || arguments.back() == "--help") {
+    Log(kUsage);
+    return arguments.empty() ? 2 : 0;
+  }
+  Settings settings;
+  const Wanted wanted = settings.WantedBy(arguments[0], arguments.subspan(1));
+  const Duration patience = settings.Time("PATIENCE_S", "300");
+  const AgentOptions options = wanted.is_job() ? AgentOptions() : settings.ForAgent();
+  // A container's first process gets only the signals that it handles. Any step may be interrupted.
+  void (*const end_job)(int) = [](int number) { ::_exit(128 + number); };
+  void (*const end_agent)(int) = [](int /*number*/) { ::_exit(0); };
+  for (const int number : {SIGTERM, SIGINT})
+    std::signal(number, wanted.is_job() ? end_job : end_agent);
+  std::signal(SIGPIPE, SIG_IGN);
+  absl::Status status = settings.status();
+  if (status.ok()) status = wanted.is_job() ? RunJob(wanted, patience) : RunAgent(wanted, options);
+  if (status.ok()) return 0;
+  server::WriteWhole(STDERR_FILENO, "gossamer-reconcile: " + std::string(status.message()) + "\n");
+  return settings.status().ok() ? 1 : 2;
+}
+
+}  // namespace
+}  // namespace gossamer::reconcile
+
+int main(int argc, char** argv) {
+  return gossamer::reconcile::Main(std::vector<std::string>(argv + 1, argv + argc));
+}
