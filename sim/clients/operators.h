@@ -7,6 +7,7 @@
 #include <deque>
 #include <functional>
 #include <list>
+#include <memory>
 #include <string>
 #include <utility>
 #include <vector>
@@ -46,12 +47,19 @@ class Operators {
   void MigrateAtomically(const std::vector<int64_t>& slots, uint32_t from, const std::string& to_id,
                          OnError on_error);
 
+  // For tools that keep their own connections. Those must close before the streams are destroyed,
+  // so this object has to own the tool.
+  void Own(std::shared_ptr<void> tool) { tools_.push_back(std::move(tool)); }
+  ByteStreams& streams() const { return streams_; }
+  const Listener& listener() const { return listener_; }
+
  private:
   ByteStreams& streams_;
   const Listener listener_;
   std::deque<Resharder> resharders_;
   std::deque<OperatorClient> clients_;
   std::list<RespClient> monitors_;
+  std::vector<std::shared_ptr<void>> tools_;
 };
 
 }  // namespace gossamer::sim

@@ -38,7 +38,7 @@ ClassSet DrawClasses(uint64_t seed, const FuzzWishes& wishes) {
   ClassSet on;
   for (size_t i = 0; i < kClasses; ++i) {
     // Procedures and errors are not in the table of operations.
-    const bool is_step = i >= ClassOf(ActionKind::kWait) && i <= ClassOf(ActionKind::kCopyDisk);
+    const bool is_step = i >= ClassOf(ActionKind::kWait) && i <= ClassOf(ActionKind::kReconcile);
     const bool is_error =
         i == ClassOf(FaultKind::kDiskError) || i == ClassOf(FaultKind::kSyscallError);
     if (is_step || is_error || i == ClassOf(Feature::kProcedures)) continue;

@@ -312,6 +312,60 @@ void CloneDisk(Runbook* r) {
   if (Chance(r, 1, 2)) Promote(r, &shard, clone);
 }
 
+// ---- kubernetes.md ----
+
+void Reconcile(Runbook* r, const char* mode, const Runbook::Nodes& nodes) {
+  TimelineBuilder& b = r->builder();
+  b.scenario().config["cluster-allow-replica-migration"] = "no";
+  // The pod of an agent or a job can end at any point, and the next one knows nothing.
+  const bool interrupted = b.Chance(1, 3);
+  const Duration first = Millis(b.rng().Between(1, 3000));
+  if (interrupted) {
+    TimelineItem& item = r->Act(kReconcile, NodeList(nodes));
+    item.mode = mode;
+    item.concurrent = true;
+    item.timeout = first;
+  }
+  TimelineItem& item = r->Act(kReconcile, NodeList(nodes));
+  item.mode = mode;
+  if (interrupted) item.delay = first;
+  r->cluster().is_final = true;
+}
+
+void ReplaceVolumes(Runbook* r, const Runbook::Nodes& nodes) {
+  for (const Shard& shard : r->cluster().shards) r->AwaitReplicas(shard);
+  r->Stop(FaultKind::kHostLoss, nodes);
+  r->Wait(nodes, kStopped).delay = r->builder().Length();
+  TimelineItem& item = r->Act(kRestart, NodeList(nodes));
+  item.with_disk = false;
+  if (Chance(r, 3, 4)) item.pod.address = PodSpec::Address::kNew;
+}
+
+void LoseVolumes(Runbook* r) {
+  std::vector<Shard>& shards = r->cluster().shards;
+  r->builder().rng().Shuffle(&shards);
+  Runbook::Nodes lost = {r->builder().Pick(shards[0].members)};
+  if (Chance(r, 1, 3)) lost.push_back(r->builder().Pick(shards[1].members));
+  ReplaceVolumes(r, lost);
+  Reconcile(r, r->builder().Pick<const char*>({"heal", "recreate", "apply"}), r->AllNodes());
+}
+
+void LoseShardOfCache(Runbook* r) {
+  ReplaceVolumes(r, r->AnyShard().members);
+  Reconcile(r, "recreate", r->AllNodes());
+}
+
+void ScaleOutByChart(Runbook* r) {
+  r->AddShard(1);
+  Reconcile(r, "apply", r->AllNodes());
+}
+
+void ScaleInByChart(Runbook* r) {
+  const Runbook::Nodes members = r->AnyShard().members;
+  const bool whole = members.size() < 3 || Chance(r, 1, 2);
+  Reconcile(r, "retire", whole ? members : Runbook::Nodes{r->builder().Pick(members)});
+}
+
 struct Procedure {
   // In a cluster with Valkey nodes, in an asynchronous and in a synchronous one.
   std::array<uint32_t, 3> weights;
@@ -340,6 +394,10 @@ constexpr Procedure kProcedures[] = {
     {{0, 2, 0}, FixOpenSlot, 2},
     {{0, 4, 3}, RestoreDisk, 1, 2},
     {{0, 1, 2}, CloneDisk},
+    {{1, 6, 6}, LoseVolumes, 3, 2},
+    {{0, 2, 2}, LoseShardOfCache, 3},
+    {{0, 2, 2}, ScaleOutByChart},
+    {{0, 3, 3}, ScaleInByChart, 3, 2},
 };
 
 void AddProcedure(Runbook* r) {

@@ -106,9 +106,9 @@ bool HoldsAtAnySize(const Scenario& s) {
 bool NeedsWorkload(const TimelineItem& item) {
   const ActivityInfo* const activity = FindActivity(item.when);
   if (item.is_step() || (activity != nullptr && activity->event)) return true;
-  return item.is_fault
-             ? item.fault == FaultKind::kStall || item.mode == "monotonic"
-             : item.Is(ActionKind::kCommand) || (item.mode == "atomic" && !IsScaling(item));
+  return item.is_fault ? item.fault == FaultKind::kStall || item.mode == "monotonic"
+                       : item.Is(ActionKind::kCommand) || item.Is(ActionKind::kReconcile) ||
+                             (item.mode == "atomic" && !IsScaling(item));
 }
 
 // Says whether an item names a node or a shard that no item before it adds.

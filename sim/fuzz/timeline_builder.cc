@@ -22,6 +22,7 @@ Duration WholeMillis(Duration time) { return Millis(std::max<int64_t>(time.ms(),
 
 // Returns how long a step takes if nothing disturbs it.
 Duration UsualTime(const TimelineItem& step) {
+  if (step.Is(ActionKind::kReconcile)) return step.delay + Seconds(8);
   const bool slow = IsScaling(step) || step.Is(ActionKind::kRollingRestart);
   return step.delay + (slow ? Millis(1500) : Millis(300));
 }

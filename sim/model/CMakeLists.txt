@@ -61,6 +61,7 @@ gossamer_layer(sim_model
     timeline/node_actions.cc
     timeline/polling.cc
     timeline/polling.h
+    timeline/reconciliation.cc
     timeline/scaling.cc
     timeline/slot_mover.cc
     timeline/slot_plan.cc
@@ -141,6 +142,7 @@ gossamer_layer(sim_model
     timeline/joining.h
     timeline/moments.h
     timeline/node_actions.h
+    timeline/reconciliation.h
     timeline/scaling.h
     timeline/slot_mover.h
     timeline/slot_plan.h
@@ -161,6 +163,6 @@ list(FILTER per_event EXCLUDE REGEX "real_data|data_nodes")
 list(REMOVE_ITEM rest ${per_event})
 set_source_files_properties(${per_event} PROPERTIES UNITY_GROUP per_event)
 set_source_files_properties(${rest} PROPERTIES UNITY_GROUP rest)
-list(FILTER rest INCLUDE REGEX "^outside/")
+list(FILTER rest INCLUDE REGEX "^outside/|reconciliation")
 set_source_files_properties(${rest} PROPERTIES UNITY_GROUP outside)
 set_target_properties(gossamer_sim_model PROPERTIES UNITY_BUILD_MODE GROUP)

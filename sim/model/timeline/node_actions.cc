@@ -157,7 +157,8 @@ ActionPlan PlanAction(const TimelineItem& item, ClusterAccess* cluster, Rng* rng
   const bool down_too =
       item.action == ActionKind::kRestart || item.action == ActionKind::kConfigSet ||
       item.action == ActionKind::kRemoveNode || item.action == ActionKind::kEditConfig ||
-      item.action == ActionKind::kCopyDisk || item.until.has_value();
+      item.action == ActionKind::kCopyDisk || item.action == ActionKind::kReconcile ||
+      item.until.has_value();
   const SelectView& view = cluster->view();
   ActionPlan plan;
   plan.nodes = Select(item.target, view, down_too ? Selectable::kAny : Selectable::kUp, rng);

@@ -7,10 +7,12 @@
 #include <utility>
 
 #include "core/base/hash.h"
+#include "sim/clients/operators.h"
 #include "sim/model/common/kinds.h"
 #include "sim/model/host/guests.h"
 #include "sim/model/timeline/moments.h"
 #include "sim/model/timeline/polling.h"
+#include "sim/model/timeline/reconciliation.h"
 #include "sim/model/timeline/trigger_watch.h"
 #include "sim/scenario/types/added_nodes.h"
 
@@ -105,6 +107,7 @@ void Timeline::Schedule() {
       trigger_watch_ = std::make_shared<TriggerWatch>(scenario_.timeline,
                                                       std::bind_front(&Timeline::Trigger, this));
     }
+    if (item.Is(ActionKind::kReconcile)) Reconciliation::NameNodes(&access_);
     entries_[i].moment = item.when.empty() ? moments[i] : Instant{} + item.at;
     if (!begun.contains(item.procedure)) Enqueue(i);
     if (item.is_step()) begun.insert(item.procedure);
@@ -244,6 +247,10 @@ void Timeline::ApplyAction(const TimelineItem& item, Rng* rng, Incident* inciden
   if (item.action == ActionKind::kRollingRestart) {
     rolling_.emplace_back(incident->number, RestartSequence(item, std::move(plan.nodes), access_));
     Roll(static_cast<uint32_t>(rolling_.size() - 1));
+  } else if (item.Is(ActionKind::kReconcile)) {
+    auto tool = std::make_shared<Reconciliation>(run_, &access_, incident);
+    advance = std::bind_front(&Reconciliation::Continue, tool.get());
+    access_.operators()->Own(std::move(tool));
   } else if (item.until) {
     advance = std::bind_front(&Polling::Continue,
                               std::make_shared<Polling>(plan.others, &access_, incident));

@@ -66,8 +66,9 @@ constexpr StepWords kActionWords[] = {
     {"waiting for @", "wait for @"},
     {"a configuration change", "configuration file of @ edited"},
     {"copying a disk", "disk of @ copied"},
+    {"reconciling the cluster", "reconciliation of @"},
 };
-static_assert(std::size(kActionWords) == static_cast<size_t>(ActionKind::kCopyDisk) + 1);
+static_assert(std::size(kActionWords) == static_cast<size_t>(ActionKind::kReconcile) + 1);
 
 StepWords StepWordsOf(const TimelineItem& item) {
   if (!item.is_fault) return kActionWords[static_cast<size_t>(item.action)];

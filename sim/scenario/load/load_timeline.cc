@@ -232,7 +232,8 @@ void CheckDataNodes(const MapReader& reader, const LoadContext& context, const T
   const bool needed = item.is_fault
                           ? item.fault == FaultKind::kStall
                           : item.Is(ActionKind::kCommand) || item.Is(ActionKind::kEditConfig) ||
-                                item.Is(ActionKind::kCopyDisk) || atomic;
+                                item.Is(ActionKind::kCopyDisk) || item.Is(ActionKind::kReconcile) ||
+                                atomic;
   if (!needed || context.scenario->workload) return;
   ErrorAt(reader.sink(),
           *reader.Value(atomic          ? "mode"
@@ -354,7 +355,8 @@ void ReadProcedure(const MapReader& reader, TimelineItem* item) {
 }
 
 void ReadUntil(const MapReader& reader, const LoadContext& context, TimelineItem* item) {
-  if (reader.Read("timeout", &item->timeout) && !reader.Has("until")) {
+  if (reader.Read("timeout", &item->timeout) && !reader.Has("until") &&
+      !item->Is(ActionKind::kReconcile)) {
     ErrorAt(reader.sink(), reader.KeyNode("timeout"), "'timeout' needs 'until'", "until: accepted");
   }
   if (!reader.Has("until")) return;

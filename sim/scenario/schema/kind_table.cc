@@ -183,8 +183,13 @@ constexpr KindInfo kActions[] = {
     {.word = "copy-disk",
      .about = "a snapshot of the node's disk is taken, for a later `restore`; needs a workload",
      .required = "target"},
+    {.word = "reconcile",
+     .about = "the Helm chart's logic runs until it has nothing left to do; needs a workload",
+     .required = "target",
+     .optional = "mode timeout",
+     .modes = "heal recreate apply retire"},
 };
-static_assert(std::size(kActions) == static_cast<size_t>(ActionKind::kCopyDisk) + 1);
+static_assert(std::size(kActions) == static_cast<size_t>(ActionKind::kReconcile) + 1);
 
 constexpr KindInfo kExpects[] = {
     {.word = "state",

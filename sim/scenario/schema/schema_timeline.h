@@ -39,8 +39,8 @@ inline Words ConditionWords() {
           "link-up",  "sync-ready", "sync-off", "seats-moved"};
 }
 inline Words ModeWords() {
-  return {"default", "force", "takeover",  "soft", "hard",  "atomic", "data",
-          "bus",     "reply", "monotonic", "read", "write", "fsync"};
+  return {"default",   "force", "takeover", "soft",  "hard", "atomic",   "data",  "bus",   "reply",
+          "monotonic", "read",  "write",    "fsync", "heal", "recreate", "apply", "retire"};
 }
 inline Words EventWords() {
   Words words;
@@ -219,7 +219,7 @@ inline constexpr KeyInfo kKeys[] = {
      .words = ConditionWords},
     {.key = "timeout",
      .type = kDuration,
-     .about = "how long the operator waits for `until` before giving up",
+     .about = "how long the operator waits for `until` or `reconcile` before giving up",
      .default_text = "60s",
      .min = 1000,
      .max = kDay},

@@ -20,7 +20,7 @@ std::vector<AddedNode> AddedNodes(const Scenario& scenario) {
 }
 
 bool IsScaling(const TimelineItem& item) {
-  return item.Is(ActionKind::kRemoveNode) || !HasTarget(item);
+  return item.Is(ActionKind::kRemoveNode) || item.Is(ActionKind::kReconcile) || !HasTarget(item);
 }
 
 bool HasTarget(const TimelineItem& item) {

@@ -22,7 +22,7 @@ struct AddedNode {
 
 std::vector<AddedNode> AddedNodes(const Scenario& scenario);
 
-// Says whether the item is add-node, remove-node or rebalance.
+// Says whether the item is add-node, remove-node, rebalance or reconcile.
 bool IsScaling(const TimelineItem& item);
 // Says whether the item's kind names its nodes with a target or with sides.
 bool HasTarget(const TimelineItem& item);

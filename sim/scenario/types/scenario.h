@@ -112,6 +112,7 @@ enum class ActionKind : uint8_t {
   kWait,
   kEditConfig,
   kCopyDisk,
+  kReconcile,
 };
 // What an operator waits for. sim/scenario/schema/words.cc describes each.
 enum class Condition : uint8_t {

@@ -141,8 +141,9 @@ TEST(DrawScenarioTest, DrawsEveryClassOften) {
       const bool procedures = classes.test(ClassOf(Feature::kProcedures));
       for (const size_t i : only_beyond) classes[i] = classes[i] && !procedures;
       for (size_t i = 0; i < kClasses; ++i) {
-        const bool rare =
-            i == ClassOf(ActionKind::kEditConfig) || i == ClassOf(ActionKind::kCopyDisk);
+        const bool rare = i == ClassOf(ActionKind::kEditConfig) ||
+                          i == ClassOf(ActionKind::kCopyDisk) ||
+                          i == ClassOf(ActionKind::kReconcile);
         if (classes.test(i)) seen[i] += rare ? 5 : 1;
       }
     }

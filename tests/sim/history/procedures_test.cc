@@ -64,6 +64,16 @@ TEST(ProcedureTest, StepsWaitForEachOtherButNotForConcurrentItems) {
   EXPECT_LT(run.began_ms[3], 3700);
 }
 
+TEST(ProcedureTest, AgentsDoNotRecreateAShardWhoseCopyIsAway) {
+  const std::string reconcile = "action: reconcile, target: {all: true}, mode: recreate";
+  // The last item still has open connections when the run ends.
+  const ProcedureRun run(
+      {"fault: pause, target: {node: 3}", "action: restart, target: {node: 0}, with_disk: false",
+       reconcile + ", timeout: 12s", "at: 14500ms, " + reconcile},
+      15);
+  EXPECT_THAT(run.failures, ::testing::Contains(HasSubstr("no primary answers"))) << run.errors;
+}
+
 TEST(ProcedureTest, AStepThatTimesOutEndsTheProcedureAndIsAViolation) {
   const ProcedureRun run({"action: wait, target: {node: 0}, until: sync-ready, timeout: 14s",
                           "fault: kill, target: {node: 0}"},

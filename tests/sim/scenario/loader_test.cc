@@ -278,8 +278,7 @@ TEST(LoaderTest, EveryFaultAndActionInWords) {
     const std::string_view word = item.is_fault ? FaultName(item.fault) : ActionName(item.action);
     if (std::find(seen.begin(), seen.end(), word) == seen.end()) seen.push_back(word);
   }
-  EXPECT_EQ(seen.size(), FaultKinds().size() + ActionKinds().size() - 5)
-      << "the next test has five";
+  EXPECT_EQ(seen.size(), FaultKinds().size() + ActionKinds().size() - 6) << "the next test has six";
 }
 
 TEST(LoaderTest, ItemsThatNeedAWorkloadInWords) {
@@ -289,13 +288,15 @@ TEST(LoaderTest, ItemsThatNeedAWorkloadInWords) {
       "  - {at: 41s, action: command, target: {node: 1}, command: SAVE}\n"
       "  - {at: 42s, action: wait, target: {node: 1}, until: sync-off}\n"
       "  - {at: 43s, action: edit-config, target: {node: 1}, server: {appendonly: yes}}\n"
-      "  - {at: 44s, action: copy-disk, target: {node: 1}}\n");
-  ASSERT_EQ(scenario.timeline.size(), 5U);
+      "  - {at: 44s, action: copy-disk, target: {node: 1}}\n"
+      "  - {at: 45s, action: reconcile, target: {node: 1}, mode: retire}\n");
+  ASSERT_EQ(scenario.timeline.size(), 6U);
   EXPECT_EQ(scenario.timeline[0].text, "stall node 1 (bus) for 1s");
   EXPECT_EQ(scenario.timeline[1].text, "command node 1 (SAVE)");
   EXPECT_EQ(scenario.timeline[2].text, "wait node 1 until sync-off");
   EXPECT_EQ(scenario.timeline[3].text, "edit-config node 1 (appendonly yes)");
   EXPECT_EQ(scenario.timeline[4].text, "copy-disk node 1");
+  EXPECT_EQ(scenario.timeline[5].text, "reconcile node 1 (retire)");
 }
 
 TEST(LoaderTest, FieldsOfItemsReachTheModel) {
