@@ -43,7 +43,7 @@ set(GOSSAMER_SUITE_long
   digests_storms_shadow
   digests_storms_typed
   digests_storms_wire
-  kubernetes_helm
+  kubernetes_kubelet
   package_bare_debian
   package_fetch_content
   package_git_clone)

@@ -7,19 +7,24 @@ gossamer_add_ctest(kubernetes_chart
   COMMAND "${Python3_EXECUTABLE}" "${CMAKE_CURRENT_SOURCE_DIR}/chart_test.py"
   DIRECTORY "${PROJECT_SOURCE_DIR}" LABELS tools)
 
-# The shell scripts of the chart with real servers.
-set(scripts "${Python3_EXECUTABLE}" "${CMAKE_CURRENT_SOURCE_DIR}/scripts_test.py" $<TARGET_FILE:gossamer-server>)
+# The chart's scripts, agents and jobs with real servers.
+set(programs $<TARGET_FILE:gossamer-server> $<TARGET_FILE:gossamer-reconcile>)
+set(scripts "${Python3_EXECUTABLE}" "${CMAKE_CURRENT_SOURCE_DIR}/scripts_test.py" ${programs})
 gossamer_add_ctest(kubernetes_scripts COMMAND ${scripts} Scripts DIRECTORY "${PROJECT_SOURCE_DIR}" LABELS interop TIMEOUT 1200)
 gossamer_add_ctest(kubernetes_restarts COMMAND ${scripts} Restarts Spread Zones DIRECTORY "${PROJECT_SOURCE_DIR}"
   LABELS interop TIMEOUT 1200)
 set_tests_properties(kubernetes_scripts kubernetes_restarts PROPERTIES COST 58)
 gossamer_add_ctest(kubernetes_moves COMMAND ${scripts} Moves DIRECTORY "${PROJECT_SOURCE_DIR}" LABELS interop slow TIMEOUT 1200)
 gossamer_add_ctest(kubernetes_sync COMMAND ${scripts} Sync DIRECTORY "${PROJECT_SOURCE_DIR}" LABELS interop slow TIMEOUT 1200)
+set(healing "${Python3_EXECUTABLE}" "${CMAKE_CURRENT_SOURCE_DIR}/healing_test.py" ${programs})
+gossamer_add_ctest(kubernetes_healing COMMAND ${healing} Healing DIRECTORY "${PROJECT_SOURCE_DIR}" LABELS interop TIMEOUT 1200)
+gossamer_add_ctest(kubernetes_losses COMMAND ${healing} Losses SyncLosses DIRECTORY "${PROJECT_SOURCE_DIR}"
+  LABELS interop slow TIMEOUT 1800)
 
-# The whole chart and the image with Kubernetes' own programs, fetched where the machine can; skipped where it cannot.
-gossamer_add_ctest(kubernetes_helm
-  COMMAND "${Python3_EXECUTABLE}" "${CMAKE_CURRENT_SOURCE_DIR}/helm_test.py" "${PROJECT_BINARY_DIR}"
-  DIRECTORY "${PROJECT_SOURCE_DIR}" LABELS tools slow TIMEOUT 3600)
+# The whole chart and the image on a real kubelet. Its programs are fetched where the machine can; skipped where it cannot.
+gossamer_add_ctest(kubernetes_kubelet
+  COMMAND "${Python3_EXECUTABLE}" "${CMAKE_CURRENT_SOURCE_DIR}/kubelet_test.py" "${PROJECT_BINARY_DIR}"
+  DIRECTORY "${PROJECT_SOURCE_DIR}" LABELS tools slow TIMEOUT 7200)
 
 # Upgrades, rollbacks and policies with the same programs, but without servers.
 gossamer_add_ctest(kubernetes_releases
@@ -30,8 +35,8 @@ gossamer_add_ctest(kubernetes_releases
 gossamer_add_ctest(kubernetes_alerts
   COMMAND "${Python3_EXECUTABLE}" "${CMAKE_CURRENT_SOURCE_DIR}/alerts_test.py" "${PROJECT_BINARY_DIR}"
   DIRECTORY "${PROJECT_SOURCE_DIR}" LABELS tools slow)
-# All three fetch the programs into one directory.
-set_tests_properties(kubernetes_helm kubernetes_releases kubernetes_alerts PROPERTIES RESOURCE_LOCK kubernetes_programs)
+# Both fetch the programs into one directory.
+set_tests_properties(kubernetes_releases kubernetes_alerts PROPERTIES RESOURCE_LOCK kubernetes_programs)
 
 # The image and the simulator for arm64; skipped unless `tools/dev build arm64` has made them.
 gossamer_add_ctest(arm64

@@ -106,6 +106,16 @@ class Alerts(unittest.TestCase):
         self.check(servers() + [series("redis_cluster_slots_ok", "db-0-0", "16384x4 10923x25")],
                    {"4m": [], "6m": [{"alertname": "GossamerSlotsNotServed", **CLUSTER}]})
 
+    def test_a_shard_that_has_lost_every_copy(self):
+        down = [{"alertname": "GossamerSlotsNotServed", **CLUSTER}]
+        lost = [{"alertname": "GossamerShardLost", "namespace": "shop", "shard": "db-1", "severity": "critical"}]
+        first = [series("redis_cluster_slots_ok", "db-0-0", "16384x4 10923x25"), series("redis_cluster_known_nodes", "db-1-0", "6x4 1x25")]
+        for second, alerts in (({"cluster_known_nodes": "6x4 1x25"}, lost), ({"master_link_up": DOWN, "db_keys": "0x30"}, lost),
+                               ({"master_link_up": DOWN, "db_keys": "7x30"}, []), ({}, [])):
+            with self.subTest(second):
+                self.check(servers() + first + [series(f"redis_{name}", "db-1-1", values) for name, values in second.items()],
+                           {"4m": [], "8m": down + alerts})
+
     def test_problems_of_one_server(self):
         for name, severity, metrics in (
                 ("ReplicaBehind", "warning", {"master_link_up": DOWN}),

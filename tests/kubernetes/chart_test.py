@@ -4,8 +4,10 @@
 import glob
 import json
 import os
+import pathlib
 import re
 import subprocess
+import tempfile
 import unittest
 
 import jsonschema
@@ -50,7 +52,7 @@ class Chart(unittest.TestCase):
                        {"placement": {"zones": "Hard"}}, {"join": "10.0.0.7"}, {"rollout": {"order": "any"}},
                        {"networkPolicy": {"enabled": "false"}}, {"ipFamilies": ["IPv6", "IPv6"]}, {"unhealthyPodEvictionPolicy": "Always"},
                        {"auth": {"enabled": False, "usersSecret": "users"}}, {"syncReplication": {"enabled": "yes"}},
-                       {"syncReplication": {"witnesses": 0}}, {"syncReplication": {"reads": "any"}}):
+                       {"syncReplication": {"witnesses": 0}}, {"syncReplication": {"reads": "any"}}, {"userId": 0}, {"cpuLimit": "two"}):
             with self.subTest(change), self.assertRaises(jsonschema.ValidationError):
                 jsonschema.validate(change, self.schema)
 
@@ -72,9 +74,18 @@ class Chart(unittest.TestCase):
 
     def test_scripts_are_shell(self):
         scripts = glob.glob(f"{CHART}/scripts/*.sh")
-        self.assertGreater(len(scripts), 5)
+        self.assertGreater(len(scripts), 3)
         for script in scripts:
             subprocess.run(["sh", "-n", script], check=True)
+
+    def test_the_image_replaces_only_an_image(self):
+        for files in (["notes.txt"], ["index.json"], ["oci-layout", "index.json", "notes.txt"]):
+            with self.subTest(files), tempfile.TemporaryDirectory() as folder:
+                for name in files:
+                    pathlib.Path(folder, name).touch()
+                done = subprocess.run([f"{CHART}/../image", "--out", folder, "server.deb"], capture_output=True, text=True, check=False)
+                self.assertIn(f"{files[-1]}, which is not part of an image", done.stderr)
+                self.assertCountEqual(os.listdir(folder), files)
 
     def test_monitoring_files_can_be_read(self):
         rules = [rule for group in yaml.safe_load(read("monitoring", "alerts.yaml"))["groups"] for rule in group["rules"]]

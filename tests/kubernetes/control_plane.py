@@ -22,17 +22,17 @@ PORT = 443
 ADDRESS = "10.77.0.254"
 
 
-def find_programs(directory):
+def find_programs(directory, programs=PROGRAMS, packages=PACKAGES):
     """Puts the programs on PATH; conda-forge's, kept in `directory`, where the machine has none. Without them: skipped."""
-    if all(map(shutil.which, PROGRAMS)):
+    if all(map(shutil.which, programs)):
         return
     if not os.path.exists(os.path.join(directory, "bin", "helm")):
         if not shutil.which("micromamba"):
-            case.skip(f"needs {', '.join(PROGRAMS)} on PATH, or micromamba to fetch them")
-        made = subprocess.run(["micromamba", "create", "-y", "-q", "-p", directory, "-c", "conda-forge", *PACKAGES], text=True,
+            case.skip(f"needs {', '.join(programs)} on PATH, or micromamba to fetch them")
+        made = subprocess.run(["micromamba", "create", "-y", "-q", "-p", directory, "-c", "conda-forge", *packages], text=True,
                               stdout=subprocess.PIPE, stderr=subprocess.STDOUT, check=False)
         if made.returncode != 0:
-            case.skip(f"micromamba cannot fetch {', '.join(PACKAGES)}: {made.stdout[-500:]}")
+            case.skip(f"micromamba cannot fetch {', '.join(packages)}: {made.stdout[-500:]}")
     os.environ["PATH"] = f"{directory}/bin:{os.environ['PATH']}"
 
 

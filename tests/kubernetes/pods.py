@@ -1,6 +1,9 @@
-"""Pods of a test: processes on this machine that the chart's scripts start and stop as Kubernetes would."""
+"""Pods of a test: processes on this machine with the chart's scripts and agents, which need neither root nor Kubernetes."""
 
+import http.client
 import os
+import pathlib
+import shutil
 import ssl
 import subprocess
 import sys
@@ -36,20 +39,24 @@ def make_certificates(folder):
 
 
 class Pods:
-    """`program` is the server; the names of the pods are looked up among these pods."""
+    """`program` is the server, and `tool` is gossamer-reconcile. The names of the pods are looked up among these pods."""
 
-    def __init__(self, program, directory, **environment):
+    def __init__(self, program, tool, directory, **environment):
         self.directory = directory
         self._hosts = os.path.join(directory, "hosts")
         programs = os.path.join(directory, "programs")
         os.makedirs(programs)
+        os.symlink(tool, os.path.join(programs, "gossamer-reconcile"))
         self.program = program
+        self.cached = {}  # outdated DNS records
+        self.recreates_lost_shards = False
         self._tls = None
         with open(os.path.join(programs, "getent"), "w", encoding="ascii") as script:
             script.write(GETENT)
         os.chmod(os.path.join(programs, "getent"), 0o755)
         self.environment = {**os.environ, "PATH": f"{programs}:{os.environ['PATH']}", "HOSTS": self._hosts, "LINGER_S": "0",
                             "FAILOVER_S": "0", "PATIENCE_S": str(PATIENCE), "REDISCLI_AUTH": 'a "secret" \\ word', **environment}
+        self.environment["MEMBERS"] = os.path.join(directory, "members")
         self.pods = []
 
     def use_tls(self):
@@ -62,8 +69,14 @@ class Pods:
         return self.pods[-1]
 
     def tell_names(self):
-        with open(self._hosts, "w", encoding="ascii") as names:
-            names.writelines(f"{pod.host} {pod.address}\n" for pod in self.pods)
+        shards = {}
+        for pod in self.pods:
+            shards.setdefault(pod.host.split("-")[1], []).append(pod.node)
+        members = [*map(" ".join, shards.values()), "recreate-lost-shards" * self.recreates_lost_shards]
+        names = [f"{pod.host} {self.cached.get(pod, pod.address)}" for pod in self.pods]
+        for path, lines in ((self._hosts, names), (self.environment["MEMBERS"], members)):
+            pathlib.Path(f"{path}.new").write_text("\n".join(lines) + "\n", encoding="ascii")
+            os.replace(f"{path}.new", path)
 
     def entry(self):
         """What a client needs: how to connect to a node, and a first one."""
@@ -75,17 +88,16 @@ class Pods:
         return connect, f"{self.pods[0].address}:{self.pods[0].port}"
 
     def run(self, script, *words, expected=0, **environment):
-        """What a script of the chart prints. Its exit code must be `expected`."""
-        done = subprocess.run([os.path.join(SCRIPTS, script), *words], env={**self.environment, **environment}, text=True,
+        """What a script of the chart or a command of gossamer-reconcile prints. Its exit code must be `expected`."""
+        program = [os.path.join(SCRIPTS, script)] if script.endswith(".sh") else ["gossamer-reconcile", script]
+        done = subprocess.run([*program, *words], env={**self.environment, **environment}, text=True,
                               stdout=subprocess.PIPE, stderr=subprocess.STDOUT, check=False)
         assert done.returncode == expected, f"{script} {words}: {done.returncode}\n{done.stdout}"
         return done.stdout
 
     def close(self):
         for pod in self.pods:
-            if pod.process and pod.process.poll() is None:
-                pod.process.kill()
-                pod.process.wait()
+            pod.kill()
 
     def logs(self):
         return "\n".join(f"==== {pod.node} {pod.address}\n{pod.log()[-4000:]}" for pod in self.pods)
@@ -106,24 +118,28 @@ class Pod:
         # So long that nobody takes a node for dead because the machine is busy.
         self._config = {"cluster-enabled": "yes", "cluster-node-timeout": 15000, "cluster-allow-replica-migration": "no",
                         "repl-diskless-sync-delay": 0, **config}
-        self.process = None
+        self.process = self.agent = None
+        (self._probe_port,) = free_ports(1)
 
     def configure(self, **config):
         """Changes directives for the next start."""
         self._config.update(config)
 
-    def start(self, **environment):
+    def start(self, wrapper=(), **environment):
+        self.kill()
+        shutil.rmtree(os.path.join(self.data, "agent"), ignore_errors=True)
         config = os.path.join(self.data, "chart.conf")
         with open(config, "w", encoding="ascii") as text:
             text.writelines(f"{name} {value}\n" for name, value in {**self._config, "bind": self.address}.items())
         # Stands for the image: start.sh finds the program that the pods have now.
         image = tempfile.mkdtemp(dir=self.data)
         os.symlink(self._pods.program, os.path.join(image, os.path.basename(self._pods.program)))
-        own = {"PATH": f"{image}:{self._pods.environment['PATH']}",
+        own = {"PATH": f"{image}:{self._pods.environment['PATH']}", "SERVER_IP": self.address, "PROBE_PORT": str(self._probe_port),
                "CONFIG": config, "DATA": self.data, "RUN": self.data, "NODE": self.node, "ANNOUNCE": self.address, **environment}
         with open(os.path.join(self.data, "output"), "ab") as output:
-            self.process = subprocess.Popen([os.path.join(SCRIPTS, "start.sh")], env={**self._pods.environment, **own},
-                                            stdin=subprocess.DEVNULL, stdout=output, stderr=output)
+            self.agent, self.process = (
+                subprocess.Popen(command, env={**self._pods.environment, **own}, stdin=subprocess.DEVNULL, stdout=output, stderr=output)
+                for command in (["gossamer-reconcile", "agent"], [*wrapper, os.path.join(SCRIPTS, "start.sh")]))
 
     def __call__(self, *words):
         client = self._pods.entry()[0](f"{self.address}:{self.port}")
@@ -136,23 +152,46 @@ class Pod:
         with open(os.path.join(self.data, "output"), encoding="utf-8", errors="replace") as log:
             return log.read()
 
-    def probe(self, script):
-        """Whether a probe of the kubelet succeeds."""
-        place = f"{self.address}:{self.port}"
-        return subprocess.run([os.path.join(SCRIPTS, script), place], env=self._pods.environment, capture_output=True,
-                              check=False).returncode == 0
+    def answers(self):
+        try:
+            self("PING")
+        except OSError:
+            return False
+        except Reply:
+            pass
+        return True
+
+    def is_ready(self):
+        probe = http.client.HTTPConnection("127.0.0.1", self._probe_port, timeout=PATIENCE)
+        try:
+            probe.request("GET", "/")
+            return probe.getresponse().status == 200
+        except OSError:
+            return False
+        finally:
+            probe.close()
+
+    def until_logged(self, text):
+        until(lambda: text in self.log(), f"{self.node} to log {text!r}")
 
     def stop(self, linger=lambda: None):
         """As Kubernetes ends a pod: the hook, then the signal. `linger` takes the place of a time that passes between them."""
-        said = self._pods.run("stop.sh", f"{self.address}:{self.port}", DATA=self.data)
+        said = self._pods.run("ask.sh", "stopping", str(PATIENCE), RUN=self.data)
         linger()
         self.process.terminate()
         self.process.wait(timeout=PATIENCE)
-        return said
+        self.kill()
+        assert not said, said
 
     def kill(self):
-        self.process.kill()
-        self.process.wait()
+        for process in filter(None, (self.process, self.agent)):
+            process.kill()
+            process.wait()
+
+    def lose_volume(self):
+        self.kill()
+        shutil.rmtree(self.data)
+        os.makedirs(self.data)
 
     def until_ready(self):
-        until(lambda: self.probe("ready.sh"), f"{self.node} to be ready")
+        until(self.is_ready, f"{self.node} to be ready")

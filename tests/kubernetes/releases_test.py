@@ -3,7 +3,7 @@
 
     releases_test.py <build directory> [unittest arguments]
 
-No pod runs: the test decides how a job ends. helm_test.py has the servers.
+No pod runs: the test decides how a job ends. kubelet_test.py has the servers.
 """
 
 import contextlib
@@ -107,6 +107,37 @@ class Rendered(unittest.TestCase):
                                ("join=old:6379", "while join is set"), ("config.min-sync-replicas=1", "under syncReplication")):
             self.assertRaisesRegex(AssertionError, reason, render, "Job", "--set", f"syncReplication.enabled=true,{values}")
 
+    def test_a_changed_job_has_another_name(self):
+        changes = ("shards=3", "shards=4", "config.maxclients=7", "image.tag=other")
+        first, second = ([render("Job", "--set", values)[0]["metadata"]["name"] for values in changes] for _ in range(2))
+        self.assertEqual((len(set(first)), first), (len(changes), second))
+
+    def test_jobs_and_servers_follow_the_pod_values(self):
+        values = ("placement.tolerations[0].operator=Exists,placement.nodeSelector.disk=fast,placement.priorityClassName=high,"
+                  r"podLabels.team=shop,podLabels.app\.kubernetes\.io/name=other,podAnnotations.mesh=off,rollout.podAnnotations.mesh=off,"
+                  "userId=assigned,metrics.enabled=true,"
+                  "cpuLimit=2,agentResources.limits.cpu=2,rollout.resources.limits.cpu=2,metrics.resources.limits.cpu=2")
+        for kind in ("Job", "StatefulSet"):
+            pod = render(kind, "--set", values)[0]["spec"]["template"]
+            spec, labels = pod["spec"], pod["metadata"]["labels"]
+            self.assertEqual([spec["tolerations"], spec["nodeSelector"], spec["priorityClassName"]],
+                             [[{"operator": "Exists"}], {"disk": "fast"}, "high"])
+            self.assertEqual((labels["team"], labels["app.kubernetes.io/name"]), ("shop", "gossamer"))
+            self.assertEqual(pod["metadata"]["annotations"]["mesh"], "off")
+            self.assertNotRegex(str(spec), "'(runAsUser|runAsGroup|fsGroup)'")
+            for container in spec["containers"] + spec.get("initContainers", []):
+                self.assertEqual(set(container["resources"]["limits"]), {"cpu", "memory"})
+        self.assertIn("/dev/shm", [mount["mountPath"] for mount in spec["containers"][1]["volumeMounts"]])
+
+    def test_agents_get_an_image_with_their_program(self):
+        def images(values):
+            spec = render("StatefulSet", "--set-string", values)[0]["spec"]["template"]["spec"]
+            return spec["containers"][0]["image"], spec["initContainers"][0]["image"]
+        current = images("image.repository=ours")[0]
+        self.assertEqual(images("image.repository=ours,image.tag=0.3.0"), ("ours:0.3.0", current))
+        self.assertEqual(images("image.repository=valkey/valkey,image.tag=9.1,rollout.image=ours:0.2.0"), ("valkey/valkey:9.1", current))
+        self.assertRaisesRegex(AssertionError, "set rollout.image", images, "image.repository=valkey/valkey")
+
     def test_no_hook_takes_the_place_of_a_shard(self):
         self.assertEqual([one["spec"]["replicas"] for one in render("StatefulSet", "--set", "shards=4")], [2] * 4)
 
@@ -148,7 +179,7 @@ class Releases(unittest.TestCase):
     def let_retire_succeed(self):
         for name, pod in self.objects("pods").items():
             if name.startswith("db-retire-") and pod["status"]["phase"] == "Pending" and "deletionTimestamp" not in pod["metadata"]:
-                self.retired.append(([node.split(".")[0] for node in pod["spec"]["containers"][0]["command"][2:]], self.shards()))
+                self.retired.append(([node.split(".")[0] for node in pod["spec"]["containers"][0]["command"][3:]], self.shards()))
                 with contextlib.suppress(urllib.error.HTTPError):
                     self.plane.call("PATCH", f"/api/v1/namespaces/{self.space}/pods/{name}/status", {"status": {"phase": "Succeeded"}})
 
@@ -167,6 +198,53 @@ class Releases(unittest.TestCase):
 
     def upgrade(self, values, *options, fails=False):
         return self.helm("upgrade", "db", CHART, "--reuse-values", "--set", values, *options, fails=fails)
+
+    def test_values(self):
+        """What any set of values renders is accepted to the last field."""
+        for values in ("shards=3", "placement.zones=hard,placement.hosts=hard", "placement.zones=any,placement.hosts=any",
+                       "endpoint=ip,replicas=2,persistence.mode=aof,persistence.keep=false,persistence.storageClass=fast",
+                       "auth.enabled=false,persistence.mode=none,serviceAccount.name=other,join=old.example.com:6379",
+                       "auth.existingSecret=mine,networkPolicy.enabled=true,metrics.enabled=true,metrics.dashboard=true",
+                       "networkPolicy.enabled=true,networkPolicy.clients[0].podSelector.matchLabels.app=shop,config.maxclients=500",
+                       "image.pullSecrets[0].name=key,podAnnotations.note=yes,sysctls.net\\.core\\.somaxconn=1024",
+                       "placement.tolerations[0].operator=Exists,placement.priorityClassName=system-cluster-critical",
+                       "tls.secret=tls,tls.clientCertificates=false,auth.usersSecret=users,metrics.enabled=true",
+                       "ipFamilies={IPv6,IPv4},endpoint=ip,unhealthyPodEvictionPolicy=AlwaysAllow",
+                       "syncReplication.enabled=true,syncReplication.minReplicas=1,replicas=2,atomicMigration=true",
+                       "userId=assigned,metrics.enabled=true,cpuLimit=2,agentResources.limits.cpu=1,podLabels.team=shop",
+                       "userId=1000660000,recreateLostShards=true,dnsCacheSeconds=0,rollout.podAnnotations.mesh=off",
+                       "rollout.order=ordinal,rollout.image=other:1", "placement.nodeSelector.disk=fast,placement.hosts=any"):
+            with self.subTest(values):
+                text = run("helm", "template", "trial", CHART, "--set", values)
+                run("kubectl", "create", "--dry-run=server", "--validate=strict", "-f", "-", given=text)
+
+    def test_old_pods_keep_their_scripts(self):
+        self.helm("install", "db", self.released_chart())
+        until(lambda: len(self.servers()) == 6, "the pods")
+        scripts = self.objects("configmaps")["db-scripts"]["data"]
+        self.upgrade("shards=3")
+        self.assertEqual(self.objects("configmaps")["db-scripts"]["data"], scripts)
+        self.assertIn("db-form-2", self.objects("jobs", "apis/batch/v1"))
+        run("kubectl", "--namespace", self.space, "delete", "pods", "--all")
+        self.upgrade("shards=3")
+        self.assertNotIn("db-scripts", self.objects("configmaps"))
+
+    def test_pods_are_spread_over_zones(self):
+        for i, zone in enumerate("aabbcc"):
+            labels = {"kubernetes.io/hostname": f"{zone}{i}", "topology.kubernetes.io/zone": zone}
+            # The taint keeps the pods of other tests away.
+            self.plane.call("POST", "/api/v1/nodes", {"metadata": {"name": f"{zone}{i}", "labels": labels},
+                                                      "spec": {"taints": [{"key": "zones", "effect": "NoSchedule"}]}})
+            self.plane.call("PATCH", f"/api/v1/nodes/{zone}{i}/status", {"status": {
+                "capacity": {"cpu": "8", "memory": "32Gi", "pods": "50"}, "conditions": [{"type": "Ready", "status": "True"}]}})
+        self.plane.call("POST", "/apis/storage.k8s.io/v1/storageclasses", {
+            "metadata": {"name": "disks"}, "provisioner": "kubernetes.io/host-path"})
+        self.helm("install", "db", CHART, "--set", "persistence.storageClass=disks,placement.tolerations[0].key=zones")
+        until(lambda: sum("nodeName" in pod["spec"] for pod in self.objects("pods").values()) == 7, "machines for the servers and the job")
+        first, second = ([self.servers()[f"db-{shard}-{ordinal}"]["spec"]["nodeName"][0] for shard in range(3)] for ordinal in range(2))
+        # A replica that is scheduled before its primary can take the zone that was left for that one.
+        self.assertEqual({*first, *(other for zone, other in zip(first, second) if first.count(zone) > 1)}, set("abc"), (first, second))
+        self.assertTrue(all(zone != other for zone, other in zip(first, second)), (first, second))
 
     def test_sync_replication_with_the_values_of_an_earlier_chart(self):
         self.helm("install", "db", self.released_chart())
@@ -283,7 +361,7 @@ class Releases(unittest.TestCase):
         until(all_are_owned, "the new StatefulSets to adopt the pods and the claims")
         self.assertEqual(identities(), before)
         self.assertEqual({claim["spec"]["resources"]["requests"]["storage"] for claim in claims().values()}, {"16Gi"})
-        # roll.sh restarts a pod only if its revision is another one.
+        # The job restarts a pod only if its revision is another one.
         until(lambda: [one["status"].get("updatedReplicas") for one in self.objects("statefulsets", "apis/apps/v1").values()] == [2] * 4,
               "the pods to count as up to date")
 

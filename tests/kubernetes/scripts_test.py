@@ -1,10 +1,14 @@
 #!/usr/bin/env python3
-"""The scripts of the Helm chart with real servers on this machine: `scripts_test.py <gossamer-server> [unittest arguments]`."""
+"""The chart's scripts, agents and jobs with real servers on this machine.
+
+    scripts_test.py <gossamer-server> <gossamer-reconcile> [unittest arguments]
+"""
 
 import collections
 import functools
 import os
 import pathlib
+import re
 import socket
 import sys
 import tempfile
@@ -15,7 +19,7 @@ from pods import PATIENCE, Client, Pods, Reply, free_ports, until
 from servers import detecting, find_valkey, is_loading  # pods.py has put its directory on the path
 from stateful_sets import StatefulSets
 
-SERVER = ""
+SERVER = TOOL = ""
 # Another server of this protocol: VALKEY=/usr/bin/valkey-server takes Valkey's.
 PEER = os.environ.get("VALKEY", "/usr/bin/redis-server")
 # Every slot that moves is written down by every node, which takes minutes on a disk.
@@ -30,7 +34,7 @@ class Case(unittest.TestCase):
 
     def make_pods(self, program):
         """A place for the nodes of one release."""
-        pods = Pods(program, tempfile.mkdtemp(dir=self._directory.name))
+        pods = Pods(program, TOOL, tempfile.mkdtemp(dir=self._directory.name))
         self.addCleanup(pods.close)
         return pods
 
@@ -48,11 +52,11 @@ class Case(unittest.TestCase):
             for ordinal in range(replicas + 1):
                 (pods or self.pods).add(shard, ordinal, **config).start()
 
-    def form(self, shards, pods=None, script="form.sh", **environment):
+    def form(self, shards, pods=None, **environment):
         """As the chart's job calls it."""
         pods = pods or self.pods
         words = [" ".join(pod.node for pod in pods.pods if pod.host.startswith(f"db-{shard}-")) for shard in range(shards)]
-        return pods.run(script, *words, **environment)
+        return pods.run("apply", *words, **environment)
 
     def start_under_load(self):
         """Three shards, a client of theirs, and what stands for Kubernetes."""
@@ -67,9 +71,9 @@ class Case(unittest.TestCase):
         return load, sets
 
     def form_pair(self):
-        """A cluster of two primaries, faster than with form.sh. The second has only slot 0."""
+        """A cluster of two primaries, formed by hand. The second has only slot 0."""
         pods = first, second = self.pods.pods
-        until(lambda: all(pod.probe("alive.sh") and not is_loading(pod) for pod in pods), "the servers")
+        until(lambda: all(pod.answers() and not is_loading(pod) for pod in pods), "the servers")
         first("CLUSTER", "ADDSLOTSRANGE", 1, 16383)
         second("CLUSTER", "ADDSLOTS", 0)
         second("CLUSTER", "MEET", first.address, first.port)
@@ -94,14 +98,10 @@ class Case(unittest.TestCase):
         for pod in self.pods.pods:
             pod.start()
         for pod in self.pods.pods:
-            until(lambda: pod.probe("alive.sh") and not is_loading(pod) and "disconnected" not in pod("CLUSTER", "NODES"),
-                  "the server to try all old addresses")
+            until(lambda: pod.answers() and not is_loading(pod), "the server")
 
     def heal(self):
-        """One probe per pod must be enough. Repeated probes could succeed by chance, between two connection attempts."""
         pods = self.pods.pods
-        for pod in pods:
-            pod.probe("ready.sh")
         until(lambda: all(f" {peer.address}:{peer.port}@" in pod("CLUSTER", "NODES") for pod in pods for peer in pods),
               "the pods to find one another")
 
@@ -136,7 +136,7 @@ class Case(unittest.TestCase):
         self.pods.program = program
         sets.revision += 1
         sets.restarted.clear()
-        self.form(3, script="roll.sh", **sets.environment)
+        self.form(3, **sets.environment)
         self.assertEqual(sets.restarted, replicas + primaries)
         self.assertEqual(self.with_role("master"), replicas)
         for pod in self.pods.pods:
@@ -164,16 +164,18 @@ class Scripts(Case):
             pod.start()
         self.form_pair()
         others = self.make_pods(SERVER)
-        strangers = [others.add(shard, 0, pod.address, port) for shard, pod in enumerate(pods)]
+        strangers = [others.add(shard, 1, pod.address, port) for shard, pod in enumerate(pods)]
+        self.pods.cached = {pod: pod.address for pod in pods}
         self.recreate(["127.0.2.1", "127.0.2.2"])
         for pod in strangers + pods:
             pod.start()
-        until(lambda: all(pod.probe("alive.sh") and not is_loading(pod) for pod in strangers + pods), "the servers")
+        until(lambda: all(pod.answers() and not is_loading(pod) for pod in strangers + pods), "the servers")
         until(lambda: all("noaddr" in pod("CLUSTER", "NODES") for pod in pods), "the strangers to answer")
-        # The DNS records are still the old ones.
         for pod, stranger in zip(pods, strangers):
-            self.pods.run("ready.sh", f"{pod.address}:{port}", expected=1, HOSTS=others.environment["HOSTS"])
+            pod.until_logged("not every slot is served")
             self.assertNotIn(f"{stranger.address}:", pod("CLUSTER", "NODES"))
+        self.pods.cached.clear()
+        self.pods.tell_names()
         self.heal()
         # A primary stays marked as failed for two node timeouts.
         with detecting(pods):
@@ -185,16 +187,17 @@ class Scripts(Case):
         (port,) = free_ports(1)
         crashed, successor = self.pods.add(0, 0, "127.0.1.1", port), self.pods.add(0, 1, "127.0.1.2", port)
         successor.start()
-        until(lambda: successor.probe("alive.sh") and not is_loading(successor), "the successor")
+        until(lambda: successor.answers() and not is_loading(successor), "the successor")
+        successor("CLUSTER", "ADDSLOTS", 0)
         pathlib.Path(crashed.data, "running").touch()
         pathlib.Path(crashed.data, "nodes.conf").write_text(
             f"{'a' * 40} {crashed.address}:{port}@{port + 10000},{crashed.host} myself,master - 0 0 1 connected 0-16383\n"
             f"{'b' * 40} :0@0,{successor.host} slave,noaddr {'a' * 40} 0 0 1 disconnected\n"
             "vars currentEpoch 1 lastVoteEpoch 0\n", encoding="ascii")
         crashed.start(FAILOVER_S="3")
-        until(lambda: crashed.probe("alive.sh"), "the server")
+        until(lambda: crashed.answers(), "the server")
         self.assertIn("a replica has 3 s to take over", crashed.log())
-        self.assertNotIn("no replica took over", crashed.log())
+        self.assertIn("a replica has taken over", crashed.log())
 
     def test_retire_over_ipv6(self):
         try:
@@ -207,7 +210,7 @@ class Scripts(Case):
             pod.until_ready()
         # This key is in slot 0.
         leaving("SET", "k596", "moved")
-        self.assertIn("left:", self.pods.run("retire.sh", f"[::1]:{staying.port}", f"[::1]:{leaving.port}"))
+        self.assertIn(" leaves", self.pods.run("retire.sh", f"[::1]:{staying.port}", f"[::1]:{leaving.port}"))
         self.assertRegex(staying("CLUSTER", "NODES"), rf"^\w+ ::1:{staying.port}@\S+ myself,master .* 0-16383\n$")
         self.assertEqual(staying("GET", "k596"), "moved")
 
@@ -234,9 +237,9 @@ class Scripts(Case):
     def test_form_goes_on_where_it_broke_off(self):
         self.start(range(3))
         first, second = self.pods.pods[0], self.pods.pods[2]
-        until(lambda: first.probe("alive.sh") and second.probe("alive.sh"), "two servers")
+        until(lambda: first.answers() and second.answers(), "two servers")
         until(lambda: not is_loading(first) and not is_loading(second), "both to load their data")
-        self.assertFalse(first.probe("ready.sh"))
+        self.assertFalse(first.is_ready())
         # An earlier run ended early: two nodes have met, one has its slots.
         first("CLUSTER", "MEET", second.address, second.port)
         second("CLUSTER", "ADDSLOTSRANGE", 5461, 10921)
@@ -274,7 +277,7 @@ class Scripts(Case):
         users.write_text("user gossamer-metrics on nopass ~* +@all", encoding="ascii")
         pod = self.pods.add(0, 0)
         pod.start(METRICS_PASSWORD=password, USERS=str(users))
-        until(lambda: pod.probe("alive.sh") and not is_loading(pod), "the server")
+        until(lambda: pod.answers() and not is_loading(pod), "the server")
         exporter = Client(pod.port)
         self.addCleanup(exporter.close)
         self.assertRaisesRegex(Reply, "WRONGPASS", exporter, "AUTH", "default", password)
@@ -296,14 +299,14 @@ class Scripts(Case):
         """Helm deletes the leaving pods when it succeeds."""
         seed, leaving = self.pods.add(0, 0), self.pods.add(3, 0)
         leaving.start()
-        until(lambda: leaving.probe("alive.sh") and not is_loading(leaving), "the server")
+        until(lambda: leaving.answers() and not is_loading(leaving), "the server")
         leaving("CLUSTER", "ADDSLOTS", 1)
-        self.assertIn("answers", self.pods.run("retire.sh", seed.node, leaving.node, expected=1, PATIENCE_S="1"))
+        self.assertIn("does not answer", self.pods.run("retire.sh", seed.node, leaving.node, expected=1, PATIENCE_S="1"))
         seed.start()
-        until(lambda: seed.probe("alive.sh") and not is_loading(seed), "the other server")
+        until(lambda: seed.answers() and not is_loading(seed), "the other server")
         self.assertIn("has slots", self.pods.run("retire.sh", seed.node, leaving.node, expected=1))
         leaving("CLUSTER", "DELSLOTS", 1)
-        self.assertIn("is no member", self.pods.run("retire.sh", seed.node, leaving.node))
+        self.assertIn("none of these nodes is a member", self.pods.run("retire.sh", seed.node, leaving.node))
 
 
 class Zones(Case):
@@ -311,7 +314,7 @@ class Zones(Case):
         """The zone of a new pod; None if its server lacks the directive."""
         pod = self.pods.add(len(self.pods.pods), 0, **(config or {}))
         pod.start(**environment)
-        until(lambda: pod.probe("alive.sh"), "the server to answer")
+        until(lambda: pod.answers(), "the server to answer")
         reply = pod("CONFIG", "GET", "availability-zone")
         return reply[1] if reply else None
 
@@ -350,12 +353,12 @@ class Spread(Case):
     def test_no_zone_keeps_half_of_the_primaries(self):
         load, sets = self.start_under_load()
         self.place("ab", "ac", "ba")
-        self.form(3, script="roll.sh", SPREAD="no", **sets.environment)
+        self.form(3, SPREAD="no", **sets.environment)
         self.assertEqual(self.primary_zones(), "aab")
         for shards, expected, failovers in (("ab ac ba", "acb", 1), ("ab ab bc", "bac", 2), ("ab ba ca", "abc", 0)):
             self.place(*shards.split())
             before = self.pods.elections_won()
-            self.assertNotIn("may stop", self.form(3, script="roll.sh", SPREAD="yes", **sets.environment))
+            self.assertNotIn("may stop", self.form(3, SPREAD="yes", **sets.environment))
             self.assertEqual((self.primary_zones(), self.pods.elections_won() - before), (expected, failovers))
         self.assertEqual(load.finish(), [])
 
@@ -364,12 +367,9 @@ class Spread(Case):
         self.form(3)
         for shards, reason in (("ab ab ab", "any choice"), ("ab a- ba", "any choice"), ("ab ac -a", "no zone")):
             self.place(*shards.split())
-            self.assertIn(reason, self.form(3, script="spread.sh"))
+            self.assertIn(reason, self.form(3, SPREAD="yes"))
         self.place("ab", "ac", "ba")
-        replica = self.pods.pods[3]
-        replica("CONFIG", "SET", "masterauth", "wrong")
-        replica("CLIENT", "KILL", "TYPE", "master")
-        self.assertIn("any choice", self.form(3, script="spread.sh"))
+        self.assertIn("any choice", self.form(3, SPREAD="yes", DNS_CACHE_S="86400"))
         self.assertEqual(self.pods.elections_won(), 0)
 
 
@@ -403,7 +403,10 @@ class Moves(Case):
         self.form_pair()
         self.recreate(["127.0.1.1", "127.0.1.2"])
         self.start_with_old_addresses_silent()
-        self.assertIn(f"{self.pods.pods[1].node} joins", self.form(2, REBALANCE="no"))
+        for pod in self.pods.pods:
+            pod.agent.kill()
+        self.form(2, REBALANCE="no")
+        self.heal()
 
     def test_scale_out_and_in_under_load(self):
         self.start(range(3), replicas=0)
@@ -419,7 +422,7 @@ class Moves(Case):
         self.assertEqual(added[0]("CLUSTER", "INFO").count("cluster_known_nodes:1\r"), 1)
         for pod in added:
             pod.stop()
-        self.assertIn("is no member", self.pods.run("retire.sh", self.pods.pods[0].node, *(pod.node for pod in added)))
+        self.assertIn("none of these nodes is a member", self.pods.run("retire.sh", self.pods.pods[0].node, *(pod.node for pod in added)))
         self.assertEqual(load.finish(), [])
         self.assertGreater(load.redirections, 0)
 
@@ -435,9 +438,9 @@ class Moves(Case):
         for pod in (source, target):
             pod.until_ready()
         target("ACL", "SETUSER", "default", "-cluster|syncslots")
-        self.assertIn("failed", self.pods.run("rebalance.sh", source.node, expected=1, MIGRATION="atomic", PATIENCE_S="3"))
+        self.assertIn("failed", self.form(2, expected=1, MIGRATION="atomic", PATIENCE_S="3"))
         target("ACL", "SETUSER", "default", "+@all")
-        self.pods.run("rebalance.sh", source.node, MIGRATION="atomic")
+        self.form(2, MIGRATION="atomic")
         self.assertEqual(self.shares(), [8192, 8192])
 
     def test_upgrade_from_valkey_and_back(self):
@@ -453,11 +456,11 @@ class Moves(Case):
         load, sets = self.start_under_load()
         self.pods.environment["USERS"] = os.path.join(self.pods.directory, "missing")
         sets.revision += 1
-        self.assertIn("db-0-1 is ready again", self.form(3, script="roll.sh", expected=1, PATIENCE_S="10", **sets.environment))
+        self.assertIn("timed out: db-0-1", self.form(3, expected=1, PATIENCE_S="10", **sets.environment))
         self.assertEqual(sets.restarted, [self.pods.pods[1]])
         del self.pods.environment["USERS"]
         sets.revision += 1
-        self.form(3, script="roll.sh", **sets.environment)
+        self.form(3, **sets.environment)
         self.assertEqual(set(sets.revisions.values()), {sets.revision})
         self.assertEqual(load.finish(), [])
 
@@ -476,7 +479,7 @@ class Moves(Case):
         # As in the chart, it waits for a failover. Back at once, it would end the danger within the script's patience.
         primary.start = functools.partial(primary.start, FAILOVER_S=str(PATIENCE))
         sets.revision += 1
-        self.form(3, script="roll.sh", expected=1, PATIENCE_S="3", **sets.environment)
+        self.form(3, expected=1, PATIENCE_S="3", **sets.environment)
         self.assertNotIn(replica, sets.restarted)
         self.assertEqual(replica("DBSIZE"), 1)
 
@@ -553,11 +556,11 @@ class Sync(Case):
         sets = StatefulSets(self.pods, lambda: None)
         self.addCleanup(sets.close)
         sets.revision += 1
-        self.assertIn("db-0-1 is ready again", self.form(3, script="roll.sh", expected=1, PATIENCE_S="6", **sets.environment))
+        self.assertIn("timed out: db-0-1", self.form(3, expected=1, PATIENCE_S="6", **sets.environment))
         self.assertEqual(sets.restarted, [replica])
-        self.assertIn("sync-eligible no", self.pods.run("ready.sh", replica.node, expected=1))
+        until(lambda: re.search("not ready: .*sync-eligible no", replica.log()), "the agent to name the cause")
         self.assertIn("sync-eligible no", self.form(3, expected=1, PATIENCE_S="2"))
-        self.assertTrue(primary.probe("ready.sh"))
+        primary.until_ready()
 
     def test_all_pods_return_at_the_addresses_of_others(self):
         (port,) = free_ports(1)
@@ -569,8 +572,8 @@ class Sync(Case):
         self.recreate(addresses[1:] + addresses[:1])
         for pod in self.pods.pods:
             pod.start()
-        # Only the probes introduce the pods to one another.
-        until(lambda: sum(pod.probe("ready.sh") for pod in self.pods.pods) == 6, "all pods to be ready")
+        # Only the agents introduce the pods to one another.
+        until(lambda: sum(pod.is_ready() for pod in self.pods.pods) == 6, "all pods to be ready")
         self.assert_all_in_sync(self.pods.pods)
         self.assertEqual(Load(*self.pods.entry())("GET", "greeting"), "hello")
 
@@ -590,7 +593,7 @@ class Sync(Case):
         pathlib.Path(primary.data, "sync.conf.term").touch()
         primary.configure(**self.ON)
         primary.start()
-        until(lambda: "has no record" in self.pods.run("ready.sh", primary.node, expected=1), "the probe to name the cause")
+        until(lambda: re.search("not ready: .*has no record", primary.log()), "the agent to name the cause")
         self.form(3, SYNC="no")
         primary.until_ready()
 
@@ -607,9 +610,14 @@ class Sync(Case):
         self.assertIn("upgrade the image first", self.form(3, expected=1, SYNC="yes"))
         replica.until_ready()
         self.form(3, SYNC="no")
-        self.assertTrue(replica.probe("ready.sh"))
+        replica.until_ready()
+
+
+def main():
+    global SERVER, TOOL
+    SERVER, TOOL = (os.path.abspath(sys.argv.pop(1)) for _ in range(2))
+    unittest.main(verbosity=2)
 
 
 if __name__ == "__main__":
-    SERVER = os.path.abspath(sys.argv.pop(1))
-    unittest.main(verbosity=2)
+    main()

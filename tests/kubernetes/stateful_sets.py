@@ -1,4 +1,4 @@
-"""What the scripts ask of Kubernetes, for the pods of pods.py. helm_test.py has them ask the real one."""
+"""What the job and start.sh ask of Kubernetes, for the pods of pods.py. kubelet_test.py has them ask the real one."""
 
 import http.server
 import json
@@ -56,12 +56,12 @@ class Request(http.server.BaseHTTPRequestHandler):
                           "status": {"observedGeneration": sets.revision, "updateRevision": str(sets.revision)}})
         else:
             self._answer({"metadata": {"labels": {"controller-revision-hash": str(sets.revisions[name])}},
-                          "status": {"conditions": [{"type": "Ready", "status": str(sets.pods[name].probe("ready.sh"))}]}})
+                          "status": {"conditions": [{"type": "Ready", "status": str(sets.pods[name].is_ready())}]}})
 
     def do_POST(self):
-        self.rfile.read(int(self.headers["Content-Length"]))
         self.do_DELETE()
 
     def do_DELETE(self):
+        self.rfile.read(int(self.headers["Content-Length"]))
         self._answer({})
         self.server.restart(self._object()[1])

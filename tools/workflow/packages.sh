@@ -14,7 +14,7 @@ packages_test=(clang-format shellcheck flake8 mypy python3-jsonschema python3-ya
   curl gdb git parallel rsync eslint node-css-tree lintian)
 # npm comes with Node wherever that was installed otherwise; Debian's would fight with it.
 command -v npm >/dev/null || packages_test+=(nodejs npm)
-packages_slow=(debootstrap)
+packages_slow=(debootstrap mmdebstrap umoci crun containernetworking-plugins iptables)
 packages_picture=(chromium fonts-inter)
 packages_package=(dpkg-dev file)
 packages_arm64=(g++-aarch64-linux-gnu qemu-user mmdebstrap umoci)

@@ -15,6 +15,16 @@ groups:
         labels: {severity: critical, namespace: "NAMESPACE", release: "RELEASE"}
         annotations:
           summary: '{{ $value }} of 16384 slots are served; requests for the others fail'
+      # All pods of the shard run, but each is empty and either alone or without a primary.
+      - alert: GossamerShardLost
+        expr: >-
+          count by (namespace, shard) (label_replace(
+          (redis_cluster_known_nodes{PODS} == 1 or on (pod) redis_master_link_up{PODS} == 0) unless on (pod) redis_db_keys{PODS} > 0,
+          'shard', '$1', 'pod', '(.*)-[0-9]+')) >= COPIES and on () max(redis_cluster_slots_ok{PODS}) < 16384
+        for: 2m
+        labels: {severity: critical}
+        annotations:
+          summary: '{{ $labels.shard }} has lost every copy of its data; see "A shard has lost every copy" in the manual'
       # The exporter disappears with its pod, so this starts from the pods that should exist. It also covers the rules below, whose
       # series disappear too. Only the labels that outlive a pod are kept, because a change of labels would restart the timer.
       - alert: GossamerNodeDown

@@ -2,9 +2,5 @@
 # The image's client, with the pod's port, password and certificate.
 #
 #   cli.sh <argument of redis-cli>...
-terminal=${TERM:-dumb}
-# shellcheck source-path=SCRIPTDIR source=common.sh
-. "${0%/*}/common.sh"
-
-# shellcheck disable=SC2086  # with its options
-TERM=$terminal exec $client -p "${NODE##*:}" "$@"
+if [ -n "${TLS:-}" ]; then set -- --tls --cacert "$TLS/ca.crt" --cert "$TLS/tls.crt" --key "$TLS/tls.key" "$@"; fi
+exec "$(command -v valkey-cli || echo redis-cli)" -p "${NODE##*:}" "$@"

@@ -8,40 +8,39 @@
 #   ANNOUNCE       a name or an address that leads the others here
 #   FAILOVER_S     so long the cluster may take to replace a primary; 0 where a crash loses no data
 #   REDISCLI_AUTH  the password, if there is one
-#   TLS            see common.sh
+#   TLS            a folder with tls.crt, tls.key and ca.crt, if the nodes speak TLS
 #   USERS          a file with lines `user <name> <rule>...`, if there is one
 #   ZONE           the pod's zone, if Kubernetes has labeled the pod with it
-#   MACHINE        the pod's Node, if its zone may be read from there; see `api` in common.sh
+#   MACHINE        the pod's Node, if its zone may be read from there, at the URL API with the token and ca.crt in ACCOUNT
 #
 #   METRICS_PASSWORD  of the user gossamer-metrics, if there is an exporter
 set -eu
-# shellcheck source-path=SCRIPTDIR source=common.sh
-. "${0%/*}/common.sh"
+# A container's first process gets only the signals that it handles.
+trap 'exit 143' TERM INT
 
-quoted() { printf '"%s"' "$(printf %s "$1" | sed 's/[\\"]/\\&/g')"; }
+say() { printf '%s\n' "$*"; }
 
-# replicas: those that this node had as a primary, as host name and port. One flagged noaddr has lost its port, which is ours.
-replicas() {
-  awk -v own_port="${NODE##*:}" '
-    { split($2, place, /[@,]/); port = place[1]; sub(/.*:/, "", port) }
-    match($2, /,tls-port=[1-9][0-9]*/) { port = substr($2, RSTART + 10, RLENGTH - 10) }
-    $3 ~ /noaddr/ { port = own_port }
-    $3 ~ /myself,master/ { self = $1 }
-    $3 ~ /slave/ { primary[place[3] ":" port] = $4 }
-    END { for (node in primary) if (primary[node] == self) print node }' "$DATA/nodes.conf"
+fail() {
+  say "$*" >&2
+  exit 1
 }
 
-# shellcheck disable=SC2317  # called through comes_true
-taken_over() {
-  for replica in $(replicas); do
-    [ "$(role "$replica")" = master ] && return
-  done
-  return 1
+# Escapes every byte, since a password from a file may end with a newline.
+quoted() { printf '"%s"' "$(printf %s "$1" | od -An -v -tx1 | tr -d ' \n' | sed 's/../\\x&/g')"; }
+
+# Only names are looked up: getent rewrites or rejects an address of a family that the pod has only on its loopback interface.
+address_of() {
+  case $1 in
+    *:*) say "$1" ;;
+    *[!0-9.]*) timeout 5 getent ahosts "$1" | awk 'NR == 1 { print $1 }' ;;
+    *) say "$1" ;;
+  esac
 }
 
 # machine_zone: the zone label of the pod's Node. The server has to start even if Kubernetes does not answer.
 machine_zone() {
-  if answer=$(api "api/v1/nodes/$MACHINE" --show-error --max-time 5 --retry 2 --retry-all-errors); then
+  if answer=$(say "Authorization: Bearer $(cat "$ACCOUNT/token")" | curl --silent --show-error --fail --max-time 5 --retry 2 \
+    --retry-all-errors --noproxy '*' --cacert "$ACCOUNT/ca.crt" --header @- "$API/api/v1/nodes/$MACHINE?pretty=true"); then
     say "$answer" | awk -F'"' '$2 == "topology.kubernetes.io/zone" { print $4; exit }'
   else
     say "cannot read the zone of Node $MACHINE; starting without a zone" >&2
@@ -61,15 +60,17 @@ zone_directive() {
 
 server=$(command -v gossamer-server || command -v valkey-server || command -v redis-server) || fail "the image has no server"
 
-# A primary that crashed has older data than its replicas, which would take them over if it came back before one of them has
-# replaced it.
-if [ "$FAILOVER_S" -gt 0 ] && [ -e "$DATA/running" ] && [ -n "$(replicas)" ]; then
-  say "the last run ended without saving: a replica has $FAILOVER_S s to take over"
-  PATIENCE_S=$FAILOVER_S comes_true taken_over || say "no replica took over; starting with the local data"
+rm -f "$RUN/agent/unresponsive"
+if [ "$FAILOVER_S" -gt 0 ] && [ -e "$DATA/running" ]; then
+  # In the background, because a trap waits for a command in the foreground.
+  "${0%/*}/ask.sh" starting $((FAILOVER_S + 10)) &
+  wait $!
 fi
 
-wait_until "$ANNOUNCE has an address" located "$ANNOUNCE:0" >/dev/null
-address=$(located "$ANNOUNCE:0")
+until address=$(address_of "$ANNOUNCE") && [ -n "$address" ]; do
+  say "$ANNOUNCE has no address yet"
+  sleep 1
+done
 
 # CONFIG REWRITE needs a file that it may write, and the password is for nobody else's eyes.
 umask 077
@@ -82,7 +83,7 @@ umask 077
   else
     say "port ${NODE##*:}"
   fi
-  say "cluster-announce-ip ${address%:*}"
+  say "cluster-announce-ip $address"
   say "cluster-announce-hostname ${NODE%:*}"
   zone_directive
   if [ -n "${REDISCLI_AUTH:-}" ]; then
@@ -97,7 +98,7 @@ umask 077
     say "user $exporter on $(quoted ">$METRICS_PASSWORD") resetchannels -@all +ping +info +client|setname +cluster|info" \
       "+latency|latest +latency|histogram +slowlog|len"
   fi
-  # Replicas and these scripts are the user `default`, who must keep the password above and all rights.
+  # Replicas and gossamer-reconcile are the user `default`, who must keep the password above and all rights.
   if [ -n "${USERS:-}" ]; then
     awk -v exporter="$exporter" '$1 == "user" && $2 != "default" && $2 != exporter && $2 !~ /["\047]/' "$USERS"
   fi

@@ -25,6 +25,58 @@ helm.sh/chart: {{ .Chart.Name }}-{{ .Chart.Version }}
 {{ .Values.image.repository }}:{{ .Values.image.tag | default .Chart.AppVersion }}
 {{- end }}
 
+{{- /* The image with gossamer-reconcile. Releases up to 0.4.0 lack it, so their tags stand for the chart's own version. */}}
+{{- define "gossamer.toolImage" -}}
+{{- if and (not .Values.rollout.image) (regexMatch "^(valkey|redis)$" (base .Values.image.repository)) }}
+{{- fail "the agents and jobs need gossamer-reconcile: set rollout.image to the image of gossamer-server" }}
+{{- end }}
+{{- regexReplaceAll ":0[.][1-4][.]0$" (.Values.rollout.image | default (include "gossamer.image" .)) (print ":" .Chart.AppVersion) }}
+{{- end }}
+
+{{- /* The addresses of the pods, with a line for each shard. */}}
+{{- define "gossamer.members" -}}
+{{- $domain := include "gossamer.domain" . }}
+{{- $shards := list }}
+{{- range $shard := until (int .Values.shards) }}
+{{- $nodes := list }}
+{{- range $ordinal := until (int (add1 $.Values.replicas)) }}
+{{- $nodes = append $nodes (printf "%s-%d-%d.%s:%v" $.Release.Name $shard $ordinal $domain $.Values.port) }}
+{{- end }}
+{{- $shards = append $shards (join " " $nodes) }}
+{{- end }}
+{{- join "\n" $shards }}
+{{- end }}
+
+{{- /* A job is immutable, and tools that render without cluster access always have revision 1. */}}
+{{- define "gossamer.formJob" -}}
+{{- if lookup "apps/v1" "StatefulSet" .Release.Namespace "" }}
+{{- .Release.Name }}-form-{{ .Release.Revision }}
+{{- else }}
+{{- $inputs := list .Values .Chart.Version .Chart.AppVersion .Release.Name .Release.Revision }}
+{{- trunc 49 .Release.Name }}-form-{{ toJson $inputs | sha256sum | trunc 8 }}
+{{- end }}
+{{- end }}
+
+{{- /* For how long clients may be led to a pod's old address. */}}
+{{- define "gossamer.dnsCache" -}}
+{{- if eq .Values.endpoint "ip" }}0{{ else if hasKey .Values "dnsCacheSeconds" }}{{ int .Values.dnsCacheSeconds }}{{ else }}30{{ end }}
+{{- end }}
+
+{{- /* The chart's own labels win, because selectors depend on them: (dict "root" $ "own" labels) */}}
+{{- define "gossamer.podLabels" -}}
+{{- merge .own (include "gossamer.labels" .root | fromYaml) (.root.Values.podLabels | default dict) | toYaml }}
+{{- end }}
+
+{{- /* The resources of a helper container: (list overrides cpu-request memory-request memory-limit) */}}
+{{- define "gossamer.resources" -}}
+{{- $usual := dict "requests" (dict "cpu" (index . 1) "memory" (index . 2)) "limits" (dict "memory" (index . 3)) }}
+{{- mergeOverwrite $usual (first . | default dict) | toJson }}
+{{- end }}
+
+{{- define "gossamer.user" -}}
+{{ include "gossamer.setting" (.Values.userId | default 999) }}
+{{- end }}
+
 {{- define "gossamer.secret" -}}
 {{ .Values.auth.existingSecret | default .Release.Name }}
 {{- end }}
@@ -118,8 +170,10 @@ sync-reads {{ $sync.reads | default "lease" }}
 {{ kindIs "string" . | ternary . (int64 .) }}
 {{- end }}
 
-{{- /* What every container that runs the scripts has: variables, volumes and their places. */}}
+{{- /* What every container that talks to the servers has: variables, volumes and their places. */}}
 {{- define "gossamer.environment" -}}
+- {name: DNS_CACHE_S, value: {{ include "gossamer.dnsCache" . | quote }}}
+- {name: LINGER_S, value: {{ int .Values.lingerSeconds | quote }}}
 {{- if .Values.auth.enabled }}
 - name: REDISCLI_AUTH
   valueFrom: {secretKeyRef: {name: {{ include "gossamer.secret" . }}, key: password}}
@@ -130,8 +184,6 @@ sync-reads {{ $sync.reads | default "lease" }}
 {{- end }}
 
 {{- define "gossamer.volumes" -}}
-- name: scripts
-  configMap: {name: {{ .Release.Name }}-scripts, defaultMode: 0555}
 {{- with .Values.tls.secret }}
 - name: tls
   secret: {secretName: {{ quote . }}, defaultMode: 0440}
@@ -139,13 +191,12 @@ sync-reads {{ $sync.reads | default "lease" }}
 {{- end }}
 
 {{- define "gossamer.mounts" -}}
-- {name: scripts, mountPath: /scripts}
 {{- if .Values.tls.secret }}
 - {name: tls, mountPath: /tls}
 {{- end }}
 {{- end }}
 
-{{- /* What a script needs to call the Kubernetes API. The volume belongs at /account. */}}
+{{- /* What a container needs to call the Kubernetes API. The volume belongs at /account. */}}
 {{- define "gossamer.apiEnvironment" -}}
 - {name: API, value: "https://kubernetes.default.svc"}
 - {name: ACCOUNT, value: /account}
@@ -164,20 +215,30 @@ capabilities: {drop: [ALL]}
 
 {{- define "gossamer.podSecurity" -}}
 runAsNonRoot: true
-runAsUser: 999
-runAsGroup: 999
-fsGroup: 999
+{{- $user := include "gossamer.user" . }}
+{{- if ne $user "assigned" }}
+runAsUser: {{ $user }}
+runAsGroup: {{ $user }}
+fsGroup: {{ $user }}
+{{- end }}
 fsGroupChangePolicy: OnRootMismatch
 seccompProfile: {type: RuntimeDefault}
 {{- end }}
 
-{{- /* The pod of a job that runs a script: (dict "root" $ "command" (list ...) "environment" (dict ...) "rolls" false) */}}
+{{- /* The pod of a job: (dict "root" $ "command" (list ...) "environment" (dict ...) "rolls" false) */}}
 {{- define "gossamer.jobPod" -}}
+{{- /* It holds the table of every node. */}}
+{{- $pods := mul .root.Values.shards (add1 .root.Values.replicas) }}
+{{- $limit := printf "%dMi" (add 256 (div (mul $pods $pods) 1500)) -}}
 metadata:
   labels:
-    {{- include "gossamer.labels" .root | nindent 4 }}
-    app.kubernetes.io/component: job
+    {{- include "gossamer.podLabels" (dict "root" .root "own" (dict "app.kubernetes.io/component" "job")) | nindent 4 }}
+  {{- with .root.Values.rollout.podAnnotations }}
+  annotations:
+    {{- toYaml . | nindent 4 }}
+  {{- end }}
 spec:
+  {{- include "gossamer.machines" .root | nindent 2 }}
   restartPolicy: Never
   serviceAccountName: {{ if .rolls }}{{ .root.Release.Name }}-rollout{{ else }}{{ include "gossamer.serviceAccount" .root }}{{ end }}
   automountServiceAccountToken: false
@@ -194,7 +255,7 @@ spec:
     {{- end }}
   containers:
     - name: job
-      image: {{ .root.Values.rollout.image | default (include "gossamer.image" .root) }}
+      image: {{ include "gossamer.toolImage" .root }}
       imagePullPolicy: {{ .root.Values.image.pullPolicy }}
       command:
         {{- toYaml .command | nindent 8 }}
@@ -207,7 +268,7 @@ spec:
         {{- range $name, $value := .environment }}
         - {name: {{ $name }}, value: {{ $value | quote }}}
         {{- end }}
-      resources: {requests: {cpu: 100m, memory: 64Mi}, limits: {memory: 256Mi}}
+      resources: {{ include "gossamer.resources" (list .root.Values.rollout.resources "100m" "64Mi" $limit) }}
       securityContext:
         {{- include "gossamer.containerSecurity" .root | nindent 8 }}
       volumeMounts:

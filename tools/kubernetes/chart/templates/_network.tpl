@@ -11,7 +11,8 @@
 {{- /* The name of another NetworkPolicy that restricts ingress to the servers, if there is one. */}}
 {{- define "gossamer.otherPolicy" -}}
 {{- $found := "" }}
-{{- $labels := merge (dict "app.kubernetes.io/component" "server" "gossamer/shard" "0") (include "gossamer.labels" . | fromYaml) }}
+{{- $labels := include "gossamer.podLabels" (dict "root" . "own" (dict "app.kubernetes.io/component" "server" "gossamer/shard" "0"))
+  | fromYaml }}
 {{- range (lookup "networking.k8s.io/v1" "NetworkPolicy" .Release.Namespace "").items }}
 {{- $ours := eq (dig "metadata" "annotations" "meta.helm.sh/release-name" "" .) $.Release.Name }}
 {{- /* One of the release's name would keep Helm from installing ours. */}}

@@ -42,6 +42,12 @@ affinity:
               {{- include "gossamer.servers" .root | nindent 14 }}
       {{- end }}
 {{- end }}
+{{- include "gossamer.machines" .root }}
+{{- end }}
+
+{{- /* Which machines all pods of the release may use, those of jobs included. */}}
+{{- define "gossamer.machines" -}}
+{{- $place := .Values.placement }}
 {{- with $place.nodeSelector }}
 nodeSelector:
   {{- toYaml . | nindent 2 }}
@@ -55,7 +61,7 @@ priorityClassName: {{ . }}
 {{- end }}
 {{- end }}
 
-{{- /* What selects the pods of one shard, with the same argument. */}}
+{{- /* What selects the pods of one shard, with the argument of gossamer.placement. */}}
 {{- define "gossamer.shard" -}}
 matchLabels:
   {{- include "gossamer.servers" .root | nindent 2 }}

@@ -7,15 +7,41 @@ metadata:
 data:
   server.conf: |
     {{- include "gossamer.config" . | nindent 4 }}
+  # For the agents, which follow its changes.
+  members: |
+    {{- include "gossamer.members" . | nindent 4 }}
+    {{- if and .Values.recreateLostShards (not .Values.join) }}
+    recreate-lost-shards
+    {{- end }}
 ---
 apiVersion: v1
 kind: ConfigMap
 metadata:
-  name: {{ .Release.Name }}-scripts
+  name: {{ .Release.Name }}-launch
   labels:
     {{- include "gossamer.labels" . | nindent 4 }}
 data:
   {{- (.Files.Glob "scripts/*").AsConfig | nindent 2 }}
+{{- $old := lookup "v1" "ConfigMap" .Release.Namespace (print .Release.Name "-scripts") }}
+{{- $mounted := false }}
+{{- if eq (dig "metadata" "annotations" "meta.helm.sh/release-name" "" $old) .Release.Name }}
+{{- range (lookup "v1" "Pod" .Release.Namespace "").items }}
+{{- range .spec.volumes }}
+{{- $mounted = or $mounted (eq (dig "configMap" "name" "" .) $old.metadata.name) }}
+{{- end }}
+{{- end }}
+{{- end }}
+{{- if $mounted }}
+---
+# Pods of releases up to 0.4.0 have no agent, and run these probes and hooks until they are replaced.
+apiVersion: v1
+kind: ConfigMap
+metadata:
+  name: {{ $old.metadata.name }}
+  labels:
+    {{- include "gossamer.labels" . | nindent 4 }}
+data: {{ toJson $old.data }}
+{{- end }}
 {{- $secrets := list }}
 {{- if and .Values.auth.enabled (not .Values.auth.existingSecret) }}
 {{- $secrets = append $secrets .Release.Name }}

@@ -1,12 +1,5 @@
 {{- $domain := include "gossamer.domain" . }}
-{{- $shards := list }}
-{{- range $shard := until (int .Values.shards) }}
-{{- $nodes := list }}
-{{- range $ordinal := until (int (add1 $.Values.replicas)) }}
-{{- $nodes = append $nodes (printf "%s-%d-%d.%s:%v" $.Release.Name $shard $ordinal $domain $.Values.port) }}
-{{- end }}
-{{- $shards = append $shards (join " " $nodes) }}
-{{- end }}
+{{- $shards := include "gossamer.members" . | splitList "\n" }}
 {{- $migration := .Values.atomicMigration | default false | ternary "atomic" "" }}
 {{- $rolls := eq .Values.rollout.order "replicasFirst" }}
 # Forms the cluster, takes in what is new and restarts what is old. Each release and upgrade has a job of its own, so that one that
@@ -14,14 +7,14 @@
 apiVersion: batch/v1
 kind: Job
 metadata:
-  name: {{ .Release.Name }}-form-{{ .Release.Revision }}
+  name: {{ include "gossamer.formJob" . }}
   labels:
     {{- include "gossamer.labels" . | nindent 4 }}
 spec:
   backoffLimit: 10
   template:
     {{- include "gossamer.jobPod" (dict "root" . "rolls" $rolls
-      "command" (prepend $shards ($rolls | ternary "/scripts/roll.sh" "/scripts/form.sh"))
+      "command" (concat (list "gossamer-reconcile" "apply") $shards)
       "environment" (dict "JOIN" .Values.join "REBALANCE" (.Values.rebalance | ternary "yes" "no")
         "SPREAD" (eq .Values.placement.zones "any" | ternary "no" "yes")
         "MIGRATION" $migration "SYNC" (include "gossamer.sync" .))) | nindent 4 }}
@@ -52,6 +45,6 @@ metadata:
 spec:
   backoffLimit: 10
   template:
-    {{- include "gossamer.jobPod" (dict "root" . "environment" (dict "LINGER_S" .Values.lingerSeconds "MIGRATION" $migration)
-      "command" (concat (list "/scripts/retire.sh" (first $shards | splitList " " | first)) $leaving)) | nindent 4 }}
+    {{- include "gossamer.jobPod" (dict "root" . "environment" (dict "MIGRATION" $migration)
+      "command" (concat (list "gossamer-reconcile" "retire" (first $shards | splitList " " | first)) $leaving)) | nindent 4 }}
 {{- end }}

@@ -3,6 +3,7 @@ Fills in a file of ../monitoring: (dict "root" $ "file" name). PromQL strings ge
 
   PODS                label matchers for the servers of the release
   EXPECTED            a vector with the labels `namespace` and `pod` for each server that should exist
+  COPIES              the number of pods in a shard
   NAMESPACE, RELEASE  their names
 */}}
 {{- define "gossamer.monitoring" -}}
@@ -17,6 +18,7 @@ Fills in a file of ../monitoring: (dict "root" $ "file" name). PromQL strings ge
 {{- end }}
 {{- .root.Files.Get (printf "monitoring/%s" .file)
   | replace "EXPECTED" (printf "label_replace(%s, 'namespace', 'NAMESPACE', '', '')" (join " or " $shards))
+  | replace "COPIES" (add1 .root.Values.replicas | toString)
   | replace "PODS" "namespace='NAMESPACE', pod=~'RELEASE-[0-9]+-[0-9]+'"
   | replace "NAMESPACE" $release.Namespace | replace "RELEASE" $release.Name }}
 {{- end }}

@@ -1,4 +1,19 @@
-{{- $nodeTimeout := int .Values.nodeTimeoutSeconds }}
+{{- /* The variables that a server and its agent share. */}}
+{{- define "gossamer.podEnvironment" -}}
+{{ include "gossamer.environment" . }}
+- name: POD
+  valueFrom: {fieldRef: {fieldPath: metadata.name}}
+- {name: NODE, value: "$(POD).{{ include "gossamer.domain" . }}:{{ .Values.port }}"}
+- {name: DATA, value: /data}
+# In memory, so that the password does not reach the disk; a volume of its own would keep `kubectl drain` from the pod.
+- {name: RUN, value: /dev/shm}
+# An append-only file has what a crashed primary acknowledged; a dump does not.
+- {name: FAILOVER_S, value: {{ eq .Values.persistence.mode "aof" | ternary 0 (mul 3 .Values.nodeTimeoutSeconds) | quote }}}
+{{- end }}
+{{- $probePort := eq (int .Values.port) 9122 | ternary 9123 9122 }}
+{{- /* The rest of the grace period is for the last snapshot. */}}
+{{- $handover := min (add (include "gossamer.dnsCache" .) 60) (div .Values.terminationGracePeriodSeconds 2) }}
+{{- $ownUser := eq (include "gossamer.user" .) "999" }}
 {{- $users := .Values.auth.usersSecret }}
 {{- $usersVersion := and $users (lookup "v1" "Secret" .Release.Namespace $users | dig "metadata" "resourceVersion" "") }}
 {{- range $shard := until (int .Values.shards) }}
@@ -16,7 +31,7 @@ spec:
   serviceName: {{ $.Release.Name }}-nodes
   replicas: {{ add1 $.Values.replicas }}
   podManagementPolicy: Parallel
-  # Kubernetes goes by the numbers of the pods and knows nothing of their roles; roll.sh does.
+  # Kubernetes goes by the numbers of the pods and knows nothing of their roles; the job does.
   updateStrategy: {type: {{ eq $.Values.rollout.order "ordinal" | ternary "RollingUpdate" "OnDelete" }}}
   persistentVolumeClaimRetentionPolicy:
     whenDeleted: {{ $.Values.persistence.keep | ternary "Retain" "Delete" }}
@@ -28,9 +43,8 @@ spec:
   template:
     metadata:
       labels:
-        {{- include "gossamer.labels" $ | nindent 8 }}
-        app.kubernetes.io/component: server
-        gossamer/shard: {{ $shard | quote }}
+        {{- $own := dict "app.kubernetes.io/component" "server" "gossamer/shard" (toString $shard) }}
+        {{- include "gossamer.podLabels" (dict "root" $ "own" $own) | nindent 8 }}
       annotations:
         # Another configuration restarts the pods; other scripts do not.
         gossamer/config: {{ include "gossamer.config" $ | sha256sum | trunc 16 | quote }}
@@ -68,21 +82,40 @@ spec:
         {{- end }}
         - name: config
           configMap: {name: {{ $.Release.Name }}-config}
+        - name: scripts
+          configMap: {name: {{ $.Release.Name }}-launch, defaultMode: 0555}
+      initContainers:
+        # A sidecar, which starts before the server and ends after it.
+        - name: agent
+          restartPolicy: Always
+          image: {{ include "gossamer.toolImage" $ }}
+          imagePullPolicy: {{ $.Values.image.pullPolicy }}
+          command: [gossamer-reconcile, agent]
+          env:
+            {{- include "gossamer.podEnvironment" $ | nindent 12 }}
+            - {name: MEMBERS, value: /config/members}
+            - {name: PROBE_PORT, value: {{ quote $probePort }}}
+            - {name: HANDOVER_S, value: {{ quote $handover }}}
+          resources: {{ include "gossamer.resources" (list $.Values.agentResources "10m" "16Mi" "256Mi") }}
+          securityContext:
+            {{- include "gossamer.containerSecurity" $ | nindent 12 }}
+          volumeMounts:
+            - {name: data, mountPath: /data}
+            - {name: config, mountPath: /config}
+            {{- include "gossamer.mounts" $ | nindent 12 }}
       containers:
         - name: server
           image: {{ include "gossamer.image" $ }}
           imagePullPolicy: {{ $.Values.image.pullPolicy }}
           command: [/scripts/start.sh]
           env:
-            {{- include "gossamer.environment" $ | nindent 12 }}
+            {{- include "gossamer.podEnvironment" $ | nindent 12 }}
             {{- if $users }}
             - {name: USERS, value: /users/users.acl}
             {{- end }}
             {{- if $.Values.metrics.enabled }}
             {{- include "gossamer.metricsPassword" (dict "root" $ "name" "METRICS_PASSWORD") | nindent 12 }}
             {{- end }}
-            - name: POD
-              valueFrom: {fieldRef: {fieldPath: metadata.name}}
             # Kubernetes 1.35 and later copy this label from the Node. Without it, the variable is empty.
             - name: ZONE
               valueFrom: {fieldRef: {fieldPath: "metadata.labels['topology.kubernetes.io/zone']"}}
@@ -97,38 +130,26 @@ spec:
               {{- else }}
               valueFrom: {fieldRef: {fieldPath: status.podIP}}
               {{- end }}
-            - {name: NODE, value: "$(POD).{{ include "gossamer.domain" $ }}:{{ $.Values.port }}"}
             - {name: CONFIG, value: /config/server.conf}
-            - {name: DATA, value: /data}
-            # In memory, so that the password does not reach the disk; a volume of its own would keep `kubectl drain` from the pod.
-            - {name: RUN, value: /dev/shm}
-            # An append-only file has what a crashed primary acknowledged; a dump does not.
-            - {name: FAILOVER_S, value: {{ eq $.Values.persistence.mode "aof" | ternary 0 (mul 3 $nodeTimeout) | quote }}}
-            - {name: LINGER_S, value: {{ $.Values.lingerSeconds | quote }}}
           ports:
             - {name: client, containerPort: {{ $.Values.port }}}
             - {name: bus, containerPort: {{ add $.Values.port 10000 }}}
-          # The first answer may take the time of a failover; while data are loaded there are answers.
-          startupProbe:
-            exec: {command: [/scripts/alive.sh, &self "127.0.0.1:{{ $.Values.port }}"]}
-            periodSeconds: 5
-            timeoutSeconds: 10
-            failureThreshold: {{ add 60 $nodeTimeout }}
+          # The agent asks the server. A broken agent must not end it, so the agent reports only a failure.
           livenessProbe:
-            exec: {command: [/scripts/alive.sh, *self]}
-            periodSeconds: 10
+            exec: {command: [test, "!", -e, /dev/shm/agent/unresponsive]}
+            periodSeconds: 30
             timeoutSeconds: 10
-            failureThreshold: 6
+            failureThreshold: 3
           readinessProbe:
-            exec: {command: [/scripts/ready.sh, *self]}
-            periodSeconds: 5
-            timeoutSeconds: 20
+            httpGet: {port: {{ $probePort }}}
+            periodSeconds: 3
+            timeoutSeconds: 5
             failureThreshold: 2
           lifecycle:
-            preStop: {exec: {command: [/scripts/stop.sh, *self]}}
+            preStop: {exec: {command: [/scripts/ask.sh, stopping, {{ add $handover $.Values.lingerSeconds 5 | quote }}]}}
           resources:
             requests: {cpu: {{ $.Values.cpu }}, memory: {{ $.Values.memory }}}
-            limits: {memory: {{ $.Values.memory }}}
+            limits: {memory: {{ $.Values.memory }}{{ with $.Values.cpuLimit }}, cpu: {{ . }}{{ end }}}
           securityContext:
             {{- include "gossamer.containerSecurity" $ | nindent 12 }}
           volumeMounts:
@@ -141,6 +162,7 @@ spec:
             - {name: account, mountPath: /account}
             {{- end }}
             - {name: config, mountPath: /config}
+            - {name: scripts, mountPath: /scripts}
         {{- if $.Values.metrics.enabled }}
         - name: exporter
           image: {{ $.Values.metrics.image }}
@@ -157,13 +179,20 @@ spec:
             - {name: REDIS_EXPORTER_TLS_CLIENT_KEY_FILE, value: /tls/tls.key}
             # The server is in the same pod, and its certificate does not name localhost.
             - {name: REDIS_EXPORTER_SKIP_TLS_VERIFICATION, value: "true"}
-          volumeMounts: [{name: tls, mountPath: /tls}]
           {{- end }}
+          volumeMounts:
+            {{- include "gossamer.mounts" $ | nindent 12 }}
+            {{- if not $ownUser }}
+            # It has the server's user, so this hides the configuration with the password.
+            - {name: scripts, mountPath: /dev/shm}
+            {{- end }}
           ports: [{name: metrics, containerPort: 9121}]
-          resources: {requests: {cpu: 20m, memory: 32Mi}, limits: {memory: 128Mi}}
+          resources: {{ include "gossamer.resources" (list $.Values.metrics.resources "20m" "32Mi" "128Mi") }}
           securityContext:
+            {{- if $ownUser }}
             # The containers share /dev/shm, where the server's user keeps the configuration with the password of `default`.
             runAsUser: 998
+            {{- end }}
             {{- include "gossamer.containerSecurity" $ | nindent 12 }}
         {{- end }}
   # Also without dumps: a node without its nodes.conf would be a stranger to its cluster.

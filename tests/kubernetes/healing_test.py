@@ -1,0 +1,239 @@
+#!/usr/bin/env python3
+"""What the chart's agents and jobs do about lost volumes, cached names and old files. The arguments are those of scripts_test.py."""
+
+import os
+import pathlib
+import signal
+import subprocess
+
+import scripts_test
+from load import Load
+from pods import PATIENCE, Reply, until
+from servers import is_loading  # pods.py has put its directory on the path
+
+
+class Case(scripts_test.Case):
+    CONFIG = {}
+    KEYS = [f"key:{i}" for i in range(60)]
+
+    def install(self, shards=3, replicas=1, **config):
+        """Returns the pods of a cluster in which every copy has the keys. Only losses need the short timeout."""
+        self.start(range(shards), replicas, **{"cluster-node-timeout": 3000, **self.CONFIG, **config})
+        self.form(shards)
+        self.moves = 0
+        until(lambda: self.for_all_keys("SET", "kept"), "the keys to be written")
+        until(lambda: sum(pod("DBSIZE") for pod in self.pods.pods) == len(self.KEYS) * (replicas + 1), "the replicas to have the keys")
+        return self.pods.pods
+
+    def for_all_keys(self, command, *arguments):
+        """The replies, or None while a false suspicion stops the cluster."""
+        try:
+            client = Load(*self.pods.entry())
+            return [client(command, key, *arguments) for key in self.KEYS]
+        except (Reply, OSError):
+            return None
+
+    def replace(self, *pods):
+        for pod in pods:
+            pod.lose_volume()
+            self.moves += 1
+            pod.address = f"127.0.3.{self.moves}"
+        self.pods.tell_names()
+        for pod in pods:
+            pod.start()
+
+    def assert_whole(self, pods=None, lost_keys=0):
+        pods = pods or self.pods.pods
+        for pod in pods:
+            pod.until_ready()
+        ids = {pod("CLUSTER", "MYID") for pod in pods}
+        until(lambda: all({line[:40] for line in pod("CLUSTER", "NODES").splitlines()} == ids for pod in pods), "exactly these members")
+        expected = len(self.KEYS) - lost_keys
+        until(lambda: (self.for_all_keys("GET") or [None] * 99).count(None) == lost_keys, f"{expected} keys")
+        for pod in pods:
+            mates = [other for other in pods if other.host[:5] == pod.host[:5]]
+            until(lambda: len({mate("DBSIZE") for mate in mates}) == 1, "equal copies")
+        until(lambda: self.for_all_keys("SET", "kept"), "every shard to take writes")
+
+
+class Healing(Case):
+    def test_a_primary_and_a_replica_lose_their_volumes(self):
+        pods = self.install()
+        self.replace(pods[0], pods[3])
+        self.assert_whole()
+
+    def test_no_handover_to_a_name_that_leads_elsewhere(self):
+        primary, replica, *_ = self.install(**{"cluster-node-timeout": 15000})
+        self.pods.cached[replica] = replica.address
+        replica.stop()
+        replica.address = "127.0.3.1"
+        self.pods.tell_names()
+        pathlib.Path(replica.data, "output").unlink()
+        replica.start()
+        until(lambda: "state=online" in primary("INFO", "replication"), "the replica to sync")
+        replica.until_logged("not ready: its host name does not lead to it yet")
+        pathlib.Path(primary.data, "agent", "stopping").touch()
+        primary.until_logged("no replica can take over")
+        self.assertFalse(replica.is_ready())
+        self.pods.cached.clear()
+        self.pods.tell_names()
+        until(lambda: replica("ROLE")[0] == "master", "the handover")
+
+    def test_passwords(self):
+        self.pods.environment["REDISCLI_AUTH"] = "from a fïle\n"
+        self.install(shards=1)
+        self.assertIn("rejects the password", self.form(1, expected=1, PATIENCE_S="0", REDISCLI_AUTH="from a fïle"))
+
+    def crash_beside_a_silent_replica(self):
+        primary, replica = self.install(shards=1)
+        primary("CLUSTER", "SAVECONFIG")
+        replica.process.send_signal(signal.SIGSTOP)
+        primary.kill()
+        return primary, replica
+
+    def test_the_wait_of_a_crashed_primary_ends(self):
+        """If attempts were counted instead of seconds, the script's own limit would end it."""
+        primary, replica = self.crash_beside_a_silent_replica()
+        primary.start(FAILOVER_S="4")
+        until(primary.answers, "the server")
+        primary.until_logged("timed out: no replica has taken over")
+        hangs = pathlib.Path(replica.data, "agent", "unresponsive")
+        until(hangs.exists, "the liveness probe to fail")
+        replica.process.send_signal(signal.SIGCONT)
+        until(lambda: not hangs.exists(), "the liveness probe to succeed")
+
+    def test_a_waiting_pod_ends_at_sigterm(self):
+        # Without namespaces the exit code still shows that a handler has run.
+        wrapper = ["unshare", "--map-current-user", "--pid", "--fork", "--kill-child"]
+        if subprocess.run([*wrapper, "true"], capture_output=True, check=False).returncode != 0:
+            wrapper = []
+        primary, _ = self.crash_beside_a_silent_replica()
+        primary.start(wrapper, FAILOVER_S=str(10 * PATIENCE))
+        primary.until_logged("to take over")
+        pid = primary.process.pid
+        os.kill(int(pathlib.Path(f"/proc/{pid}/task/{pid}/children").read_text(encoding="ascii")) if wrapper else pid, signal.SIGTERM)
+        primary.agent.terminate()
+        self.assertEqual((primary.process.wait(PATIENCE), primary.agent.wait(PATIENCE)), (143, 0))
+
+    def test_a_half_moved_slot_is_finished(self):
+        source, target = self.install(shards=2, replicas=0, **{"cluster-node-timeout": 15000})
+        source("MSET", "{b}1", 1, "{b}2", 2)
+        slot = source("CLUSTER", "KEYSLOT", "b")
+        target("CLUSTER", "SETSLOT", slot, "IMPORTING", source("CLUSTER", "MYID"))
+        source("CLUSTER", "SETSLOT", slot, "MIGRATING", target("CLUSTER", "MYID"))
+        source("MIGRATE", target.address, target.port, "{b}1", 0, 60000, "AUTH", self.pods.environment["REDISCLI_AUTH"])
+        self.form(2)
+        self.assertEqual(Load(*self.pods.entry())("MGET", "{b}1", "{b}2"), ["1", "2"])
+        self.assertNotIn("[", source("CLUSTER", "NODES") + target("CLUSTER", "NODES"))
+
+
+class Losses(Case):
+    def test_most_primaries_lose_their_volumes(self):
+        pods = self.install()
+        self.replace(pods[0], pods[2])
+        self.assert_whole()
+
+    def test_a_primary_loses_its_volume_while_its_replica_is_away(self):
+        self.pods.recreates_lost_shards = True
+        primary, replica, *_ = self.install(save="3600 1")
+        replica.process.send_signal(signal.SIGSTOP)
+        self.replace(primary)
+        primary.until_logged("no primary answers")
+        self.assertIn("does not answer", self.pods.run("recover", expected=1, PATIENCE_S="8"))
+        self.assertIn("cluster_known_nodes:1\r", primary("CLUSTER", "INFO"))
+        replica.process.send_signal(signal.SIGCONT)
+        replica.stop()
+        replica.start()
+        self.assert_whole()
+
+    def test_a_lost_shard_waits_for_the_operator(self):
+        pods = self.install()
+        keys = pods[2]("DBSIZE")
+        self.replace(*pods[2:4])
+        pods[2].until_logged("has lost every complete copy")
+        self.assertIn("gossamer-reconcile recover", self.form(3, expected=1, PATIENCE_S="1"))
+        self.pods.run("recover")
+        self.assert_whole(lost_keys=keys)
+
+    def test_a_cache_comes_back_empty(self):
+        self.pods.recreates_lost_shards = True
+        pods = self.install()
+        for lost in (pods[:2], pods):
+            keys = sum(pod("DBSIZE") for pod in lost[::2])
+            self.replace(*lost)
+            self.assert_whole(lost_keys=keys)
+
+    def test_jobs_cope_with_lost_nodes_without_agents(self):
+        """As in a cluster of release 0.4.0."""
+        self.pods.environment["MIGRATION"] = "atomic"
+        pods = self.install(shards=4)
+        for pod in pods:
+            pod.agent.kill()
+        for lost, job in ((pods[2], lambda: self.form(4)),
+                          (pods[5], lambda: self.pods.run("retire.sh", pods[0].node, pods[6].node, pods[7].node))):
+            self.replace(lost)
+            lost.agent.kill()
+            until(lambda: lost.answers() and not is_loading(lost), "the server")
+            job()
+        self.form(3)
+        self.assertEqual(self.shares(), [5461, 5461, 5462])
+        until(lambda: pods[0]("CLUSTER", "NODES").count("\n") == 6, "six members")
+        until(lambda: self.for_all_keys("GET") == ["kept"] * len(self.KEYS), "all keys")
+
+    def test_a_retired_pod_stays_out(self):
+        first, *others = self.install(replicas=2)
+        self.pods.run("retire", others[0].node, first.node)
+        first.stop()
+        pathlib.Path(first.data, "output").unlink()
+        first.start()
+        first.until_logged("not every slot is served")
+        self.pods.pods.reverse()
+        self.assert_whole(others)
+        self.assertIn("cluster_known_nodes:1\r", first("CLUSTER", "INFO"))
+
+    def test_the_persistence_mode_changes_and_changes_back(self):
+        pods = self.install(appendonly="yes", save="3600 1")
+        for value in ("no", "yes"):
+            until(lambda: self.for_all_keys("SET", value), "the keys to be written")
+            self.recreate([pod.address for pod in pods])
+            for pod in pods:
+                pod.configure(appendonly=value)
+                pod.start()
+            self.form(3)
+            until(lambda: self.for_all_keys("GET") == [value] * len(self.KEYS), "the latest values")
+
+
+class SyncLosses(Losses):
+    CONFIG = {"sync-replication": "yes"}
+
+    def setUp(self):
+        super().setUp()
+        self.pods.environment["SYNC"] = "yes"
+
+    def assert_whole(self, pods=None, lost_keys=0):
+        super().assert_whole(pods, lost_keys)
+        until(lambda: all("sync_is_in_sync:1" in pod("INFO", "sync") for pod in pods or self.pods.pods), "every copy to be in sync")
+
+    def crash(self, pods):
+        for pod in pods:
+            pod.kill()
+        for pod in pods:
+            pod.start()
+
+    def test_recover_keeps_the_best_snapshot(self):
+        pods = self.install()
+        pods[3]("SAVE")
+        self.crash(pods[2:4])
+        self.pods.run("recover")
+        self.assert_whole()
+
+    def test_a_cache_without_persistence_restarts(self):
+        self.pods.recreates_lost_shards = True
+        pods = self.install(save='""')
+        keys = pods[2]("DBSIZE")
+        self.crash(pods[2:4])
+        self.assert_whole(lost_keys=keys)
+
+
+if __name__ == "__main__":
+    scripts_test.main()
