@@ -43,6 +43,7 @@ set(GOSSAMER_SUITE_long
   digests_storms_shadow
   digests_storms_typed
   digests_storms_wire
+  interop_audit_commands
   kubernetes_kubelet
   package_bare_debian
   package_fetch_content
