@@ -25,12 +25,12 @@ MaybeStep FindMovedPeers(const Survey& survey, const Node& node) {
 
 // The former ID entitles the new node to join, so it stays until that has happened.
 bool IsSuperseded(const Survey& survey, const Node& node, const Entry& entry) {
-  const Node* const heir = survey.ReplacementOf(entry);
-  const Entry* const known = heir == nullptr ? nullptr : node.Find(heir->self.id);
+  const Node* const successor = survey.ReplacementOf(entry);
+  const Entry* const known = successor == nullptr ? nullptr : node.Find(successor->self.id);
   if (known == nullptr || known->hostname.empty()) return false;
-  if (heir->self.is_replica) return heir->Field("master_link_status") == "up";
-  const Shard* const shard = survey.ShardOf(heir->address.host);
-  return heir->owns_slots() || (shard != nullptr && LeaderOf(survey, *shard) == heir);
+  if (successor->self.is_replica) return successor->Field("master_link_status") == "up";
+  const Shard* const shard = survey.ShardOf(successor->address.host);
+  return successor->owns_slots() || (shard != nullptr && LeaderOf(survey, *shard) == successor);
 }
 
 // A pod that was taken away without being retired, as by a rollback of `replicas`.
@@ -178,26 +178,26 @@ Step PromoteCopy(const Survey& survey, const Node& copy, const Entry& lost) {
 }
 
 // The lost ID keeps its slots until a later epoch claims them, so an interruption leaves no doubt.
-Step RecreateShard(const Survey& survey, const Node& heir, const Entry& lost) {
-  if (heir.self.is_replica) {
-    const Entry* const primary = heir.Find(heir.self.primary);
-    if (!heir.has_keys && (primary == nullptr || primary->slots.empty()))
-      return Send(heir, "leaves its lost primary", {"CLUSTER", "RESET", "SOFT"});
-    return FailOver(heir, heir.Number("sync_enabled") == 1 ? "ACCEPT-LOSS" : "TAKEOVER");
+Step RecreateShard(const Survey& survey, const Node& successor, const Entry& lost) {
+  if (successor.self.is_replica) {
+    const Entry* const primary = successor.Find(successor.self.primary);
+    if (!successor.has_keys && (primary == nullptr || primary->slots.empty()))
+      return Send(successor, "leaves its lost primary", {"CLUSTER", "RESET", "SOFT"});
+    return FailOver(successor, successor.Number("sync_enabled") == 1 ? "ACCEPT-LOSS" : "TAKEOVER");
   }
   for (const Node* member : survey.Members()) {
-    if (MaybeStep step = JoinCluster(heir, *member)) return *step;
+    if (MaybeStep step = JoinCluster(successor, *member)) return *step;
   }
-  if (std::cmp_less(heir.Number("cluster_current_epoch"), lost.epoch))
-    return Wait(heir.address.Text() + " has not learned the current epoch");
-  Step step = Send(heir, "takes the slots of the lost shard", {"CLUSTER", "BUMPEPOCH"});
-  SlotSet assigned = heir.AssignedSlots();
+  if (std::cmp_less(successor.Number("cluster_current_epoch"), lost.epoch))
+    return Wait(successor.address.Text() + " has not learned the current epoch");
+  Step step = Send(successor, "takes the slots of the lost shard", {"CLUSTER", "BUMPEPOCH"});
+  SlotSet assigned = successor.AssignedSlots();
   assigned &= lost.SlotsAsSet();
   if (!assigned.empty())
     step.commands.push_back(
-        {heir.address, WithRanges({"CLUSTER", "DELSLOTSRANGE"}, assigned), true});
+        {successor.address, WithRanges({"CLUSTER", "DELSLOTSRANGE"}, assigned), true});
   step.commands.push_back(
-      {heir.address, WithRanges({"CLUSTER", "ADDSLOTSRANGE"}, lost.SlotsAsSet()), true});
+      {successor.address, WithRanges({"CLUSTER", "ADDSLOTSRANGE"}, lost.SlotsAsSet()), true});
   return step;
 }
 
@@ -211,15 +211,16 @@ Step ReplaceLostOwner(const Survey& survey, const Node& node, const Shard& shard
     const Node& one = *survey.At(pod);
     return std::tuple(HasCopyOf(one, lost), one.has_keys, one.Number("slave_repl_offset"));
   };
-  const Node& heir = *survey.At(*std::ranges::max_element(shard, {}, rank));
+  const Node& successor = *survey.At(*std::ranges::max_element(shard, {}, rank));
   const Wanted& wanted = survey.wanted();
-  const bool has_copy = HasCopyOf(heir, lost);
-  if (!has_copy && !wanted.accepts_loss && (heir.has_keys || !wanted.recreates_lost_shards)) {
+  const bool has_copy = HasCopyOf(successor, lost);
+  if (!has_copy && !wanted.accepts_loss && (successor.has_keys || !wanted.recreates_lost_shards)) {
     return Wait("the shard of " + name +
                 " has lost every complete copy; `gossamer-reconcile recover` accepts that");
   }
-  if (&heir != &node) return Wait(heir.address.Text() + " has not replaced " + name + " yet");
-  return has_copy ? PromoteCopy(survey, heir, lost) : RecreateShard(survey, heir, lost);
+  if (&successor != &node)
+    return Wait(successor.address.Text() + " has not replaced " + name + " yet");
+  return has_copy ? PromoteCopy(survey, successor, lost) : RecreateShard(survey, successor, lost);
 }
 
 // A synchronous shard also loses every copy if all of its pods restart without complete files.
@@ -257,8 +258,8 @@ MaybeStep JoinShard(const Survey& survey, const Node& node, bool admits) {
   // While shards are paired with foreign primaries, only the job knows whom a pod has to follow.
   const bool is_new = !leader->owns_slots() && std::ranges::none_of(survey.nodes(), [&](auto* one) {
     return std::ranges::any_of(one->table, [&](const auto& line) {
-      const Node* const heir = survey.ReplacementOf(line.second);
-      return heir != nullptr && survey.ShardOf(heir->address.host) == shard;
+      const Node* const successor = survey.ReplacementOf(line.second);
+      return successor != nullptr && survey.ShardOf(successor->address.host) == shard;
     });
   });
   if (!admits && (is_new || !WasMember(survey, node))) return std::nullopt;

@@ -31,8 +31,8 @@ absl::StatusOr<std::string> ReadHead(Storage* storage, const std::string& path,
 }
 
 // The fields that precede the keys of an RDB file. Those that it lacks are zero.
-struct DumpHeader final : RdbSink {
-  explicit DumpHeader(std::string_view head) { RdbReader(this).Feed(head).IgnoreError(); }
+struct SnapshotHeader final : RdbSink {
+  explicit SnapshotHeader(std::string_view head) { RdbReader(this).Feed(head).IgnoreError(); }
 
   void OnAux(std::string_view name, std::string_view value) override {
     if (name == "ctime") created_s = ParseInteger(value).value_or(0);
@@ -93,7 +93,7 @@ absl::StatusOr<OutdatedAof::Fingerprints> OutdatedAof::TakeFingerprints() const 
   if (!bytes.ok()) return Explained(bytes.status(), "cannot read " + path);
   // Not a CRC-64, which is the same for all small files that end in their own.
   return Fingerprints{TextOf(Sha1(sizes)), TextOf(Sha1(absl::StrCat(*bytes, *head))),
-                      DumpHeader(*head).created_s};
+                      SnapshotHeader(*head).created_s};
 }
 
 absl::StatusOr<std::string> OutdatedAof::PrepareMarker(WallTime now) const {
@@ -144,13 +144,13 @@ absl::StatusOr<bool> OutdatedAof::IsSnapshotAhead(const AofManifest& manifest,
                                                   int64_t offset) const {
   const absl::StatusOr<std::string> head = ReadHead(&storage_, DumpPath(options_));
   if (!head.ok()) return head.status();
-  const DumpHeader snapshot(*head);
+  const SnapshotHeader snapshot(*head);
   if (snapshot.offset <= offset) return false;
   if (!manifest.base) return true;
   // The offset of a snapshot from before the base may belong to another history.
   const absl::StatusOr<std::string> base = ReadHead(&storage_, PathOf(manifest.base->name));
   if (!base.ok()) return base.status();
-  return snapshot.created_s >= DumpHeader(*base).created_s;
+  return snapshot.created_s >= SnapshotHeader(*base).created_s;
 }
 
 // ---- What the append-only file does about it ----
