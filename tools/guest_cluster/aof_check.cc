@@ -232,7 +232,9 @@ AofCheck::Omission KnownOmission(const Reload& reload, const Server& server) {
 }  // namespace
 
 bool AofHasHole(const FileSystem& disk) {
-  return AnyContains(FilesEndingIn(".incr.aof", disk), std::string_view("\0*", 2));
+  const std::vector<InodePtr> files = FilesEndingIn(".incr.aof", disk);
+  return AnyContains(files, std::string_view("\0*", 2)) ||
+         AnyContains(files, std::string_view("\0#TS:", 5));
 }
 
 void AofCheck::Check(Instant at, const Server& server) {

@@ -21,7 +21,7 @@
 
 namespace gossamer::guest {
 
-// Says whether there are null bytes between two commands of a workload.
+// Says whether there are null bytes before a command of a workload, or before a timestamp.
 bool AofHasHole(const FileSystem& disk);
 
 class AofCheck {
