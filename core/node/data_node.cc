@@ -131,8 +131,11 @@ absl::Status DataNode::EndLoading() {
       .skipped_writes = loader_->skipped_writes(),
       .exist = loader_->append_only() || loader_->dump() != nullptr,
       .asynchronous = marker && marker->owner && marker->asynchronous};
-  if (files.append_only && files.position && !files.position->id.empty())
+  if (files.append_only && !files.position->id.empty()) {
     append_only_.KeepSnapshotIfAhead(files.position->offset);
+  } else if (loader_->append_only() && !files.position && config_.cluster_enabled) {
+    append_only_.KeepSnapshotIfAhead(-1);  // Valkey's files record no offset
+  }
   if (files.position && HasExactStream(marker)) {
     ContinueStream(*files.position, loader_->stream_tail(), loader_->stream_database(),
                    IdAfterRestart(files.position->id, env_.NewId()), &data_);

@@ -11,6 +11,8 @@ namespace {
 // These bound what a failure wastes, and for how long one observation is trusted.
 constexpr size_t kAtomicSlotsPerStep = 1024;
 constexpr size_t kSlotsPerStep = 128;
+// Each database takes two round trips per slot.
+constexpr int64_t kMostDatabases = 256;
 constexpr uint32_t kTolerancePercent = 2;
 
 void AddKeyByKey(const Node& from, const Node& to, Slot slot, Step* step) {
@@ -19,20 +21,29 @@ void AddKeyByKey(const Node& from, const Node& to, Slot slot, Step* step) {
     step->commands.push_back(
         {node.address, {"CLUSTER", "SETSLOT", number, state, peer.self.id}, true});
   };
-  if (from.self.SlotsAsSet().test(slot)) {
+  const bool source_owns = from.self.SlotsAsSet().test(slot);
+  if (source_owns) {
     set(to, "IMPORTING", from);
     set(from, "MIGRATING", to);
   }
   const Address& target = to.self.address;
-  step->commands.push_back({from.address,
-                            {number, target.host, std::to_string(target.port)},
-                            true,
-                            Command::Kind::kMoveKeys});
+  // A database that was empty when it was observed may have keys by now.
+  const int64_t databases = std::max<int64_t>(from.Number("cluster-databases"), 1);
+  for (int64_t database = 0; database < databases; ++database) {
+    Arguments move = {number, target.host, std::to_string(target.port), std::to_string(database)};
+    if (databases > 1) step->commands.push_back({from.address, {"SELECT", move.back()}, true});
+    // While the source owns the slot and has a key, clients use that one and not the target's.
+    if (source_owns) move.emplace_back("REPLACE");
+    step->commands.push_back({from.address, std::move(move), true, Command::Kind::kMoveKeys});
+  }
   set(to, "NODE", to);
   set(from, "NODE", to);
 }
 
 Step Migrate(const Node& from, const Node& to, std::vector<Slot> slots, bool atomic) {
+  if (!atomic && from.Number("cluster-databases") > kMostDatabases)
+    return {Step::Kind::kFail,
+            "more than " + std::to_string(kMostDatabases) + " databases need atomicMigration"};
   slots.resize(std::min(slots.size(), atomic ? kAtomicSlotsPerStep : kSlotsPerStep));
   SlotSet set;
   for (const Slot slot : slots) set.set(slot);
@@ -127,6 +138,9 @@ MaybeStep MoveSlots(const Survey& survey, const std::vector<const Node*>& leavin
   const std::vector<Transfer> plan = PlanTransfers(std::move(holders), leaving.empty());
   if (plan.empty()) return std::nullopt;
   const Node& to = *members[plan[0].to];
+  // They would come back to life with their slots.
+  if (!to.owns_slots() && to.has_keys)
+    return Wait(to.address.Text() + " has old keys but no slots; delete its volume claim");
   if (const std::string why = survey.WhyNoSuccessor(to); !why.empty())
     return Wait(to.address.Text() + " cannot take slots: " + why);
   const bool atomic =

@@ -116,8 +116,8 @@ std::vector<Arguments> Queries(bool with_migrations) {
       {"CLUSTER", "NODES"},
       {"INFO", "server", "persistence", "replication", "keyspace", "sync"},
       {"CLUSTER", "INFO"},
-      {"CONFIG", "GET", "availability-zone", "cluster-announce-ip", "cluster-node-timeout",
-       "min-sync-replicas", "save"}};
+      {"CONFIG", "GET", "availability-zone", "cluster-announce-ip", "cluster-databases",
+       "cluster-node-timeout", "min-sync-replicas", "save"}};
   if (with_migrations) queries.push_back({"CLUSTER", "GETSLOTMIGRATIONS"});
   return queries;
 }

@@ -61,7 +61,7 @@ struct Command {
     kOnce,
     kCheckRemoval,    // CLUSTER CANREMOVE, which the server may lack
     kAwaitPromotion,  // ROLE, until it is a primary's
-    kMoveKeys,        // the arguments are a slot, and the target's IP address and port
+    kMoveKeys,        // a slot, the target's IP address and port, a database, and options
   };
 
   Address node;

@@ -1,11 +1,19 @@
 #include <algorithm>
 #include <set>
+#include <utility>
 
 #include "core/base/strings.h"
 #include "core/reconcile/survey.h"
 
 namespace gossamer::reconcile {
 namespace {
+
+// The volume may be used again, so its snapshot must not keep the old keys.
+Step WithReset(const Node& node, Step step) {
+  step.commands.push_back({node.address, {"CLUSTER", "RESET", "HARD"}, true});
+  step.commands.push_back({node.address, {"SAVE"}, true});
+  return step;
+}
 
 class Retirement {
  public:
@@ -63,7 +71,10 @@ class Retirement {
       const bool is_meant =
           answers && (survey_.At(asked->first) != nullptr || node->self.address == asked->first);
       if (is_outside && is_meant && !Leaves(node) && node->Find(seed_.self.id) != nullptr)
-        return Send(*node, "is reset", {"CLUSTER", "RESET", "HARD"});
+        return WithReset(*node, {Step::Kind::kSend, node->address.Text() + " is reset"});
+      if (answers && !is_outside && !Leaves(node))
+        return Wait(name + " leads to the member " + node->self.id +
+                    ", which does not announce that name; give its ID");
     }
     return std::nullopt;
   }
@@ -158,9 +169,7 @@ class Retirement {
       if (node->self.id != id)
         step.commands.push_back({node->address, {"CLUSTER", "FORGET", id}, true});
     }
-    if (gone != nullptr)
-      step.commands.push_back({gone->address, {"CLUSTER", "RESET", "HARD"}, true});
-    return step;
+    return gone == nullptr ? step : WithReset(*gone, std::move(step));
   }
 
   const Survey& survey_;

@@ -43,11 +43,8 @@ std::optional<Request> StepRun::Next() const {
   if (command.kind != Command::Kind::kMoveKeys) return Request{command.node, given};
   if (keys_.empty()) return Request{command.node, {"CLUSTER", "GETKEYSINSLOT", given[0], "10"}};
   Arguments migrate = {"MIGRATE", given[1], given[2],
-                       "",        "0",      std::to_string(kMigrateTimeout.ms())};
-  // While the source owns the slot and has a key, clients use that one and not the target's.
-  const bool source_owns =
-      at_ > 0 && std::ranges::count(commands_[at_ - 1].arguments, "MIGRATING") > 0;
-  if (source_owns) migrate.emplace_back("REPLACE");
+                       "",        given[3], std::to_string(kMigrateTimeout.ms())};
+  migrate.insert(migrate.end(), given.begin() + 4, given.end());
   if (!password_.empty()) migrate.insert(migrate.end(), {"AUTH", password_});
   migrate.emplace_back("KEYS");
   migrate.insert(migrate.end(), keys_.begin(), keys_.end());

@@ -145,7 +145,7 @@ absl::StatusOr<bool> OutdatedAof::IsSnapshotAhead(const AofManifest& manifest,
   const absl::StatusOr<std::string> head = ReadHead(&storage_, DumpPath(options_));
   if (!head.ok()) return head.status();
   const SnapshotHeader snapshot(*head);
-  if (snapshot.offset <= offset) return false;
+  if (head->empty() || snapshot.offset <= offset) return false;
   if (!manifest.base) return true;
   // The offset of a snapshot from before the base may belong to another history.
   const absl::StatusOr<std::string> base = ReadHead(&storage_, PathOf(manifest.base->name));

@@ -62,6 +62,18 @@ class Healing(Case):
         self.replace(pods[0], pods[3])
         self.assert_whole()
 
+    def test_retiring_moves_every_database_and_leaves_an_empty_volume(self):
+        self.start(range(2), 0, **{"cluster-databases": 3})
+        staying, leaving = self.form_pair()
+        until(lambda: all("cluster_state:ok" in pod("CLUSTER", "INFO") for pod in self.pods.pods), "the cluster")
+        key = "{06S}"  # in slot 0
+        leaving("SET", key, "kept")
+        leaving("COPY", key, key, "DB", 2)
+        leaving("SAVE")
+        self.pods.run("retire", staying.node, leaving.node)
+        self.assertRegex(staying("INFO", "keyspace"), r"db0:keys=1,.*\sdb2:keys=1,")
+        self.assertNotIn(key.encode(), pathlib.Path(leaving.data, "dump.rdb").read_bytes())
+
     def test_no_handover_to_a_name_that_leads_elsewhere(self):
         primary, replica, *_ = self.install(**{"cluster-node-timeout": 15000})
         self.pods.cached[replica] = replica.address

@@ -27,10 +27,10 @@ helm.sh/chart: {{ .Chart.Name }}-{{ .Chart.Version }}
 
 {{- /* The image with gossamer-reconcile. Releases up to 0.4.0 lack it, so their tags stand for the chart's own version. */}}
 {{- define "gossamer.toolImage" -}}
-{{- if and (not .Values.rollout.image) (regexMatch "^(valkey|redis)$" (base .Values.image.repository)) }}
+{{- if and (not .Values.rollout.image) (regexMatch "^(valkey|redis)" (base .Values.image.repository)) }}
 {{- fail "the agents and jobs need gossamer-reconcile: set rollout.image to the image of gossamer-server" }}
 {{- end }}
-{{- regexReplaceAll ":0[.][1-4][.]0$" (.Values.rollout.image | default (include "gossamer.image" .)) (print ":" .Chart.AppVersion) }}
+{{- regexReplaceAll ":0[.][1-4][.]0(@.*)?$" (.Values.rollout.image | default (include "gossamer.image" .)) (print ":" .Chart.AppVersion) }}
 {{- end }}
 
 {{- /* The addresses of the pods, with a line for each shard. */}}
