@@ -172,10 +172,9 @@ Block CheckBlock(const ObservedCluster& cluster, Check check, const Nodes& nodes
                         {"awk '/^user/ {for (i=3; i<=NF; i++) print $1, $2, $i}'",
                          "grep -vE 'payload$|resetchannels$|alldbs$'", "sort -u"});
     case Check::kSameSettings:
-      return write.Same(
-          "the nodes have the same persistence, limits and logins", "config get '*'",
-          "'^(append(only|fsync)|save|max(mem|cli)|min-|master|proto|notify|cluster-data).*'",
-          {"paste - -"});
+      return write.Same("the nodes have the same persistence, limits and logins", "config get '*'",
+                        "'^(append(o|fs)|save|max[cm]|min|mast|prot|not|.*-datab).*'",
+                        {"paste - -"});
     case Check::kReplicationLogin:
       return write.ReplicationLogin();
     case Check::kDirectoryExists:
