@@ -112,6 +112,12 @@ void CheckClusterInfo(Diagnosis& d) {
           "gossamer-server, CLUSTER EXPLAIN gives the reason."};
   if (d.Found("partitioned"))
     std::erase_if(problem.nodes, [&](size_t node) { return d.node(node).slots == 0; });
+  // A node that serves, and only does not know a running owner, is reported for its view.
+  std::erase_if(problem.nodes, [&](size_t node) {
+    const NodeReport& report = d.node(node).report;
+    return !d.cluster().sources.saved && report.view != nullptr && d.Found("views_disagree") &&
+           FieldText(report.cluster_info, "cluster_state") == "ok";
+  });
   if (!problem.nodes.empty()) {
     problem.cause = CauseIn(d.node(problem.nodes.front()).report.cluster_info);
     return d.AddForNodes(std::move(problem));

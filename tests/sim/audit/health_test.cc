@@ -97,6 +97,13 @@ TEST(HealthTest, EachNodeHasItsOwnView) {
   EXPECT_EQ(Problems(c), "two_owners!2 views_disagree!2");
 }
 
+TEST(HealthTest, ASlotThatOneViewLacksIsNoOutage) {
+  ReportedCluster c;
+  c.OwnView(2).nodes[0].slots.front().first = 1;
+  c.report(2).cluster_info = {{"cluster_state", "ok"}, {"cluster_slots_assigned", "16383"}};
+  EXPECT_EQ(Problems(c), "views_disagree!2");
+}
+
 TEST(HealthTest, PrimariesThatRefuseWrites) {
   ReportedCluster c;
   c.info(0)["rdb_last_bgsave_status"] = c.info(1)["rdb_last_bgsave_status"] = "err";
