@@ -138,7 +138,7 @@ MaybeStep MoveSlots(const Survey& survey, const std::vector<const Node*>& leavin
   const std::vector<Transfer> plan = PlanTransfers(std::move(holders), leaving.empty());
   if (plan.empty()) return std::nullopt;
   const Node& to = *members[plan[0].to];
-  // They would come back to life with their slots.
+  // Keys left on a reused volume would become readable again once the node gets their slots.
   if (!to.owns_slots() && to.has_keys)
     return Wait(to.address.Text() + " has old keys but no slots; delete its volume claim");
   if (const std::string why = survey.WhyNoSuccessor(to); !why.empty())

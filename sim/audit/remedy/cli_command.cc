@@ -47,6 +47,10 @@ std::string PortOf(const ObservedNode& node) {
 // The clients split this at the last colon, and take no brackets around an IPv6 address.
 std::string AddressOf(const ObservedNode& node) { return HostOf(node) + ":" + PortOf(node); }
 
+std::string AddressOptions(const ObservedNode& node) {
+  return " -h " + ShellWord(HostOf(node)) + " -p " + ShellWord(PortOf(node));
+}
+
 Script NodeLoop(const ObservedCluster& cluster, const std::vector<std::string>& addresses,
                 const std::string& command, Filters filters) {
   return ForLoop("n", addresses,
@@ -74,9 +78,7 @@ std::vector<std::string> AddressesThatMayHang(const ObservedCluster& cluster) {
 
 std::string AnonymousCommandOn(const ObservedCluster& cluster, size_t node,
                                const std::string& command) {
-  const ObservedNode& to = cluster.nodes[node];
-  return absl::StrCat(CliOf(cluster, /*with_user=*/false), " -h ", ShellWord(HostOf(to)), " -p ",
-                      ShellWord(PortOf(to)), " ", command);
+  return CliOf(cluster, /*with_user=*/false) + AddressOptions(cluster.nodes[node]) + " " + command;
 }
 
 std::string CommandAt(const ObservedCluster& cluster, const std::string& host, uint16_t port,
@@ -86,9 +88,7 @@ std::string CommandAt(const ObservedCluster& cluster, const std::string& host, u
 }
 
 std::string CommandOn(const ObservedCluster& cluster, size_t node, const std::string& command) {
-  const ObservedNode& to = cluster.nodes[node];
-  return absl::StrCat(CliOf(cluster), " -h ", ShellWord(HostOf(to)), " -p ", ShellWord(PortOf(to)),
-                      " ", command);
+  return CliOf(cluster) + AddressOptions(cluster.nodes[node]) + " " + command;
 }
 
 std::string ClusterCommand(const ObservedCluster& cluster, const std::string& verb) {

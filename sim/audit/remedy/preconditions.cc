@@ -111,7 +111,7 @@ bool IsChained(const ObservedCluster& cluster, const ObservedNode& node) {
   return node.primary && cluster.nodes[*node.primary].is_replica();
 }
 
-// True unless it has no user or module that an included file could define.
+// True if CONFIG REWRITE may write a user or a module that an included file defines too.
 bool RewritesDefinitions(const ObservedNode& node) {
   const std::optional<ServerFields>& users = node.report.users;
   const bool stock_users =
@@ -122,6 +122,11 @@ bool RewritesDefinitions(const ObservedNode& node) {
 
 bool CannotLogIn(const ObservedNode& node) {
   return node.report.lacks_primary_auth || node.report.primary_auth_accepted == false;
+}
+
+void RequireLogins(const ObservedCluster& cluster, const Nodes& nodes, OpenPreconditions* open) {
+  ViolateFor(cluster, Among(cluster, nodes, CannotLogIn),
+             "The primaryauth of $ is missing or wrong. Correct it first.", open);
 }
 
 }  // namespace
@@ -261,8 +266,7 @@ void IsAsDurableAsPrimary(const ObservedCluster& cluster, const Remedy& remedy,
 
 void CanReplicate(const ObservedCluster& cluster, const Remedy& remedy, OpenPreconditions* open) {
   const Nodes nodes = Involved(cluster, remedy);
-  ViolateFor(cluster, Among(cluster, nodes, CannotLogIn),
-             "The primaryauth of $ is missing or wrong. Correct it first.", open);
+  RequireLogins(cluster, nodes, open);
   ViolateFor(cluster, Among(cluster, nodes, [](const auto& n) { return !n.traits.permits_sync; }),
              "The ACL of $ denies PSYNC. Permit it first.", open);
   // Each node was asked only about its own primaryuser.
@@ -320,7 +324,7 @@ void HasOwnAppendOnlyFiles(const ObservedCluster& cluster, const Remedy& remedy,
                            OpenPreconditions* open) {
   RequireOwnFile(cluster, Involved(cluster, remedy), NodeFile::kAppendOnly,
                  Check::kOwnAppendOnlyFiles, open);
-  // Such a node may have started with appendonly no, beside the files that have its data.
+  // An empty primary may have started with appendonly no, beside the files that have its data.
   const Nodes empty = cluster.UpWhere([&](const ObservedNode& node) {
     return IsSuspiciouslyEmpty(cluster, node) &&
            node.traits.persistence != Persistence::kAppendOnly;
@@ -344,8 +348,7 @@ void ConfigIsFitToSave(const ObservedCluster& cluster, const Remedy& remedy,
   RequireOwnFile(cluster, nodes, NodeFile::kConfiguration, Check::kOwnConfiguration, open);
   AskFor(Check::kNoIncludedDefinitions, Among(cluster, nodes, RewritesDefinitions), open);
   // A restart would have undone a mistake that was made with CONFIG SET or ACL SETUSER.
-  ViolateFor(cluster, Among(cluster, nodes, CannotLogIn),
-             "The primaryauth of $ is missing or wrong. Correct it first.", open);
+  RequireLogins(cluster, nodes, open);
   for (const Remedy::Target& target : TargetsOf(cluster, nodes)) {
     if (!target.primary || !cluster.nodes[*target.primary].up) continue;
     RequireSame(cluster, Aspect::kUsers, Check::kSameUsers, target, open);

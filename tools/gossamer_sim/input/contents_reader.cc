@@ -71,8 +71,7 @@ bool ContentsReader::CountKeys(const SlotSet& slots, NodeSession* session, SlotC
 
 bool ContentsReader::CountKeysOutside(const SlotSet& owned, uint64_t database, NodeSession* session,
                                       SlotCounts* counts) {
-  SlotSet others;
-  others.SetRange({0, kSlots - 1});
+  SlotSet others = SlotSet::All();
   others -= owned;
   const auto total = [&]() -> std::optional<uint64_t> {
     const std::vector<resp::Reply> replies = Call("+info", {{"INFO", "keyspace"}}, session);
