@@ -267,8 +267,10 @@ void IsAsDurableAsPrimary(const ObservedCluster& cluster, const Remedy& remedy,
 void CanReplicate(const ObservedCluster& cluster, const Remedy& remedy, OpenPreconditions* open) {
   const Nodes nodes = Involved(cluster, remedy);
   RequireLogins(cluster, nodes, open);
-  ViolateFor(cluster, Among(cluster, nodes, [](const auto& n) { return !n.traits.permits_sync; }),
-             "The ACL of $ denies PSYNC. Permit it first.", open);
+  ViolateFor(
+      cluster,
+      Among(cluster, nodes, [](const auto& n) { return n.report.permits_replication == false; }),
+      "The ACL of $ denies PSYNC. Permit it first.", open);
   // Each node was asked only about its own primaryuser.
   const auto unknown = [&](const ObservedNode& node) {
     return !node.report.primary_auth_accepted.has_value() ||

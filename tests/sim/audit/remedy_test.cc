@@ -209,6 +209,14 @@ TEST(RemedyTest, KeysMoveOnlyToATargetThatCanLoadAndServeThem) {
   }
 }
 
+TEST(RemedyTest, AChainedReplicaIsNotMovedToAPrimaryThatDeniesSyncs) {
+  ReportedCluster c({"abc", "bc", "ca"});
+  c.line(2).replicaof = c.line(1).name;
+  c.report(0).permits_replication = false;
+  EXPECT_THAT(c.Facts().problems.at(0).runbook.open.violated,
+              ElementsAre(HasSubstr("denies PSYNC")));
+}
+
 TEST(RemedyTest, ARewriteOfUsersNeedsALookAtIncludedFiles) {
   FullyReadCluster c;
   EXPECT_THAT(c.Open(Remedy::Kind::kRewriteConfig).checks,
