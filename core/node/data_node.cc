@@ -133,8 +133,9 @@ absl::Status DataNode::EndLoading() {
       .asynchronous = marker && marker->owner && marker->asynchronous};
   if (files.append_only && !files.position->id.empty()) {
     append_only_.KeepSnapshotIfAhead(files.position->offset);
-  } else if (loader_->append_only() && !files.position && config_.cluster_enabled) {
-    append_only_.KeepSnapshotIfAhead(-1);  // Valkey's files record no offset
+  } else if (loader_->append_only() && (!files.position || !config_.cluster_enabled)) {
+    // The files of Valkey and of a standalone server record no offset.
+    append_only_.KeepSnapshotIfAhead(-1);
   }
   if (files.position && HasExactStream(marker)) {
     ContinueStream(*files.position, loader_->stream_tail(), loader_->stream_database(),

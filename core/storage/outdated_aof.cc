@@ -37,6 +37,7 @@ struct SnapshotHeader final : RdbSink {
   void OnAux(std::string_view name, std::string_view value) override {
     if (name == "ctime") created_s = ParseInteger(value).value_or(0);
     if (name == "repl-offset") offset = ParseInteger(value).value_or(0);
+    if (name == kBesideAofField) is_beside_aof = true;
   }
   absl::Status OnString(DatabaseId, std::string_view, std::string_view,
                         const RdbKeyFacts&) override {
@@ -49,6 +50,7 @@ struct SnapshotHeader final : RdbSink {
 
   int64_t created_s = 0;
   int64_t offset = 0;
+  bool is_beside_aof = false;
 };
 
 std::vector<AofFile> PartsOf(const AofManifest& manifest) {
@@ -145,12 +147,13 @@ absl::StatusOr<bool> OutdatedAof::IsSnapshotAhead(const AofManifest& manifest,
   const absl::StatusOr<std::string> head = ReadHead(&storage_, DumpPath(options_));
   if (!head.ok()) return head.status();
   const SnapshotHeader snapshot(*head);
-  if (head->empty() || snapshot.offset <= offset) return false;
+  if (head->empty() || snapshot.is_beside_aof || snapshot.offset <= offset) return false;
   if (!manifest.base) return true;
   // The offset of a snapshot from before the base may belong to another history.
   const absl::StatusOr<std::string> base = ReadHead(&storage_, PathOf(manifest.base->name));
   if (!base.ok()) return base.status();
-  return snapshot.created_s >= SnapshotHeader(*base).created_s;
+  // The base may be this very snapshot.
+  return *base != *head && snapshot.created_s >= SnapshotHeader(*base).created_s;
 }
 
 // ---- What the append-only file does about it ----

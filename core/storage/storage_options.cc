@@ -4,6 +4,7 @@
 
 #include "core/commands/dispatch/data_orders.h"
 #include "core/commands/state/access_clock.h"
+#include "core/storage/outdated_aof.h"
 
 namespace gossamer {
 
@@ -22,6 +23,8 @@ Snapshot::Options DumpOptions(const StorageOptions& storage, const DataState& da
   options.format = {storage.compress_dumps, storage.checksum_dumps};
   options.facts.emplace_back("ctime", std::to_string(data.now.wall.ms() / 1000));
   for (auto& fact : HistoryFacts(data)) options.facts.push_back(std::move(fact));
+  // A cluster node needs no such field, since it compares replication offsets.
+  if (data.aof.on && !data.keys.shape().by_slot) options.facts.emplace_back(kBesideAofField, "1");
   options.functions = data.scripting.libraries.Codes();
   options.imports = data.migrations.PendingImports();
   options.usage = UsageToSave(data);

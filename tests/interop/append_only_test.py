@@ -179,6 +179,16 @@ class Outdated(case.Case):
         os.truncate(f"{server.directory}/appendonlydir/.appendonly.aof.outdated", 5)
         self.assertRaisesRegex(AssertionError, "outdated is damaged", server.start, appendonly="yes")
 
+    def test_a_standalone_server_notices_it_without_the_marker(self):
+        server = self.written_while_off()
+        os.remove(f"{server.directory}/appendonlydir/.appendonly.aof.outdated")
+        for _ in range(2):
+            server.start(appendonly="yes")
+            self.assertEqual(server.log().count("may have writes that the loaded append-only file lacks"), 1)
+            server.stop()
+        server.start(appendonly="no", dbfilename="dump.rdb.ahead-of-aof")
+        self.assertEqual(server("GET", "key"), "new")
+
     def test_a_cluster_node_notices_it_without_the_marker(self):
         """As after a time under an earlier release."""
         server = self.fleet.ours(appendonly="yes", save="3600 1")
