@@ -1,4 +1,5 @@
 #include <algorithm>
+#include <set>
 
 #include "core/reconcile/survey.h"
 
@@ -20,6 +21,8 @@ MaybeStep AssignUnownedSlots(const Survey& survey) {
   // The replies are from different moments, so a moving slot may be in none of them.
   if (std::ranges::any_of(survey.nodes(), &Node::in_atomic_migration))
     return Wait("a slot migration is under way");
+  if (survey.wanted().was_formed && unowned.count() == kSlots)
+    return Wait(std::string("every shard has lost every copy") + kAwaitsOperator);
   const std::vector<Shard>& shards = survey.wanted().shards;
   MaybeStep step;
   for (size_t i = 0; i < shards.size(); ++i) {
@@ -68,7 +71,7 @@ MaybeStep SetMode(const Survey& survey) {
   if (!wanted.synchronous || wanted.seed) return std::nullopt;
   if (*wanted.synchronous) {
     for (const Address& pod : survey.pods()) {
-      if (!survey.At(pod)->Field("sync_enabled").empty()) continue;
+      if (!survey.At(pod)->lacks_sync_mode()) continue;
       return Step{Step::Kind::kFail, pod.Text() +
                                          " has no synchronous replication; upgrade the image "
                                          "first, with syncReplication.enabled=false"};
@@ -92,17 +95,40 @@ MaybeStep AwaitService(const Survey& survey) {
         (node.Field("cluster_state") != "ok" || node.AssignedSlots().count() < kSlots))
       why = "not every slot is served";
     for (const auto& [id, entry] : node.table) {
-      if (why.empty() && survey.ReplacementOf(entry) != nullptr) why = "it still knows " + id;
+      if (why.empty() && (survey.ReplacementOf(entry) != nullptr || survey.IsSurplus(entry)))
+        why = "it still knows " + id + ", formerly " + entry.hostname;
     }
     if (!why.empty()) return Wait(pod.Text() + " is not ready: " + why);
   }
   return std::nullopt;
 }
 
+bool BothSidesKnowOpenSlots(const Survey& survey) {
+  std::multiset<Slot> migrating;
+  std::multiset<Slot> importing;
+  for (const Node* node : survey.Members()) {
+    if (node->self.is_replica) continue;
+    for (const auto& [slot, peer] : node->migrating) migrating.insert(slot);
+    for (const auto& [slot, peer] : node->importing) importing.insert(slot);
+  }
+  return migrating == importing;
+}
+
+// A failover can lose track of a half-moved slot, so that comes first. But if the target is full,
+// only its restart with more memory helps. One side at a time may then forget the slot.
+MaybeStep SettleAndRestart(const Survey& survey) {
+  const Wanted& wanted = survey.wanted();
+  MaybeStep settle = wanted.rebalances && !wanted.seed ? SettleSlots(survey) : std::nullopt;
+  if (settle && !(settle->migration && survey.memory().migration_keeps_failing &&
+                  BothSidesKnowOpenSlots(survey)))
+    return settle;
+  MaybeStep restart = RestartPods(survey);
+  return restart ? restart : settle;
+}
+
 MaybeStep Rebalance(const Survey& survey) {
   if (!survey.wanted().rebalances || survey.wanted().seed) return std::nullopt;
-  MaybeStep step = SettleSlots(survey);
-  return step ? step : MoveSlots(survey, {});
+  return MoveSlots(survey, {});
 }
 
 }  // namespace
@@ -126,8 +152,8 @@ MaybeStep Form(const Survey& survey) {
 
 Step Apply(const Survey& survey) {
   // The rules after Form may assume that all pods answer.
-  for (const auto rule :
-       {ReplaceBrokenPod, Form, SetMode, AwaitService, Rebalance, RestartPods, SpreadPrimaries}) {
+  for (const auto rule : {ReplaceBrokenPod, Form, SetMode, AwaitService, SettleAndRestart,
+                          Rebalance, SpreadPrimaries}) {
     if (MaybeStep step = rule(survey)) return *step;
   }
   return {Step::Kind::kDone, "the cluster is complete"};

@@ -1,12 +1,9 @@
 #include <algorithm>
-#include <tuple>
 
 #include "core/reconcile/survey.h"
 
 namespace gossamer::reconcile {
 namespace {
-
-bool Overlap(SlotSet a, const SlotSet& b) { return !(a &= b).empty(); }
 
 // ---- Addresses and former IDs ----
 
@@ -23,26 +20,25 @@ MaybeStep FindMovedPeers(const Survey& survey, const Node& node) {
   return step;
 }
 
+// Says whether the node has synced with a primary or leads its shard.
+bool HasPlace(const Survey& survey, const Node& node) {
+  if (node.self.is_replica) return node.Field("master_link_status") == "up";
+  const Shard* const shard = survey.ShardOf(node.address.host);
+  return node.owns_slots() || (shard != nullptr && LeaderOf(survey, *shard) == &node);
+}
+
 // The former ID entitles the new node to join, so it stays until that has happened.
 bool IsSuperseded(const Survey& survey, const Node& node, const Entry& entry) {
   const Node* const successor = survey.ReplacementOf(entry);
   const Entry* const known = successor == nullptr ? nullptr : node.Find(successor->self.id);
-  if (known == nullptr || known->hostname.empty()) return false;
-  if (successor->self.is_replica) return successor->Field("master_link_status") == "up";
-  const Shard* const shard = survey.ShardOf(successor->address.host);
-  return successor->owns_slots() || (shard != nullptr && LeaderOf(survey, *shard) == successor);
+  return known != nullptr && !known->hostname.empty() && HasPlace(survey, *successor);
 }
 
-// A pod that was taken away without being retired, as by a rollback of `replicas`.
-bool IsSurplusReplica(const Survey& survey, const Entry& entry) {
-  const Node* const primary = survey.WithId(entry.primary);
-  if (primary == nullptr || survey.ShardOf(primary->address.host) == nullptr) return false;
-  const auto domain = [](const std::string& name) {
-    return name.substr(std::min(name.find('.'), name.size()));
-  };
-  return !entry.hostname.empty() && survey.ShardOf(entry.hostname) == nullptr &&
-         survey.WithId(entry.id) == nullptr && primary->owns_slots() &&
-         domain(entry.hostname) == domain(primary->address.host);
+// A pod that was taken away without being retired, as by a rollback of `replicas`. Only a job is
+// sure of that, since an agent's list of members may be outdated.
+bool WasRemoved(const Survey& survey, const Entry& entry) {
+  return survey.wanted().goal == Goal::kApply && survey.IsSurplus(entry) &&
+         survey.WithId(entry.id) == nullptr;
 }
 
 MaybeStep ForgetLostPeer(const Survey& survey, const Node& node) {
@@ -53,8 +49,7 @@ MaybeStep ForgetLostPeer(const Survey& survey, const Node& node) {
   MaybeStep all;
   for (const auto& [id, entry] : node.table) {
     if (!entry.down || id == node.self.primary) continue;
-    const bool surplus = survey.wanted().goal == Goal::kApply && IsSurplusReplica(survey, entry);
-    if (!surplus && !IsSuperseded(survey, node, entry)) continue;
+    if (!WasRemoved(survey, entry) && !IsSuperseded(survey, node, entry)) continue;
     Step step = Send(node, "forgets " + id + ", formerly " + survey.HostnameOf(id),
                      {"CLUSTER", "CANREMOVE", id});
     step.commands[0].kind = Command::Kind::kCheckRemoval;
@@ -110,18 +105,6 @@ const Node* UnpairedPrimaryFor(const Survey& survey, const Shard& shard) {
   return earlier < free.size() ? free[earlier] : nullptr;
 }
 
-MaybeStep JoinCluster(const Node& node, const Node& member) {
-  const bool knows = node.Find(member.self.id) != nullptr;
-  const bool is_known = member.Find(node.self.id) != nullptr;
-  if (knows && is_known) return std::nullopt;
-  if (!is_known && Overlap(node.self.SlotsAsSet(), member.AssignedSlots()))
-    return Wait(node.address.Text() + " claims slots of a cluster that does not know it");
-  // Only the sender of a MEET trusts the other side at once.
-  Step step = knows ? Meet(member, node) : Meet(node, member);
-  step.text = node.address.Text() + " joins through " + member.address.Text();
-  return step;
-}
-
 MaybeStep Follow(const Survey& survey, const Node& node, const Node& leader) {
   if (node.self.primary == leader.self.id) return std::nullopt;
   // REPLICATE discards the keys, so another node has to serve them.
@@ -132,118 +115,6 @@ MaybeStep Follow(const Survey& survey, const Node& node, const Node& leader) {
     return Wait(node.address.Text() + " has data but does not follow " + leader.address.Text());
   if (MaybeStep step = JoinCluster(node, leader)) return step;
   return Send(node, "follows " + leader.address.Text(), {"CLUSTER", "REPLICATE", leader.self.id});
-}
-
-// ---- A primary has lost its volume ----
-
-// Returns why the slots may have an owner or a copy outside the pods that have answered.
-std::string WhyNotAbandoned(const Survey& survey, const Entry& lost) {
-  for (const Node* node : survey.nodes()) {
-    const Entry* const seen = node->Find(lost.id);
-    if (seen != nullptr && !seen->down) return node->address.Text() + " has not seen it fail";
-    for (const auto& [id, entry] : node->table) {
-      const bool is_replica = entry.primary == lost.id;
-      if ((entry.slots.empty() && !is_replica) || survey.ReplacementOf(entry) != nullptr) continue;
-      const Node* const other = survey.WithId(id);
-      if (other == nullptr) return id + " does not answer";
-      if (Overlap(other->self.SlotsAsSet(), lost.SlotsAsSet())) return id + " claims its slots";
-      if (is_replica && survey.ShardOf(other->address.host) == nullptr)
-        return id + " is its replica";
-    }
-  }
-  return "";
-}
-
-bool HasCopyOf(const Node& node, const Entry& lost) {
-  if (node.self.primary != lost.id) return false;
-  if (node.Number("sync_enabled") == 1)
-    return node.Number("sync_is_in_sync") == 1 && node.Number("sync_data_offset") > 0;
-  return node.has_keys || node.Number("slave_repl_offset") > 1;
-}
-
-// The cluster gets that long to recover by itself.
-bool HasRunForTwoTimeouts(const Node& node) {
-  return node.Number("uptime_in_seconds") > node.Number("cluster-node-timeout") / 500;
-}
-
-// No election succeeds if most voters are lost too, or if the replica has restarted since.
-Step PromoteCopy(const Survey& survey, const Node& copy, const Entry& lost) {
-  if (!HasRunForTwoTimeouts(*survey.ReplacementOf(lost)) || copy.self.no_failover)
-    return Wait(copy.address.Text() + " has not been elected yet");
-  int64_t margin = 0;
-  for (const auto& [id, entry] : copy.table) {
-    if (!entry.slots.empty()) margin += survey.ReplacementOf(entry) == nullptr ? 1 : -1;
-  }
-  return FailOver(copy, margin > 0 ? "FORCE" : "TAKEOVER");
-}
-
-// The lost ID keeps its slots until a later epoch claims them, so an interruption leaves no doubt.
-Step RecreateShard(const Survey& survey, const Node& successor, const Entry& lost) {
-  if (successor.self.is_replica) {
-    const Entry* const primary = successor.Find(successor.self.primary);
-    if (!successor.has_keys && (primary == nullptr || primary->slots.empty()))
-      return Send(successor, "leaves its lost primary", {"CLUSTER", "RESET", "SOFT"});
-    return FailOver(successor, successor.Number("sync_enabled") == 1 ? "ACCEPT-LOSS" : "TAKEOVER");
-  }
-  for (const Node* member : survey.Members()) {
-    if (MaybeStep step = JoinCluster(successor, *member)) return *step;
-  }
-  if (std::cmp_less(successor.Number("cluster_current_epoch"), lost.epoch))
-    return Wait(successor.address.Text() + " has not learned the current epoch");
-  Step step = Send(successor, "takes the slots of the lost shard", {"CLUSTER", "BUMPEPOCH"});
-  SlotSet assigned = successor.AssignedSlots();
-  assigned &= lost.SlotsAsSet();
-  if (!assigned.empty())
-    step.commands.push_back(
-        {successor.address, WithRanges({"CLUSTER", "DELSLOTSRANGE"}, assigned), true});
-  step.commands.push_back(
-      {successor.address, WithRanges({"CLUSTER", "ADDSLOTSRANGE"}, lost.SlotsAsSet()), true});
-  return step;
-}
-
-// REQUIRES: all pods of the shard answer.
-Step ReplaceLostOwner(const Survey& survey, const Node& node, const Shard& shard,
-                      const Entry& lost) {
-  const std::string name = survey.HostnameOf(lost.id);
-  if (const std::string why = WhyNotAbandoned(survey, lost); !why.empty())
-    return Wait("the primary " + name + " has lost its volume, but " + why);
-  const auto rank = [&](const Address& pod) {
-    const Node& one = *survey.At(pod);
-    return std::tuple(HasCopyOf(one, lost), one.has_keys, one.Number("slave_repl_offset"));
-  };
-  const Node& successor = *survey.At(*std::ranges::max_element(shard, {}, rank));
-  const Wanted& wanted = survey.wanted();
-  const bool has_copy = HasCopyOf(successor, lost);
-  if (!has_copy && !wanted.accepts_loss && (successor.has_keys || !wanted.recreates_lost_shards)) {
-    return Wait("the shard of " + name +
-                " has lost every complete copy; `gossamer-reconcile recover` accepts that");
-  }
-  if (&successor != &node)
-    return Wait(successor.address.Text() + " has not replaced " + name + " yet");
-  return has_copy ? PromoteCopy(survey, successor, lost) : RecreateShard(survey, successor, lost);
-}
-
-// A synchronous shard also loses every copy if all of its pods restart without complete files.
-MaybeStep ResumeShard(const Survey& survey, const Node& node) {
-  const Wanted& wanted = survey.wanted();
-  const Shard* const shard = survey.ShardOf(node.address.host);
-  const Node* const owner = shard == nullptr ? nullptr : survey.OwnerOf(*shard);
-  if (owner == nullptr || owner->Number("sync_down") != 1 || !HasRunForTwoTimeouts(*owner))
-    return std::nullopt;
-  std::vector<const Node*> members = {owner};
-  for (const Address& pod : *shard) members.push_back(survey.At(pod));
-  for (const auto& [id, entry] : owner->table) {
-    if (entry.primary == owner->self.id && survey.ReplacementOf(entry) == nullptr)
-      members.push_back(survey.WithId(id));
-  }
-  const auto is_expendable = [&wanted](const Node* one) {
-    return one != nullptr && one->Number("sync_is_in_sync") == 0 &&
-           (wanted.accepts_loss || (wanted.recreates_lost_shards && !one->has_keys));
-  };
-  if (!owner->has_record() || !std::ranges::all_of(members, is_expendable)) return std::nullopt;
-  const auto offset = [](const Node* one) { return one->Number("sync_data_offset"); };
-  if (*std::ranges::max_element(members, {}, offset) != &node) return std::nullopt;
-  return FailOver(node, "ACCEPT-LOSS");
 }
 
 MaybeStep JoinShard(const Survey& survey, const Node& node, bool admits) {
@@ -267,7 +138,30 @@ MaybeStep JoinShard(const Survey& survey, const Node& node, bool admits) {
   return survey.anchor() == nullptr ? std::nullopt : JoinCluster(node, *survey.anchor());
 }
 
+// Valkey's replicas copy whatever answers at their primary's address, even a new and empty node.
+MaybeStep AllowFullSyncs(const Survey& survey, const Node& node) {
+  const Wanted& wanted = survey.wanted();
+  if (node.address != wanted.self || wanted.sync_settings.empty() ||
+      node.Field("repl-diskless-sync-delay") != kEndlessSyncDelay || !HasPlace(survey, node))
+    return std::nullopt;
+  Arguments arguments = {"CONFIG", "SET"};
+  arguments.insert(arguments.end(), wanted.sync_settings.begin(), wanted.sync_settings.end());
+  return Send(node, "allows full syncs", std::move(arguments));
+}
+
 }  // namespace
+
+MaybeStep JoinCluster(const Node& node, const Node& member) {
+  const bool knows = node.Find(member.self.id) != nullptr;
+  const bool is_known = member.Find(node.self.id) != nullptr;
+  if (knows && is_known) return std::nullopt;
+  if (!is_known && Overlap(node.self.SlotsAsSet(), member.AssignedSlots()))
+    return Wait(node.address.Text() + " claims slots of a cluster that does not know it");
+  // Only the sender of a MEET trusts the other side at once.
+  Step step = knows ? Meet(member, node) : Meet(node, member);
+  step.text = node.address.Text() + " joins through " + member.address.Text();
+  return step;
+}
 
 const Node* LeaderOf(const Survey& survey, const Shard& shard) {
   if (const Node* owner = survey.OwnerOf(shard)) return owner;
@@ -295,6 +189,7 @@ MaybeStep Heal(const Survey& survey, const Node& node, bool admits) {
   Combine(JoinShard(survey, node, admits), &step);
   Combine(ResumeShard(survey, node), &step);
   Combine(ForgetLostPeer(survey, node), &step);
+  Combine(AllowFullSyncs(survey, node), &step);
   return step;
 }
 

@@ -145,7 +145,10 @@ MaybeStep MoveSlots(const Survey& survey, const std::vector<const Node*>& leavin
     return Wait(to.address.Text() + " cannot take slots: " + why);
   const bool atomic =
       survey.wanted().atomic_migration || std::ranges::any_of(members, &Node::has_record);
-  return Migrate(*members[plan[0].from], to, plan[0].slots, atomic);
+  const Node& from = *members[plan[0].from];
+  Step step = Migrate(from, to, plan[0].slots, atomic);
+  if (!to.owns_slots() && step.migration) CopyFunctions(from, to, &step);
+  return step;
 }
 
 }  // namespace gossamer::reconcile

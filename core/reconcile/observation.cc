@@ -117,8 +117,12 @@ std::vector<Arguments> Queries(bool with_migrations) {
       {"INFO", "server", "persistence", "replication", "keyspace", "sync"},
       {"CLUSTER", "INFO"},
       {"CONFIG", "GET", "availability-zone", "cluster-announce-ip", "cluster-databases",
-       "cluster-node-timeout", "min-sync-replicas", "save"}};
-  if (with_migrations) queries.push_back({"CLUSTER", "GETSLOTMIGRATIONS"});
+       "cluster-node-timeout", "min-sync-replicas", "repl-diskless-sync-delay", "replica-priority",
+       "save"}};
+  if (with_migrations) {
+    queries[kInfo].emplace_back("memory");  // for number_of_libraries
+    queries.push_back({"CLUSTER", "GETSLOTMIGRATIONS"});
+  }
   return queries;
 }
 

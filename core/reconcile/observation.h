@@ -21,6 +21,11 @@ namespace gossamer::reconcile {
 
 using Arguments = std::vector<std::string>;
 
+// The replica-priority of a node whose pod is terminating. Only Sentinel gives it a meaning.
+inline constexpr char kTerminatingPriority[] = "2147483647";
+// The repl-diskless-sync-delay with which start.sh keeps replicas from copying a new node.
+inline constexpr char kEndlessSyncDelay[] = "2147483647";
+
 struct Address {
   std::string host;  // a name, or an IP address without brackets
   uint16_t port = 0;
@@ -70,6 +75,9 @@ struct Node {
   SlotSet AssignedSlots() const;
   bool owns_slots() const { return !self.is_replica && !self.slots.empty(); }
   bool has_record() const { return !Field("sync_record_id").empty(); }
+  // Says whether it is Valkey, Redis or a release that had no synchronous replication yet.
+  bool lacks_sync_mode() const { return Field("sync_enabled").empty(); }
+  bool is_terminating() const { return Field("replica-priority") == kTerminatingPriority; }
 };
 
 // What Kubernetes says of a pod.

@@ -49,7 +49,7 @@ class Targets {
     // A release in another Kubernetes cluster can even have the same names.
     const bool is_silent_pod =
         name && survey_.ShardOf(name->host) != nullptr && survey_.At(*name) == nullptr;
-    if (!entry.down && !is_silent_pod) Add(entry.address);
+    if (!entry.down && (!is_silent_pod || wanted_.is_last_attempt)) Add(entry.address);
   }
   template <class T>
   void AddSample(const std::vector<T>& all) {
@@ -70,7 +70,8 @@ class Targets {
 
   void AddForAgent() {
     const Shard* const shard = survey_.ShardOf(wanted_.self.host);
-    if (wanted_.goal == Goal::kStart && shard != nullptr) Add(*shard);
+    if (wanted_.goal == Goal::kStart && shard != nullptr)
+      Add(wanted_.is_last_attempt ? survey_.pods() : *shard);
     Add(wanted_.self);
     const Node* const self = survey_.At(wanted_.self);
     if (self == nullptr) return;
@@ -84,7 +85,8 @@ class Targets {
     AddSample(silent);
     if (FormsCluster(survey_)) AddForJob();
     const Node* const primary = survey_.WithId(self->self.primary);
-    if (shard != nullptr && (primary != nullptr ? primary : self)->Number("sync_down") == 1)
+    const Node& leader = primary != nullptr ? *primary : *self;
+    if (shard != nullptr && (leader.Number("sync_down") == 1 || survey_.HasLostCommittee(leader)))
       Add(*shard);
     if (!missing_.empty() || shard == nullptr || self->owns_slots()) return;
     if (primary != nullptr && primary->owns_slots()) return;
@@ -104,22 +106,6 @@ class Targets {
   const Wanted& wanted_;
   std::set<Address> missing_;
 };
-
-// A primary that returns first would replace the data of its replicas with those of its files.
-Step AwaitSuccessor(const Survey& survey) {
-  const Shard* const shard = survey.ShardOf(survey.wanted().self.host);
-  if (shard != nullptr && survey.OwnerOf(*shard) != nullptr)
-    return {Step::Kind::kDone, "a replica has taken over"};
-  return Wait("no replica has taken over");
-}
-
-Step StepDown(const Survey& survey) {
-  const Node* const self = survey.At(survey.wanted().self);
-  if (self == nullptr || !self->owns_slots() || self->Number("connected_slaves") == 0)
-    return {Step::Kind::kDone, "there is nothing to hand over"};
-  const Node* const successor = survey.BestSuccessor(survey.ReplicasOf(self->self.id));
-  return successor != nullptr ? FailOver(*successor) : Wait("no replica can take over");
-}
 
 Step HealSelf(const Survey& survey) {
   const Node* const self = survey.At(survey.wanted().self);

@@ -44,6 +44,11 @@ struct Wanted {
   bool accepts_loss = false;           // the same with whatever keys are left
   Duration dns_cache;                  // for how long clients may resolve a name to an old address
   Duration linger;                     // for how long drained nodes go on redirecting clients
+  bool was_formed = false;             // so pods that are all empty have lost their volumes
+  bool skips_unknown_nodes = false;    // among `leaving`; otherwise they count as mistyped
+  bool is_last_attempt = false;        // the server starts or stops after this step in any case
+  // The names and values that `self` is to have once it may serve full syncs; see README.md.
+  Arguments sync_settings;
 
   bool is_job() const { return goal == Goal::kApply || goal == Goal::kRetire; }
   bool assigns_slots() const { return is_job() || recreates_lost_shards; }
@@ -54,14 +59,18 @@ struct Memory {
   uint64_t rounds = 0;
   bool has_moved_slots = false;
   bool has_lingered = false;
+  bool has_sent_commands = false;
+  bool migration_keeps_failing = false;
 };
 
 struct Command {
   enum class Kind : uint8_t {
     kOnce,
-    kCheckRemoval,    // CLUSTER CANREMOVE, which the server may lack
-    kAwaitPromotion,  // ROLE, until it is a primary's
-    kMoveKeys,        // a slot, the target's IP address and port, a database, and options
+    kCheckRemoval,      // CLUSTER CANREMOVE, which the server may lack
+    kAwaitPromotion,    // ROLE, until it is a primary's
+    kMoveKeys,          // a slot, the target's IP address and port, a database, and options
+    kBestEffort,        // an error reply counts as success
+    kRestoreFunctions,  // those that the command before it has returned
   };
 
   Address node;
@@ -88,6 +97,9 @@ struct Step {
   bool unbounded = false;                   // a wait that the servers end by themselves
   bool optional = false;                    // the goal is reached even if it keeps failing
 };
+
+// The end of the text of a wait that lasts until an operator accepts a loss.
+inline constexpr char kAwaitsOperator[] = "; `gossamer-reconcile recover` accepts that";
 
 // Reads `shards` from one line of addresses each, and `recreates_lost_shards` from the line
 // `recreate-lost-shards`. After an error `wanted` is unchanged.

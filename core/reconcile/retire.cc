@@ -8,9 +8,11 @@
 namespace gossamer::reconcile {
 namespace {
 
-// The volume may be used again, so its snapshot must not keep the old keys.
+// The volume may be used again, so its files must not keep the old keys. The reset has removed them
+// from memory; FLUSHALL also reaches the append-only file, and ends a snapshot that is under way.
 Step WithReset(const Node& node, Step step) {
   step.commands.push_back({node.address, {"CLUSTER", "RESET", "HARD"}, true});
+  step.commands.push_back({node.address, {"FLUSHALL"}, true, Command::Kind::kBestEffort});
   step.commands.push_back({node.address, {"SAVE"}, true});
   return step;
 }
@@ -28,8 +30,10 @@ class Retirement {
           const Node* const own = survey.WithId(id);
           const Entry& latest = own != nullptr ? own->self : entry;
           if (id == name ||
-              (address && (latest.address == *address || survey.NamedAddress(latest) == address)))
+              (address && (latest.address == *address || survey.NamedAddress(latest) == address))) {
             leaving_.insert(id);
+            known_names_.insert(name);
+          }
         }
       }
     }
@@ -75,6 +79,11 @@ class Retirement {
       if (answers && !is_outside && !Leaves(node))
         return Wait(name + " leads to the member " + node->self.id +
                     ", which does not announce that name; give its ID");
+      const bool has_left = answers && node->table.size() == 1;
+      if (!known_names_.contains(name) && !has_left && !survey_.wanted().skips_unknown_nodes &&
+          !survey_.memory().has_sent_commands)
+        return Step{Step::Kind::kFail,
+                    name + " is no member; correct the name, or omit it if that node has left"};
     }
     return std::nullopt;
   }
@@ -175,7 +184,8 @@ class Retirement {
   const Survey& survey_;
   const Node& seed_;
   const std::vector<const Node*> members_;
-  std::set<std::string> leaving_;  // IDs that some member knows
+  std::set<std::string> leaving_;      // IDs that some member knows
+  std::set<std::string> known_names_;  // of those nodes, as they were given
 };
 
 }  // namespace

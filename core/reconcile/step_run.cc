@@ -18,6 +18,7 @@ bool Mentions(std::string_view text, std::string_view part) {
 }
 
 bool IsHarmless(const Command& command, const std::string& error) {
+  if (command.kind == Command::Kind::kBestEffort) return true;
   const bool checks = command.kind == Command::Kind::kCheckRemoval;
   const bool forgets = command.arguments.size() > 1 && command.arguments[1] == "FORGET";
   // Gossip may have been faster.
@@ -40,6 +41,8 @@ std::optional<Request> StepRun::Next() const {
   const Arguments& given = command.arguments;
   if (command.kind == Command::Kind::kAwaitPromotion)
     return Request{command.node, given, kPromotionPoll};
+  if (command.kind == Command::Kind::kRestoreFunctions)
+    return Request{command.node, {"FUNCTION", "RESTORE", last_reply_, "REPLACE"}};
   if (command.kind != Command::Kind::kMoveKeys) return Request{command.node, given};
   if (keys_.empty()) return Request{command.node, {"CLUSTER", "GETKEYSINSLOT", given[0], "10"}};
   Arguments migrate = {"MIGRATE", given[1], given[2],
@@ -60,6 +63,7 @@ void StepRun::OnReply(const resp::Reply* reply) {
     if (!reply->items.empty() && reply->items[0].text == "master") return Finish("");
     if (++polls_ == kPromotionPolls) Finish("is still a replica");
   } else if (command.kind != Command::Kind::kMoveKeys) {
+    last_reply_ = reply->text;
     Finish("");
   } else if (!keys_.empty()) {
     keys_.clear();
@@ -81,11 +85,13 @@ Step Progress::Admit(Step step, Instant now) {
   ++memory_.rounds;
   memory_.has_moved_slots = memory_.has_moved_slots || step.migration.has_value();
   memory_.has_lingered = memory_.has_lingered || step.kind == Step::Kind::kLinger;
+  memory_.has_sent_commands = memory_.has_sent_commands || step.kind == Step::Kind::kSend;
   const bool is_first = seen_.empty();
   repeats_ = seen_[step.text]++;
   // A wait for another reason is no progress.
   if (is_first || (is_new() && step.kind != Step::Kind::kWait)) advanced_at_ = now;
   if (step.kind != Step::Kind::kWait) attempts_ = repeats_;
+  if (step.migration) memory_.migration_keeps_failing = repeats_ >= kOptionalAttempts;
   polls_ = advanced_at_ == now ? 0 : polls_ + 1;
   if (step.unbounded && attempts_ == 0) advanced_at_ = now;
   if (step.optional && repeats_ >= kOptionalAttempts)

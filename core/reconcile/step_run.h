@@ -45,6 +45,7 @@ class StepRun {
   size_t at_ = 0;
   int polls_ = 0;
   std::vector<std::string> keys_;  // for the next MIGRATE
+  std::string last_reply_;
   std::string error_;
 };
 

@@ -1,8 +1,10 @@
 #include "core/reconcile/survey.h"
 
 #include <algorithm>
+#include <array>
 #include <utility>
 
+#include "core/base/strings.h"
 #include "core/cluster/text/ip_literal.h"
 
 namespace gossamer::reconcile {
@@ -11,7 +13,19 @@ namespace {
 // The record of a new pod changes a moment after its server has started.
 constexpr Duration kDnsUpdateDelay = Seconds(3);
 
+// The pods of a StatefulSet are named SET-ORDINAL.DOMAIN.
+std::string WithoutOrdinal(std::string hostname) {
+  const size_t end = std::min(hostname.find('.'), hostname.size());
+  const size_t dash = hostname.rfind('-', end);
+  return dash == std::string::npos ? hostname : hostname.erase(dash, end - dash);
+}
+
 }  // namespace
+
+bool HaveSameRecord(const Node& a, const Node& b) {
+  return std::ranges::all_of(std::array{"sync_term", "sync_record_id", "sync_record_version"},
+                             [&](const char* name) { return a.Field(name) == b.Field(name); });
+}
 
 Survey::Survey(const Wanted& wanted, const Observation& observed, const Memory& memory)
     : wanted_(wanted), observed_(observed), memory_(memory) {
@@ -19,6 +33,7 @@ Survey::Survey(const Wanted& wanted, const Observation& observed, const Memory& 
     for (const Address& pod : shard) {
       pods_.push_back(pod);
       shards_[pod.host] = &shard;
+      stateful_sets_.insert(WithoutOrdinal(pod.host));
     }
   }
   const auto add = [this](const Node* node) {
@@ -138,6 +153,21 @@ SlotSet Survey::UnownedSlots() const {
   return unowned;
 }
 
+bool Survey::IsSurplus(const Entry& entry) const {
+  return ShardOf(entry.hostname) == nullptr &&
+         stateful_sets_.contains(WithoutOrdinal(entry.hostname));
+}
+
+bool Survey::HasLostCommittee(const Node& node) const {
+  const std::string seats = node.Field("sync_committee_nodes");
+  int64_t margin = 0;
+  for (const std::string_view id : SplitWords(seats, ",")) {
+    const Entry* const entry = node.Find(std::string(id));
+    margin += entry == nullptr || ReplacementOf(*entry) != nullptr ? -1 : 1;
+  }
+  return !seats.empty() && margin <= 0;
+}
+
 std::string Survey::WhyNotInSync(const Node& node) const {
   if (node.self.is_replica && node.Field("master_link_status") != "up")
     return "the replica has not synced yet";
@@ -145,16 +175,17 @@ std::string Survey::WhyNotInSync(const Node& node) const {
   const Node* const primary = node.self.is_replica ? WithId(node.self.primary) : &node;
   if (primary == nullptr) return "its primary does not answer";
   // A replica that was away may hold an outdated record.
-  bool in_sync = node.Number("sync_is_in_sync") == 1 && primary->Field("sync_state") == "serving" &&
-                 primary->Number("sync_record_confirmed") == 1;
-  for (const char* name : {"sync_term", "sync_record_id", "sync_record_version"})
-    in_sync = in_sync && node.Field(name) == primary->Field(name);
-  if (in_sync) return "";
+  if (node.Number("sync_is_in_sync") == 1 && primary->Field("sync_state") == "serving" &&
+      primary->Number("sync_record_confirmed") == 1 && HaveSameRecord(node, *primary))
+    return "";
   return "not in the in-sync set of a primary that serves: " + node.Field("sync_missing");
 }
 
 std::string Survey::WhyNoSuccessor(const Node& node) const {
   if (std::string why = WhyNotInSync(node); !why.empty()) return why;
+  if (node.is_terminating()) return "its pod is terminating";
+  // Clients that cannot find the successor yet are better off than without any primary.
+  if (wanted_.is_last_attempt) return "";
   // One lookup proves nothing about the other caches, so only time does.
   const int64_t needed_s = (wanted_.dns_cache + kDnsUpdateDelay).ms() / 1000;
   const bool cached = wanted_.dns_cache.us > 0 && node.Number("uptime_in_seconds") < needed_s;
@@ -205,6 +236,15 @@ void Combine(MaybeStep step, MaybeStep* all) {
     (*all)->text += "\n" + step->text;
     (*all)->commands.insert((*all)->commands.end(), step->commands.begin(), step->commands.end());
   }
+}
+
+void CopyFunctions(const Node& from, const Node& to, Step* step) {
+  if (from.Number("number_of_libraries") == 0) return;
+  const std::vector<Command> copy = {
+      {from.address, {"FUNCTION", "DUMP"}},
+      {to.address, {"FUNCTION", "RESTORE"}, true, Command::Kind::kRestoreFunctions}};
+  step->commands.front().needs_previous = true;
+  step->commands.insert(step->commands.begin(), copy.begin(), copy.end());
 }
 
 Arguments WithRanges(Arguments arguments, const SlotSet& slots) {

@@ -6,12 +6,16 @@
 
 #include <map>
 #include <optional>
+#include <set>
 #include <string>
 #include <vector>
 
 #include "core/reconcile/reconcile.h"
 
 namespace gossamer::reconcile {
+
+inline bool Overlap(SlotSet a, const SlotSet& b) { return !(a &= b).empty(); }
+bool HaveSameRecord(const Node& a, const Node& b);
 
 class Survey {
  public:
@@ -47,6 +51,10 @@ class Survey {
   // Returns a former ID of one of the shard's pods that still has slots in some table.
   const Entry* LostOwnerOf(const Shard& shard) const;
   SlotSet UnownedSlots() const;
+  // Says whether the entry is a pod of a wanted shard, but beyond the wanted number of replicas.
+  bool IsSurplus(const Entry& entry) const;
+  // Says whether at least half of the seats of the node's committee have lost their volumes.
+  bool HasLostCommittee(const Node& node) const;
 
   // These return an empty string if the node has every write that its shard's mode promises, and
   // if clients would also find it.
@@ -62,6 +70,7 @@ class Survey {
   std::vector<const Node*> nodes_;
   std::map<std::string, const Node*> by_id_;
   std::map<std::string, const Shard*> shards_;  // by host name
+  std::set<std::string> stateful_sets_;         // the host names without their ordinals
   std::map<std::string, std::string> hostnames_;
   const Node* anchor_ = nullptr;
 };
@@ -75,6 +84,8 @@ Step Meet(const Node& node, const Node& peer);
 Step FailOver(const Node& replica, const std::string& option = "");
 // Adds an independent step to `all`. Commands take precedence over waiting.
 void Combine(MaybeStep step, MaybeStep* all);
+// Makes the step begin with a copy of the Lua libraries, since only replicas inherit them.
+void CopyFunctions(const Node& from, const Node& to, Step* step);
 Arguments WithRanges(Arguments arguments, const SlotSet& slots);
 
 // heal.cc. With `admits`, pods join that have never been members.
@@ -82,6 +93,17 @@ MaybeStep Heal(const Survey& survey, const Node& node, bool admits);
 MaybeStep SpreadNews(const Survey& survey);
 // Returns the node that the shard's other pods have to follow.
 const Node* LeaderOf(const Survey& survey, const Shard& shard);
+// Makes the two nodes know each other.
+MaybeStep JoinCluster(const Node& node, const Node& member);
+
+// lost_shard.cc. REQUIRES for the first: all pods of the shard answer.
+Step ReplaceLostOwner(const Survey& survey, const Node& node, const Shard& shard,
+                      const Entry& lost);
+MaybeStep ResumeShard(const Survey& survey, const Node& node);
+
+// start_and_stop.cc
+Step AwaitSuccessor(const Survey& survey);
+Step StepDown(const Survey& survey);
 
 // move_slots.cc
 MaybeStep SettleSlots(const Survey& survey);

@@ -9,7 +9,10 @@ import subprocess
 import scripts_test
 from load import Load
 from pods import PATIENCE, Reply, until
-from servers import is_loading  # pods.py has put its directory on the path
+from servers import find_valkey, is_loading  # pods.py has put its directory on the path
+from stateful_sets import StatefulSets
+
+LIBRARY = "#!lua name=library\nredis.register_function('answer', function() return 42 end)"
 
 
 class Case(scripts_test.Case):
@@ -41,6 +44,23 @@ class Case(scripts_test.Case):
         self.pods.tell_names()
         for pod in pods:
             pod.start()
+
+    def change_persistence(self, mode):
+        """Restarts all pods at once, with the chart's directives for that mode."""
+        self.recreate([pod.address for pod in self.pods.pods])
+        for pod in self.pods.pods:
+            pod.configure(save='""' if mode == "none" else "3600 1", appendonly="yes" if mode == "aof" else "no")
+            pod.start()
+        for pod in self.pods.pods:
+            pod.until_ready()
+
+    def assert_modes_keep_the_latest_values(self, steps):
+        """Each step is a mode, and whether the values that were written just before it survive the restart."""
+        self.install(shards=1, replicas=0, save="3600 1")
+        for number, (mode, survive) in enumerate(steps):
+            until(lambda: self.for_all_keys("SET", number), "the keys to be written")
+            self.change_persistence(mode)
+            self.assertEqual(set(self.for_all_keys("GET")), {str(number) if survive else None}, (number, mode))
 
     def assert_whole(self, pods=None, lost_keys=0):
         pods = pods or self.pods.pods
@@ -90,6 +110,37 @@ class Healing(Case):
         self.pods.cached.clear()
         self.pods.tell_names()
         until(lambda: replica("ROLE")[0] == "master", "the handover")
+
+    def test_no_handover_to_a_terminating_replica(self):
+        primary, terminating, staying = self.install(shards=1, replicas=2, **{"cluster-node-timeout": 15000})
+        self.pods.run("ask.sh", "stopping", str(PATIENCE), RUN=terminating.data)
+        primary.stop()
+        self.assertEqual([pod("ROLE")[0] for pod in (terminating, staying)], ["slave", "master"])
+
+    def test_a_short_grace_period_ends_the_wait_for_dns(self):
+        self.pods.environment["HANDOVER_S"] = "2"
+        primary, replica = self.install(shards=1, **{"cluster-node-timeout": 15000})
+        self.pods.cached[replica] = "127.0.3.1"
+        self.pods.tell_names()
+        primary.stop()
+        self.assertIn("no replica can take over", primary.log())
+        self.assertEqual(replica("ROLE")[0], "master")
+
+    def test_old_files_do_not_return_without_persistence(self):
+        self.assert_modes_keep_the_latest_values([("aof", True), ("none", True), ("none", False), ("aof", False), ("none", True),
+                                                  ("rdb", False), ("none", True)])
+        self.pods.pods[0]("SET", "key", "saved by hand")
+        self.pods.pods[0]("SAVE")
+        self.change_persistence("rdb")
+        self.assertEqual(self.pods.pods[0]("GET", "key"), "saved by hand")
+
+    def test_a_mistyped_name_retires_nobody(self):
+        primary, replica = self.install(shards=1)
+        for name in (replica.node.replace("db-0-1", "db-0-7"), "f" * 40):
+            self.assertIn(f"{name} is no member", self.pods.run("retire", primary.node, replica.node, name, expected=1))
+        self.assertEqual(replica("ROLE")[0], "slave")
+        for _ in range(2):
+            self.pods.run("retire", primary.node, replica.node)
 
     def test_passwords(self):
         self.pods.environment["REDISCLI_AUTH"] = "from a fïle\n"
@@ -158,14 +209,57 @@ class Losses(Case):
         replica.start()
         self.assert_whole()
 
+    def test_all_primaries_lose_their_volumes(self):
+        pods = self.install()
+        self.replace(*pods[::2])
+        self.pods.run("recover")
+        self.assert_whole()
+
+    def test_all_replicas_lose_their_volumes(self):
+        pods = self.install()
+        self.replace(*pods[1::2])
+        self.pods.run("recover")
+        self.assert_whole()
+
+    def test_most_shards_lose_every_copy(self):
+        pods = self.install()
+        keys = pods[2]("DBSIZE") + pods[4]("DBSIZE")
+        self.replace(*pods[2:])
+        self.pods.run("recover")
+        self.assert_whole(lost_keys=keys)
+
+    def test_an_upgrade_does_not_hide_the_loss_of_all_volumes(self):
+        self.replace(*self.install())
+        self.assertIn("gossamer-reconcile recover", self.form(3, expected=1, PATIENCE_S="8", FORMED="yes"))
+        self.pods.run("recover")
+        self.form(3, FORMED="yes")
+        self.assert_whole(lost_keys=len(self.KEYS))
+
+    def test_pods_that_were_not_retired_are_forgotten(self):
+        """The job begins while they still run, and one of them is a primary that crashes."""
+        pods = self.install(replicas=2)
+        pods[2]("CLUSTER", "FAILOVER")
+        until(lambda: pods[2]("ROLE")[0] == "master", "the failover")
+        self.form(3)
+        surplus = pods[2::3]
+        self.addCleanup(lambda: [pod.kill() for pod in surplus])
+        self.pods.pods = [pod for pod in pods if pod not in surplus]
+        self.assertIn("it still knows", self.form(3, expected=1, PATIENCE_S="2"))
+        for pod in surplus:
+            pod.kill()
+        self.form(3)
+        self.assert_whole()
+
     def test_a_lost_shard_waits_for_the_operator(self):
         pods = self.install()
+        pods[0]("FUNCTION", "LOAD", LIBRARY)
         keys = pods[2]("DBSIZE")
         self.replace(*pods[2:4])
         pods[2].until_logged("has lost every complete copy")
         self.assertIn("gossamer-reconcile recover", self.form(3, expected=1, PATIENCE_S="1"))
         self.pods.run("recover")
         self.assert_whole(lost_keys=keys)
+        self.assertEqual(self.pods.pods[2]("FCALL", "answer", 0), 42)
 
     def test_a_cache_comes_back_empty(self):
         self.pods.recreates_lost_shards = True
@@ -213,6 +307,88 @@ class Losses(Case):
                 pod.start()
             self.form(3)
             until(lambda: self.for_all_keys("GET") == [value] * len(self.KEYS), "the latest values")
+
+
+class Scaling(Case):
+    def test_a_new_shard_gets_the_functions(self):
+        self.pods.environment["MIGRATION"] = "atomic"
+        self.install(shards=1)[0]("FUNCTION", "LOAD", LIBRARY)
+        self.start([1])
+        self.form(2)
+        self.assertEqual(self.pods.pods[2]("FCALL", "answer", 0), 42)
+
+    def test_more_memory_reaches_the_full_target_of_a_migration(self):
+        self.start([0], replicas=0)
+        self.start([1], replicas=0, maxmemory=1)
+        source, target = self.form_pair()
+        for pod in (source, target):
+            pod.until_ready()
+        source("SET", "{b}", "kept")
+        self.assertIn("OOM", self.form(2, expected=1, PATIENCE_S="3"))
+        target.configure(maxmemory=0)
+        sets = StatefulSets(self.pods, lambda: None)
+        self.addCleanup(sets.close)
+        sets.revision += 1
+        self.form(2, MIGRATION="atomic", **sets.environment)
+        self.assertEqual((self.shares(), target("GET", "{b}")), ([8192, 8192], "kept"))
+
+    def test_a_node_with_old_keys_gets_no_slots(self):
+        self.install(shards=1, replicas=0)
+        self.start([1], replicas=0)
+        used = self.pods.pods[1]
+        until(lambda: used.answers() and not is_loading(used), "the server")
+        used("CLUSTER", "ADDSLOTSRANGE", 0, 16383)
+        used.until_ready()
+        used("SET", "deleted", "old")
+        used("CLUSTER", "DELSLOTSRANGE", 0, 16383)
+        self.assertIn("has old keys but no slots", self.form(2, expected=1, PATIENCE_S="15"))
+
+
+class Valkey(Case):
+    """Its servers neither protect the last copy nor notice old files."""
+
+    def setUp(self):
+        super().setUp()
+        self.pods.program = find_valkey(scripts_test.SERVER)
+
+    def test_replicas_do_not_copy_an_empty_pod_at_the_same_address(self):
+        pods = self.install()
+        for lost in (pods[:1], pods[2::2]):
+            for pod in lost:
+                pod.lose_volume()
+                pod.start()
+            self.assert_whole()
+        self.assertEqual({pod("CONFIG", "GET", "repl-diskless-sync-delay")[1] for pod in pods}, {"0"})
+
+    def test_replicas_do_not_copy_old_snapshots_when_most_primaries_crash(self):
+        crashed = self.install()[:4:2]
+        for pod in crashed:
+            pod.kill()
+        for pod in crashed:
+            pod.start(FAILOVER_S="9")
+        for pod in crashed:
+            until(pod.answers, "the server")
+        self.assert_whole()
+
+    def test_persistence_modes(self):
+        self.assert_modes_keep_the_latest_values([("aof", True), ("aof", True), ("rdb", True), ("aof", True), ("none", True),
+                                                  ("aof", False)])
+
+    def test_a_retired_node_keeps_no_keys_in_its_append_only_file(self):
+        primary, replica = self.install(shards=1, appendonly="yes")
+        until(lambda: "aof_rewrite_in_progress:0" in replica("INFO"), "the rewrite")
+        self.pods.run("retire", primary.node, replica.node)
+        replica.start()
+        until(lambda: replica.answers() and not is_loading(replica), "the server")
+        self.assertEqual(replica("DBSIZE"), 0)
+
+    def test_gossamer_takes_over_from_an_outdated_append_only_file(self):
+        self.install(shards=1, replicas=0, appendonly="yes", save="3600 1")
+        self.change_persistence("rdb")
+        until(lambda: self.for_all_keys("SET", "later"), "the keys to be written")
+        self.pods.program = scripts_test.SERVER
+        self.change_persistence("aof")
+        self.assertEqual(set(self.for_all_keys("GET")), {"later"})
 
 
 class SyncLosses(Losses):

@@ -4,6 +4,7 @@
     kubelet_test.py <build directory> [unittest arguments]
 
 It makes the image from the build's own package, starts the single node of ./node, and runs itself there. Times are printed, not judged.
+GOSSAMER_0_4_0 names the server's package of that release, for the upgrade from it; without it, the old chart runs today's server.
 """
 
 import base64
@@ -236,12 +237,31 @@ class Releases(Case):
         if archive.returncode != 0:
             self.skipTest("needs the repository's history")
         subprocess.run(["tar", "-x", "-C", self.folder], input=archive.stdout, check=True)
-        self.install(chart=self.folder)
+        self.install("image.tag=0.4.0", chart=self.folder)
         with self.writing("the upgrade") as writer:
             self.lose("db-1-1", writer, with_volume=True)
             eventually(lambda: self.ask(self.pods()["db-1-1"], "PING"), "the empty pod")
-            self.upgrade("shards=3")
+            self.upgrade("image.tag=test")
         self.assertEqual({pod["spec"]["initContainers"][0]["name"] for pod in self.pods().values()}, {"agent"})
+
+    def test_drain_rollback_and_reinstallation(self):
+        self.install()
+        with self.writing("both pods of a shard are evicted"):
+            # One node has no other place for the pods, so they are evicted as a drain would, but without a cordon.
+            for name in self.roles(0):
+                eviction = json.dumps({"apiVersion": "policy/v1", "kind": "Eviction", "metadata": {"name": name}})
+                path = f"/api/v1/namespaces/{self.space}/pods/{name}/eviction"
+                eventually(lambda: subprocess.run(["kubectl", "create", "--raw", path, "--filename=-"], input=eviction, text=True,
+                                                  capture_output=True, check=False).returncode == 0, "the budget to allow it")
+        with self.writing("a second replica is rolled back"):
+            self.upgrade("replicas=2")
+            self.helm("rollback", "db", "1")
+        with self.stage("reinstalling"):
+            run("helm", "--namespace", self.space, "uninstall", "db", "--wait")
+            eventually(lambda: not self.pods(), "the pods to end")
+            self.install()
+        with self.writing("further writes"):
+            pass
 
     def test_rendered_manifests_with_tls_users_and_a_lost_shard(self):
         self.tls, self.password = make_certificates(f"{self.folder}/tls"), "from a file\n"
@@ -289,6 +309,10 @@ def run_on_a_node(build, arguments):
     os.makedirs(place, exist_ok=True)
     fetch_programs(place)
     make_image(build, place)
+    released = "image"
+    if package := os.environ.get("GOSSAMER_0_4_0"):
+        released = "released-image"
+        run(f"{ROOT}/tools/kubernetes/image", "--out", f"{place}/{released}", "--tag", "test", package)
     signal.signal(signal.SIGTERM, lambda *_: sys.exit(1))
     with tempfile.TemporaryDirectory() as folder:
         state = os.path.join(folder, "node")
@@ -298,6 +322,7 @@ def run_on_a_node(build, arguments):
                 case.skip(up.stderr.splitlines()[-1])
             assert up.returncode == 0, up.stderr
             run(NODE, "load", state, f"{place}/image:test", f"{IMAGE}:test")
+            run(NODE, "load", state, f"{place}/{released}:test", f"{IMAGE}:0.4.0")
             return subprocess.run([NODE, "run", state, sys.executable, __file__, "--inside", *arguments], check=False).returncode
         finally:
             run(NODE, "down", state)

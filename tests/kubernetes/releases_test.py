@@ -229,6 +229,27 @@ class Releases(unittest.TestCase):
         self.upgrade("shards=3")
         self.assertNotIn("db-scripts", self.objects("configmaps"))
 
+    def test_agents_keep_their_image_beside_that_of_valkey(self):
+        self.helm("install", "db", self.released_chart(), "--set", "image.repository=ours,rollout.order=ordinal")
+        for tag in ("9.0", "9.1"):
+            self.upgrade("image.repository=valkey/valkey", "--set-string", f"image.tag={tag}")
+            spec = self.objects("statefulsets", "apis/apps/v1")["db-0"]["spec"]["template"]["spec"]
+            self.assertEqual(spec["containers"][0]["image"], f"valkey/valkey:{tag}")
+            self.assertRegex(spec["initContainers"][0]["image"], r"^ours:(?!0\.[1-4]\.0)")
+
+    def test_a_job_knows_whether_an_earlier_one_has_succeeded(self):
+        def formed(values="shards=3"):
+            self.upgrade(values)
+            (job,) = self.objects("jobs", "apis/batch/v1").values()
+            return {one["name"]: one.get("value") for one in job["spec"]["template"]["spec"]["containers"][0]["env"]}["FORMED"]
+        self.helm("install", "db", CHART)
+        self.assertEqual(formed(), "no")
+        until(lambda: any(name.startswith("db-form-2-") for name in self.objects("pods")), "the pod of the job")
+        (pod,) = (name for name in self.objects("pods") if name.startswith("db-form-2-"))
+        self.plane.call("PATCH", f"/api/v1/namespaces/{self.space}/pods/{pod}/status", {"status": {"phase": "Succeeded"}})
+        until(lambda: self.objects("jobs", "apis/batch/v1")["db-form-2"]["status"].get("succeeded"), "the job to succeed")
+        self.assertEqual([formed(), formed(), formed("recreateLostShards=true")], ["yes", "yes", "no"])
+
     def test_pods_are_spread_over_zones(self):
         for i, zone in enumerate("aabbcc"):
             labels = {"kubernetes.io/hostname": f"{zone}{i}", "topology.kubernetes.io/zone": zone}

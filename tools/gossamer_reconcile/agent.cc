@@ -14,6 +14,7 @@
 #include <utility>
 #include <vector>
 
+#include "core/base/strings.h"
 #include "core/reconcile/step_run.h"
 #include "tools/gossamer_reconcile/connections.h"
 #include "tools/gossamer_reconcile/system.h"
@@ -134,6 +135,9 @@ class Agent {
     wanted_.goal = Goal::kHeal;
     ++memory_.rounds;
     const Observation observed = connections_.Observe(wanted_, memory_);
+    const std::string settings = FileText(PathOf("sync-settings"));
+    const std::vector<std::string_view> arguments = SplitWords(settings, " \n");
+    wanted_.sync_settings.assign(arguments.begin(), arguments.end());
     if (!connections_.TimedOut(wanted_.self)) {
       ::unlink(PathOf("unresponsive").c_str());
     } else if (!Has("unresponsive")) {
@@ -152,18 +156,18 @@ class Agent {
     return why.empty() && step.kind == Step::Kind::kDone ? kIdlePause : kBusyPause;
   }
 
+  Step Decide() { return NextStep(wanted_, connections_.Observe(wanted_, memory_), memory_); }
+
   // Returns false if the pod is to stop instead.
-  bool Pursue(Goal goal, Duration timeout) {
+  bool Pursue(Goal goal, Instant deadline) {
     wanted_.goal = goal;
-    const Instant deadline = server::MonotonicNow() + timeout;
     while (goal == Goal::kStop || !Has("stopping")) {
-      const Step step = NextStep(wanted_, connections_.Observe(wanted_, memory_), memory_);
+      wanted_.is_last_attempt = server::MonotonicNow() >= deadline;
+      const Step step = Decide();
+      const bool is_last = std::exchange(wanted_.is_last_attempt, false);
       CarryOut(step);
-      if (step.kind == Step::Kind::kDone) return true;
-      if (server::MonotonicNow() >= deadline) {
-        Log("timed out: " + step.text);
-        return true;
-      }
+      if (is_last && step.kind == Step::Kind::kWait) Log("timed out: " + step.text);
+      if (is_last || step.kind == Step::Kind::kDone) return true;
       Sleep(kRequestPoll);
     }
     return false;
@@ -174,15 +178,19 @@ class Agent {
     if (HadReplicas(FileText(options_.data_directory + "/nodes.conf"))) {
       Log("the last run ended without saving: a replica has " +
           std::to_string(options_.failover_timeout.ms() / 1000) + " s to take over");
-      if (!Pursue(Goal::kStart, options_.failover_timeout)) return;
+      if (!Pursue(Goal::kStart, server::MonotonicNow() + options_.failover_timeout)) return;
     }
     ::unlink(PathOf("starting").c_str());
   }
 
   void PrepareStop() {
     ready_until_us_ = 0;
-    Pursue(Goal::kStop, options_.handover_timeout);
-    Sleep(wanted_.linger);
+    const Instant deadline = server::MonotonicNow() + options_.handover_timeout;
+    // A failover that was already under way may promote this node while it lingers.
+    do {
+      Pursue(Goal::kStop, deadline);
+      Sleep(wanted_.linger);
+    } while (server::MonotonicNow() < deadline && Decide().kind != Step::Kind::kDone);
     const absl::StatusOr<Node> self = connections_.ObserveOne(wanted_.self);
     if (self.ok() && EndsCleanly(*self)) ::unlink((options_.data_directory + "/running").c_str());
     ::unlink(PathOf("stopping").c_str());

@@ -34,8 +34,10 @@ A NODE is HOST:PORT. The chart sets these variables:
 
   all      REDISCLI_AUTH, TLS (a folder with tls.crt, tls.key and ca.crt), DNS_CACHE_S, LINGER_S,
            MIGRATION=atomic, PATIENCE_S (for how long there may be no progress; 300)
-  apply    JOIN=NODE, REBALANCE=no, SPREAD=yes, SYNC=yes|no; to restart outdated pods, API,
-           ACCOUNT (a folder with token and ca.crt) and NAMESPACE
+  apply    JOIN=NODE, REBALANCE=no, SPREAD=yes, SYNC=yes|no, FORMED=yes (empty pods are no new
+           cluster); to restart outdated pods, API, ACCOUNT (a folder with token and ca.crt) and
+           NAMESPACE
+  retire   SKIP_UNKNOWN=yes (a name that the cluster does not know is no error)
   recover  MEMBERS (a file with one shard per line)
   agent    MEMBERS, NODE, SERVER_IP, PROBE_PORT, DATA, RUN, FAILOVER_S, HANDOVER_S
 
@@ -85,10 +87,12 @@ class Settings {
       wanted.synchronous = Flag("SYNC");
       wanted.rebalances = Flag("REBALANCE").value_or(true);
       wanted.spreads_primaries = Flag("SPREAD").value_or(false);
+      wanted.was_formed = Flag("FORMED").value_or(false);
       wanted.restarts_pods = !Variable("NAMESPACE").empty();
     } else if (command == "retire" && arguments.size() >= 2) {
       wanted.goal = Goal::kRetire;
       wanted.seed = AddressIn(arguments[0]);
+      wanted.skips_unknown_nodes = Flag("SKIP_UNKNOWN").value_or(false);
       for (const std::string& node : arguments.subspan(1))
         wanted.leaving.push_back(NodeName::Parse(node) ? node : AddressIn(node).Text());
     } else if (command == "recover" && arguments.empty()) {

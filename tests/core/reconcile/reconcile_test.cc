@@ -165,6 +165,53 @@ TEST_F(ReconcileTest, AReplicaWaitsOutTheDnsCaches) {
   EXPECT_THAT(WhyNotReady(wanted_, Observe(), true), HasSubstr("DNS caches"));
 }
 
+TEST_F(ReconcileTest, TheLastAttemptIgnoresDnsCachesButNotATerminatingPod) {
+  wanted_.dns_cache = Seconds(300);
+  wanted_.is_last_attempt = true;
+  EXPECT_EQ(Commands(0, Goal::kStop), "CLUSTER FAILOVER, ROLE");
+  nodes_[1].fields["replica-priority"] = kTerminatingPriority;
+  EXPECT_EQ(Commands(0, Goal::kStop), "");
+}
+
+TEST_F(ReconcileTest, ACrashedPrimaryPromotesOnlyAnUnprotectedReplicaWithLiveData) {
+  Cut(0);
+  nodes_[1].fields["master_link_down_since_seconds"] = "45";
+  EXPECT_EQ(Commands(0, Goal::kStart), "");
+  wanted_.is_last_attempt = true;
+  EXPECT_EQ(Commands(0, Goal::kStart), "CLUSTER FAILOVER TAKEOVER, ROLE");
+  nodes_[4].self.slots.push_back({0, 0});
+  EXPECT_EQ(Commands(0, Goal::kStart), "");
+  nodes_[4].self.slots.pop_back();
+  nodes_[1].fields["master_link_down_since_seconds"] = "-1";
+  EXPECT_EQ(Commands(0, Goal::kStart), "");
+  nodes_[1].fields["master_link_down_since_seconds"] = "45";
+  nodes_[1].fields["sync_enabled"] = "0";
+  EXPECT_EQ(Commands(0, Goal::kStart), "");
+}
+
+TEST_F(ReconcileTest, ACommitteeIsReplacedOnlyIfItIsLostAndNoLaterPrimaryCanExist) {
+  for (const size_t i : {0U, 1U}) {
+    nodes_[i].fields.insert({{"sync_enabled", "1"},
+                             {"sync_record_id", "shard"},
+                             {"sync_is_in_sync", "1"},
+                             {"sync_in_sync_nodes", "id0,id1"},
+                             {"sync_committee_nodes", "id0,id1,id2,id3,id4"}});
+  }
+  LoseVolume(2);
+  LoseVolume(3);
+  Cut(4);
+  EXPECT_EQ(Commands(0), "");
+  LoseVolume(4);
+  EXPECT_EQ(Commands(0), "CLUSTER FAILOVER ACCEPT-LOSS, ROLE");
+  nodes_[1].fields["sync_term"] = "2";
+  EXPECT_EQ(Commands(0), "");
+  LoseVolume(1);
+  nodes_[1].fields["sync_is_in_sync"] = "0";
+  EXPECT_EQ(Commands(0), "");
+  wanted_.accepts_loss = true;
+  EXPECT_EQ(Commands(0), "CLUSTER FAILOVER ACCEPT-LOSS, ROLE");
+}
+
 TEST(ParseNodeTest, OnlyAnAnnouncedAddressOverridesThatOfTheConnection) {
   const auto ip_with = [](const std::string& announced) {
     const auto bulk = [](const std::string& text) {

@@ -4,4 +4,4 @@ if ! command -v gossamer-reconcile >/dev/null; then
   echo "this image has no gossamer-reconcile; run \`gossamer-reconcile retire\` in the container \`agent\`" >&2
   exit 1
 fi
-exec gossamer-reconcile retire "$@"
+SKIP_UNKNOWN=yes exec gossamer-reconcile retire "$@"

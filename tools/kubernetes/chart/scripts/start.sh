@@ -58,12 +58,66 @@ zone_directive() {
   if [ -n "$zone" ]; then say "availability-zone $(quoted "$zone")"; fi
 }
 
+# setting <directive> <default>: its last value in the configuration, without quotes.
+setting() {
+  awk -v name="$1" -v value="$2" 'tolower($1) == name { value = $2 } END { gsub(/["\047]/, "", value); print value }' "$CONFIG"
+}
+
+# set_aside <file or folder> <suffix> <reference>: renames it, unless it has changed later than the reference file, which may be "".
+set_aside() {
+  [ -e "$DATA/$1" ] || return 0
+  for file in "$DATA/$1" "$DATA/$1"/*; do
+    # shellcheck disable=SC3013  # dash and BusyBox have -nt
+    if [ -n "$3" ] && [ -f "$file" ] && [ "$file" -nt "$DATA/$3" ]; then return; fi
+  done
+  mv "$DATA/$1" "$DATA/$1.$2"
+  say "$1 is outdated and is not loaded; its new name is $1.$2"
+}
+
+# Files from an earlier persistence.mode must not win over later writes. The file `persistence` has the mode and the time of the last start.
+adapt_files() {
+  mode=rdb
+  if [ -z "$(setting save 1)" ]; then mode=none; fi
+  if [ "$(setting appendonly no)" = yes ]; then mode=aof; fi
+  last=$(cat "$DATA/persistence" 2>/dev/null || true)
+  snapshot=$(setting dbfilename dump.rdb)
+  folder=$(setting appenddirname appendonlydir)
+  if [ "$last" = none ]; then
+    # An operator may have saved the data in order to turn persistence on.
+    if [ $mode = none ]; then reference=; else reference=persistence; fi
+    set_aside "$snapshot" outdated "$reference"
+    set_aside "$folder" "outdated-$(date +%s)" "$reference"
+  fi
+  if [ $mode = aof ] && [ "$last" != aof ] && [ -e "$DATA/$snapshot" ]; then
+    # The last server may have been Valkey, which does not mark an append-only file that misses writes.
+    if [ -n "$last" ]; then set_aside "$folder" "outdated-$(date +%s)" "$snapshot"; fi
+    # Valkey would ignore the snapshot, but accepts it as an append-only file in the format of Redis 6.
+    if [ ! -e "$DATA/$folder" ] && ! is_gossamer; then ln -f "$DATA/$snapshot" "$DATA/$(setting appendfilename appendonly.aof)"; fi
+  fi
+  # A full volume must not keep the server from starting. The file is then empty.
+  say $mode >"$DATA/persistence" || true
+  sync "$DATA/persistence" "$DATA" || true
+}
+
+# Valkey's replicas copy whatever answers at their primary's address. So a node that has never had a peer delays full syncs until the
+# agent restores the settings in this file.
+sync_directives() {
+  rm -f "$RUN/agent/sync-settings"
+  if is_gossamer || [ "$(grep -cs @ "$DATA/nodes.conf")" -gt 1 ] 2>/dev/null; then return; fi
+  mkdir -p "$RUN/agent"
+  say "repl-diskless-sync $(setting repl-diskless-sync yes) repl-diskless-sync-delay $(setting repl-diskless-sync-delay 5)" \
+    "repl-diskless-sync-max-replicas $(setting repl-diskless-sync-max-replicas 0)" >"$RUN/agent/sync-settings"
+  printf '%s\n' "repl-diskless-sync yes" "repl-diskless-sync-delay 2147483647" "repl-diskless-sync-max-replicas 0"
+}
+
+is_gossamer() { [ "${server##*/}" = gossamer-server ]; }
+
 server=$(command -v gossamer-server || command -v valkey-server || command -v redis-server) || fail "the image has no server"
 
 rm -f "$RUN/agent/unresponsive"
 if [ "$FAILOVER_S" -gt 0 ] && [ -e "$DATA/running" ]; then
   # In the background, because a trap waits for a command in the foreground.
-  "${0%/*}/ask.sh" starting $((FAILOVER_S + 10)) &
+  "${0%/*}/ask.sh" starting $((FAILOVER_S + 30)) &
   wait $!
 fi
 
@@ -86,6 +140,7 @@ umask 077
   say "cluster-announce-ip $address"
   say "cluster-announce-hostname ${NODE%:*}"
   zone_directive
+  sync_directives
   if [ -n "${REDISCLI_AUTH:-}" ]; then
     say "requirepass $(quoted "$REDISCLI_AUTH")"
     say "masterauth $(quoted "$REDISCLI_AUTH")"
@@ -104,5 +159,6 @@ umask 077
   fi
 } >"$RUN/server.conf"
 
+adapt_files
 : >"$DATA/running"
 exec "${server##*/}" "$RUN/server.conf"

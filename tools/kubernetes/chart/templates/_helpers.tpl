@@ -25,12 +25,24 @@ helm.sh/chart: {{ .Chart.Name }}-{{ .Chart.Version }}
 {{ .Values.image.repository }}:{{ .Values.image.tag | default .Chart.AppVersion }}
 {{- end }}
 
-{{- /* The image with gossamer-reconcile. Releases up to 0.4.0 lack it, so their tags stand for the chart's own version. */}}
+{{- /* The image with gossamer-reconcile. Beside the image of another server, it is the one that the pods have now. Releases up to 0.4.0
+lack the program, so their tags stand for the chart's own version. */}}
 {{- define "gossamer.toolImage" -}}
-{{- if and (not .Values.rollout.image) (regexMatch "^(valkey|redis)" (base .Values.image.repository)) }}
-{{- fail "the agents and jobs need gossamer-reconcile: set rollout.image to the image of gossamer-server" }}
+{{- $images := list (include "gossamer.image" .) }}
+{{- $pod := lookup "apps/v1" "StatefulSet" .Release.Namespace (print .Release.Name "-0") | dig "spec" "template" "spec" dict }}
+{{- range concat ($pod.initContainers | default list) ($pod.containers | default list) }}
+{{- if has .name (list "agent" "server") }}
+{{- $images = append $images .image }}
 {{- end }}
-{{- regexReplaceAll ":0[.][1-4][.]0(@.*)?$" (.Values.rollout.image | default (include "gossamer.image" .)) (print ":" .Chart.AppVersion) }}
+{{- end }}
+{{- $image := .Values.rollout.image }}
+{{- range $images }}
+{{- if not (regexMatch "^(valkey|redis)" (base .)) }}
+{{- $image = $image | default . }}
+{{- end }}
+{{- end }}
+{{- $image = required "the agents and jobs need gossamer-reconcile: set rollout.image to the image of gossamer-server" $image }}
+{{- regexReplaceAll ":0[.][1-4][.]0(@.*)?$" $image (print ":" .Chart.AppVersion) }}
 {{- end }}
 
 {{- /* The addresses of the pods, with a line for each shard. */}}
@@ -55,6 +67,18 @@ helm.sh/chart: {{ .Chart.Name }}-{{ .Chart.Version }}
 {{- $inputs := list .Values .Chart.Version .Chart.AppVersion .Release.Name .Release.Revision }}
 {{- trunc 49 .Release.Name }}-form-{{ toJson $inputs | sha256sum | trunc 8 }}
 {{- end }}
+{{- end }}
+
+{{- /* "yes" if Helm can see that a job has formed the cluster. Each upgrade deletes the previous job, so an annotation remembers it. */}}
+{{- define "gossamer.formed" -}}
+{{- $formed := lookup "v1" "ConfigMap" .Release.Namespace (print .Release.Name "-config") | dig "metadata" "annotations" "gossamer/formed" "no" }}
+{{- range (lookup "batch/v1" "Job" .Release.Namespace "").items }}
+{{- if and (hasPrefix (print $.Release.Name "-form-") .metadata.name) (dig "status" "succeeded" 0 .)
+  (eq (dig "metadata" "labels" "app.kubernetes.io/instance" "" .) $.Release.Name) }}
+{{- $formed = "yes" }}
+{{- end }}
+{{- end }}
+{{- $formed }}
 {{- end }}
 
 {{- /* For how long clients may be led to a pod's old address. */}}

@@ -4,6 +4,8 @@ metadata:
   name: {{ .Release.Name }}-config
   labels:
     {{- include "gossamer.labels" . | nindent 4 }}
+  annotations:
+    gossamer/formed: {{ include "gossamer.formed" . | quote }}
 data:
   server.conf: |
     {{- include "gossamer.config" . | nindent 4 }}

@@ -17,6 +17,7 @@ spec:
       "command" (concat (list "gossamer-reconcile" "apply") $shards)
       "environment" (dict "JOIN" .Values.join "REBALANCE" (.Values.rebalance | ternary "yes" "no")
         "SPREAD" (eq .Values.placement.zones "any" | ternary "no" "yes")
+        "FORMED" (.Values.recreateLostShards | default false | ternary "no" (include "gossamer.formed" .))
         "MIGRATION" $migration "SYNC" (include "gossamer.sync" .))) | nindent 4 }}
 {{- $leaving := list }}
 {{- range (lookup "apps/v1" "StatefulSet" .Release.Namespace "").items }}
@@ -45,6 +46,6 @@ metadata:
 spec:
   backoffLimit: 10
   template:
-    {{- include "gossamer.jobPod" (dict "root" . "environment" (dict "MIGRATION" $migration)
+    {{- include "gossamer.jobPod" (dict "root" . "environment" (dict "MIGRATION" $migration "SKIP_UNKNOWN" "yes")
       "command" (concat (list "gossamer-reconcile" "retire" (first $shards | splitList " " | first)) $leaving)) | nindent 4 }}
 {{- end }}
