@@ -328,12 +328,13 @@ void Reconcile(Runbook* r, const char* mode, const Runbook::Nodes& nodes) {
   }
   TimelineItem& item = r->Act(kReconcile, NodeList(nodes));
   item.mode = mode;
+  // Every batch of slots takes dozens of disk writes.
+  item.timeout = b.timeout() * 8 + Seconds(30) + b.scenario().fsync * 100;
   if (interrupted) item.delay = first;
   r->cluster().is_final = true;
 }
 
 void ReplaceVolumes(Runbook* r, const Runbook::Nodes& nodes) {
-  for (const Shard& shard : r->cluster().shards) r->AwaitReplicas(shard);
   r->Stop(FaultKind::kHostLoss, nodes);
   r->Wait(nodes, kStopped).delay = r->builder().Length();
   TimelineItem& item = r->Act(kRestart, NodeList(nodes));
@@ -341,16 +342,46 @@ void ReplaceVolumes(Runbook* r, const Runbook::Nodes& nodes) {
   if (Chance(r, 3, 4)) item.pod.address = PodSpec::Address::kNew;
 }
 
+void AwaitAllReplicas(Runbook* r) {
+  for (const Shard& shard : r->cluster().shards) r->AwaitReplicas(shard);
+}
+
 void LoseVolumes(Runbook* r) {
   std::vector<Shard>& shards = r->cluster().shards;
   r->builder().rng().Shuffle(&shards);
   Runbook::Nodes lost = {r->builder().Pick(shards[0].members)};
   if (Chance(r, 1, 3)) lost.push_back(r->builder().Pick(shards[1].members));
+  AwaitAllReplicas(r);
   ReplaceVolumes(r, lost);
-  Reconcile(r, r->builder().Pick<const char*>({"heal", "recreate", "apply"}), r->AllNodes());
+  // Two nodes can be most of a small committee, and only an operator may replace that.
+  const bool needs_operator =
+      lost.size() > 1 && r->builder().scenario().workload->server.contains("sync-witnesses");
+  const char* const mode = r->builder().Pick<const char*>({"heal", "recreate", "apply"});
+  Reconcile(r, needs_operator ? "recover" : mode, r->AllNodes());
+}
+
+// Any number of volumes are lost, perhaps while a replica is away. The agents repair what they can
+// without a loss, and the operator accepts the rest.
+void RecoverFromLosses(Runbook* r) {
+  Runbook::Nodes lost = r->AllNodes();
+  r->builder().rng().Shuffle(&lost);
+  const int64_t away = lost.back();
+  lost.resize(static_cast<size_t>(r->builder().rng().Between(1, std::ssize(lost) - 1)));
+  const bool misses_writes = Chance(r, 1, 2);
+  if (misses_writes) {
+    r->Stop(FaultKind::kKill, {away});
+    r->Wait({away}, kStopped).delay = r->builder().Length();
+  }
+  ReplaceVolumes(r, lost);
+  if (misses_writes) r->Act(kRestart, NodeList({away}));
+  TimelineItem& agents = r->Act(kReconcile, NodeList(r->AllNodes()));
+  agents.mode = "heal";
+  agents.concurrent = true;
+  Reconcile(r, "recover", r->AllNodes());
 }
 
 void LoseShardOfCache(Runbook* r) {
+  AwaitAllReplicas(r);
   ReplaceVolumes(r, r->AnyShard().members);
   Reconcile(r, "recreate", r->AllNodes());
 }
@@ -395,6 +426,7 @@ constexpr Procedure kProcedures[] = {
     {{0, 4, 3}, RestoreDisk, 1, 2},
     {{0, 1, 2}, CloneDisk},
     {{1, 6, 6}, LoseVolumes, 3, 2},
+    {{0, 3, 3}, RecoverFromLosses, 3, 2},
     {{0, 2, 2}, LoseShardOfCache, 3},
     {{0, 2, 2}, ScaleOutByChart},
     {{0, 3, 3}, ScaleInByChart, 3, 2},

@@ -22,7 +22,9 @@ Duration WholeMillis(Duration time) { return Millis(std::max<int64_t>(time.ms(),
 
 // Returns how long a step takes if nothing disturbs it.
 Duration UsualTime(const TimelineItem& step) {
-  if (step.Is(ActionKind::kReconcile)) return step.delay + Seconds(8);
+  // A reconciliation that never ends is noticed only if the run outlasts its timeout.
+  if (step.Is(ActionKind::kReconcile))
+    return step.delay + (step.concurrent ? Seconds(3) : step.timeout);
   const bool slow = IsScaling(step) || step.Is(ActionKind::kRollingRestart);
   return step.delay + (slow ? Millis(1500) : Millis(300));
 }

@@ -43,29 +43,43 @@ std::vector<PlannedOperation> OperationsOf(const RunLog& log, const Guarantees& 
   return all;
 }
 
+bool HasFault(const RunLog& log, Instant from, Instant to) {
+  return std::ranges::any_of(log.faults(), [&](const Fault& fault) {
+    return fault.from <= to && from <= fault.EffectEnd();
+  });
+}
+
 bool IsCalm(const RunLog& log, const HazardLog& hazards, Instant from, Instant to) {
   using enum LogEntry::Kind;
   using enum Hazard;
-  const auto overlaps = [&](const Fault& fault) {
-    return fault.from <= to && from <= fault.EffectEnd();
-  };
   const HazardLog::Kinds lasting = {kReset,       kPrimaryForgotten, kManualSlots,
                                     kManualEpoch, kCorruptMessage,   kSyncDisabled};
-  return std::ranges::none_of(log.faults(), overlaps) &&
+  return !HasFault(log, from, to) &&
          log.Count({kStart, kFollow, kForcedFailoverCommand}, kNoNode, from, to) == 0 &&
          log.Count({kStateDeleted, kNewAddress, kReusedAddress}, kNoNode, {}, to) == 0 &&
          hazards.ForNode({kMembership}, HazardLog::kAnyNode, from, to).empty() &&
          hazards.ForNode(lasting, HazardLog::kAnyNode, {}, to).empty();
 }
 
+// MIGRATE blocks its node until its timeout if the target stops answering.
+bool MayBlockInMigrate(const RunLog& log, Instant at) {
+  constexpr Duration kMigrateTimeout = Seconds(60);
+  return std::ranges::any_of(log.migrations(), [&](const Migration& one) {
+    return !one.atomic && !one.pending.empty() && at <= one.began + kMigrateTimeout;
+  });
+}
+
 HistoryVerdict JudgeSteps(const RunLog& log, const Guarantees& guarantees) {
   HistoryVerdict verdict;
   for (const ProcedureStep& step : log.steps()) {
     std::string_view exemption;
-    if (step.ended - step.began < guarantees.node_timeout * 4 + Seconds(10))
-      exemption = "the operator has given up early";
+    const Duration enough = guarantees.node_timeout * 4 + Seconds(10);
+    if (step.ended - step.began < enough) exemption = "the operator has given up early";
     if (!guarantees.reliable) exemption = kUnreliable;
-    if (step.disturbed) exemption = "cluster not calm";
+    const bool has_calmed_down = step.outlasts_faults &&
+                                 !HasFault(log, step.ended - enough, step.ended) &&
+                                 !MayBlockInMigrate(log, step.ended - enough);
+    if (step.disturbed && !has_calmed_down) exemption = "cluster not calm";
     verdict.Count(step.failure.empty() ? "" : exemption);
     if (step.failure.empty() || !exemption.empty()) continue;
     verdict.Report(step.ended, step.node,

@@ -153,8 +153,9 @@ struct ProcedureStep {
   uint32_t node = 0;  // the first one of its target
   Instant began;
   Instant ended;
-  std::string failure;     // empty if it has finished
-  bool disturbed = false;  // by an earlier item that is not one of the procedure's steps
+  std::string failure;           // empty if it has finished
+  bool disturbed = false;        // by an earlier item that is not one of the procedure's steps
+  bool outlasts_faults = false;  // it has to finish once they have ended
 };
 
 class RunLog {

@@ -33,8 +33,7 @@ void EpochsMonotonic::Look(Instant at, NodeIndex node) {
   const OwnEpochs own = probe().epochs(node);
   NoteEpoch(node, own.current);
   // A node that has been reset knows no other.
-  if (pending_resets_.contains(node) && peers->size() == 1)
-    Reset(node, pending_resets_.at(node)->item->mode == "hard");
+  if (pending_resets_.contains(node) && peers->size() == 1) Reset(node, pending_resets_.at(node));
   Floor& floor = floor_[node.value];
   const auto hold = [&](const char* what, Epoch value, Epoch* least) {
     if (value < *least) {
@@ -108,7 +107,7 @@ void EpochsMonotonic::OnIncident(Instant /*at*/, const Incident& incident) {
   if (item.is_fault || item.action != ActionKind::kReset) return;
   for (const NodeIndex node : incident.victims) {
     Reset(node, item.mode == "hard");
-    if (probe().runs_programs()) pending_resets_[node] = &incident;
+    if (probe().runs_programs()) pending_resets_[node] = item.mode == "hard";
   }
 }
 
@@ -137,6 +136,7 @@ void EpochsMonotonic::OnIntervention(Instant /*at*/, NodeIndex node, Interventio
   // A node that is removed may be reset.
   if (what == Intervention::kRestoreState || what == Intervention::kRemove)
     floor_[node.value] = durable_[node.value] = {};
+  if (what == Intervention::kRemove) pending_resets_[node] = true;
 }
 
 }  // namespace gossamer::sim

@@ -55,8 +55,8 @@ class EpochsMonotonic : public Checker {
   Epoch unchecked_;
   std::vector<Floor> floor_;    // by node
   std::vector<Floor> durable_;  // by node: what its disk is known to hold
-  // A real program runs CLUSTER RESET some time after the incident, and replies later still.
-  std::map<NodeIndex, const Incident*> pending_resets_;
+  // CLUSTER RESET over the network runs some time after it was announced, and replies later still.
+  std::map<NodeIndex, bool> pending_resets_;  // true if it is a hard one
 };
 
 }  // namespace gossamer::sim

@@ -10,6 +10,7 @@
 #include "core/base/quoted_words.h"
 #include "core/base/strings.h"
 #include "core/cluster/text/nodes_conf.h"
+#include "core/reconcile/reconcile.h"
 #include "sim/clients/key_values.h"
 #include "sim/model/common/known_crashes.h"
 #include "sim/scenario/expect/durable_promise.h"
@@ -243,6 +244,12 @@ void RunLogger::OnProgress(Instant at, const Incident& incident) {
                             procedures_.size() > 1};
   if (incident.progress->gave_up) {
     step.failure = (incident.refusals.empty() ? "" : incident.refusals.front() + "; ") + item.text;
+    // A fault may have destroyed a last copy, and only `recover` goes on after that.
+    const auto awaits_operator = [](const std::string& text) {
+      return text.ends_with(reconcile::kAwaitsOperator);
+    };
+    step.outlasts_faults = item.Is(ActionKind::kReconcile) && !has_damaged_state_ &&
+                           std::ranges::none_of(incident.refusals, awaits_operator);
   } else if (item.until == Condition::kSeatsMoved) {
     log_.Add(EntryKind::kSeatsMoved, at, step.node);
   }
@@ -264,6 +271,9 @@ void RunLogger::NoteEditedFiles(Instant at, const Incident& incident) {
 void RunLogger::OnIncident(Instant at, const Incident& incident) {
   const TimelineItem& item = *incident.item;
   if (!incident.victims.empty()) procedures_.insert(item.is_step() ? item.procedure : "");
+  has_damaged_state_ = has_damaged_state_ || !item.pod.with_sync_conf ||
+                       (item.is_fault && (item.fault == FaultKind::kCorrupt ||
+                                          item.fault == FaultKind::kDiskCorrupt));
   if (item.Is(ActionKind::kCommand)) return OnCommandSent(at, incident);
   NoteEditedFiles(at, incident);
   std::set<uint32_t> shards;

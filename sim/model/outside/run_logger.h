@@ -80,6 +80,7 @@ class RunLogger final : public Observer {
   std::set<std::string> procedures_;  // that have begun; an empty name stands for all other items
   std::vector<Node> nodes_;
   std::map<uint32_t, size_t> faults_;  // by incident
+  bool has_damaged_state_ = false;     // in a way that only an operator can repair
   bool has_deleting_script_ = false;   // an operator has sent one
 };
 

@@ -24,9 +24,12 @@ reconcile::Address PodAddress(const HostAccess& cluster, NodeIndex node) {
 reconcile::Wanted WantedBy(const Incident& incident, const HostAccess& cluster) {
   const std::string& mode = incident.item->mode;
   reconcile::Wanted wanted;
-  wanted.goal = mode == "retire"  ? reconcile::Goal::kRetire
-                : mode == "apply" ? reconcile::Goal::kApply
-                                  : reconcile::Goal::kHeal;
+  wanted.accepts_loss = mode == "recover";
+  wanted.goal = mode == "retire"                         ? reconcile::Goal::kRetire
+                : mode == "apply" || wanted.accepts_loss ? reconcile::Goal::kApply
+                                                         : reconcile::Goal::kHeal;
+  // A node that has lost its volume meanwhile is unknown to the cluster.
+  wanted.skips_unknown_nodes = true;
   wanted.rebalances = wanted.atomic_migration = true;
   wanted.recreates_lost_shards = mode == "recreate";
   wanted.linger = Seconds(1);
@@ -165,18 +168,17 @@ class Reconciliation::Process {
     });
   }
 
-  // The checkers excuse what an operator's commands lose, so they hear only of forced promotions,
-  // and of the commands that recreate a shard which is indeed empty.
+  // The checkers excuse what an operator's commands lose. So they hear only of those that accept a
+  // loss, and only if the operator has asked for that or the shard of a cache is indeed empty.
   void Announce(NodeIndex node, const reconcile::Arguments& arguments) {
     const std::string& last = arguments.back();
     if (arguments[0] != "CLUSTER") return;
     if (last == "HARD") return cluster_.Announce(node, Intervention::kRemove);
     const bool recreates =
         last == "ACCEPT-LOSS" || last == "BUMPEPOCH" || arguments[1].ends_with("SLOTSRANGE");
-    const bool excused = recreates ? wanted_.recreates_lost_shards &&
-                                         HasNoCopy((*cluster_.view().nodes)[node.value].shard)
-                                   : last == "FORCE" || last == "TAKEOVER";
-    if (!excused) return;
+    const bool is_empty_cache =
+        wanted_.recreates_lost_shards && HasNoCopy((*cluster_.view().nodes)[node.value].shard);
+    if (!recreates || !(wanted_.accepts_loss || is_empty_cache)) return;
     for (Observer* o : *run_.observers) o->OnCommand(cluster_.now(), node, arguments);
   }
 

@@ -188,6 +188,7 @@ constexpr WordRow kWords[] = {
     {"mode", "recreate", "like heal, and a shard that has lost every copy starts empty"},
     {"mode", "apply", "a job forms, repairs and rebalances the cluster"},
     {"mode", "retire", "a job drains and removes the target"},
+    {"mode", "recover", "like apply, and it accepts the loss of a shard or of its committee"},
     {"commands", "strings", "SET, GET, APPEND, INCRBY, MSET and others"},
     {"commands", "lists", "RPUSH, LPOP, LMOVE, LRANGE and others"},
     {"commands", "hashes", "HSET, HDEL, HINCRBYFLOAT, HGETALL and others"},

@@ -74,6 +74,17 @@ TEST(ProcedureTest, AgentsDoNotRecreateAShardWhoseCopyIsAway) {
   EXPECT_THAT(run.failures, ::testing::Contains(HasSubstr("no primary answers"))) << run.errors;
 }
 
+TEST(ProcedureTest, AReconciliationHasToFinishOnceTheFaultsAreOver) {
+  // The job waits in vain for the end of the replicas, which it was not given.
+  for (const std::string length : {"1s", "10s"}) {
+    const ProcedureRun run({"at: 2s, fault: pause, target: {node: 4}, for: " + length,
+                            "action: reconcile, target: {node: 0-2}, mode: apply, timeout: 18s"},
+                           21);
+    EXPECT_EQ(run.clients.outside.operation_progress.violations.size(), length == "1s" ? 1U : 0U)
+        << run.errors;
+  }
+}
+
 TEST(ProcedureTest, AStepThatTimesOutEndsTheProcedureAndIsAViolation) {
   const ProcedureRun run({"action: wait, target: {node: 0}, until: sync-ready, timeout: 14s",
                           "fault: kill, target: {node: 0}"},
