@@ -103,11 +103,14 @@ MaybeStep AwaitService(const Survey& survey) {
   return std::nullopt;
 }
 
-bool BothSidesKnowOpenSlots(const Survey& survey) {
+// Says whether both sides know of each half-moved slot, and would keep its keys.
+bool OpenSlotsSurviveRestart(const Survey& survey) {
   std::multiset<Slot> migrating;
   std::multiset<Slot> importing;
   for (const Node* node : survey.Members()) {
     if (node->self.is_replica) continue;
+    // No replica can replace a primary without slots.
+    if (!node->importing.empty() && !node->owns_slots() && !node->saves_at_shutdown()) return false;
     for (const auto& [slot, peer] : node->migrating) migrating.insert(slot);
     for (const auto& [slot, peer] : node->importing) importing.insert(slot);
   }
@@ -120,7 +123,7 @@ MaybeStep SettleAndRestart(const Survey& survey) {
   const Wanted& wanted = survey.wanted();
   MaybeStep settle = wanted.rebalances && !wanted.seed ? SettleSlots(survey) : std::nullopt;
   if (settle && !(settle->migration && survey.memory().migration_keeps_failing &&
-                  BothSidesKnowOpenSlots(survey)))
+                  OpenSlotsSurviveRestart(survey)))
     return settle;
   MaybeStep restart = RestartPods(survey);
   return restart ? restart : settle;

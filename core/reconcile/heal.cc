@@ -112,9 +112,19 @@ MaybeStep Follow(const Survey& survey, const Node& node, const Node& leader) {
   const bool is_spare = survey.wanted().goal == Goal::kApply && primary != nullptr &&
                         primary->owns_slots() && node.Field("master_link_status") == "up";
   if (node.owns_slots() || (node.has_keys && !is_spare))
-    return Wait(node.address.Text() + " has data but does not follow " + leader.address.Text());
+    return Wait(node.address.Text() + " has data but does not follow " + leader.address.Text() +
+                "; delete its volume claim to discard them");
   if (MaybeStep step = JoinCluster(node, leader)) return step;
   return Send(node, "follows " + leader.address.Text(), {"CLUSTER", "REPLICATE", leader.self.id});
+}
+
+// A node that is retired while it is down cannot be reset. Its keys are old if all slots are served
+// without it.
+bool WasForgotten(const Survey& survey, const Node* node) {
+  const Node* const anchor = survey.anchor();
+  return node != nullptr && anchor != nullptr && node->has_keys &&
+         anchor->Number("cluster_slots_ok") == kSlots && node->Find(anchor->self.id) != nullptr &&
+         anchor->Find(node->self.id) == nullptr;
 }
 
 MaybeStep JoinShard(const Survey& survey, const Node& node, bool admits) {
@@ -122,6 +132,10 @@ MaybeStep JoinShard(const Survey& survey, const Node& node, bool admits) {
   if (shard == nullptr || (!admits && node.owns_slots())) return std::nullopt;
   const Node* const leader = LeaderOf(survey, *shard);
   if (leader == nullptr) {
+    for (const Address& pod : *shard) {
+      if (WasForgotten(survey, survey.At(pod)))
+        return Wait(pod.Text() + " has left the cluster but has old keys; delete its volume claim");
+    }
     const Entry* const lost = survey.AllAnswer(*shard) ? survey.LostOwnerOf(*shard) : nullptr;
     if (lost != nullptr) return ReplaceLostOwner(survey, node, *shard, *lost);
     return Wait("no primary answers for the shard of " + node.address.Text());

@@ -146,8 +146,12 @@ MaybeStep MoveSlots(const Survey& survey, const std::vector<const Node*>& leavin
   const bool atomic =
       survey.wanted().atomic_migration || std::ranges::any_of(members, &Node::has_record);
   const Node& from = *members[plan[0].from];
-  Step step = Migrate(from, to, plan[0].slots, atomic);
-  if (!to.owns_slots() && step.migration) CopyFunctions(from, to, &step);
+  if (to.owns_slots()) return Migrate(from, to, plan[0].slots, atomic);
+  // A shard without slots has no failover, so it should never hold a part of a slot's keys.
+  Step step = !atomic && from.supports_atomic_migration && to.supports_atomic_migration
+                  ? Migrate(from, to, {plan[0].slots[0]}, true)
+                  : Migrate(from, to, plan[0].slots, atomic);
+  if (step.migration) CopyFunctions(from, to, &step);
   return step;
 }
 

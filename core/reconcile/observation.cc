@@ -63,6 +63,7 @@ std::map<std::string, std::string> PairsOf(const resp::Reply& reply) {
 }
 
 void ReadMigrations(const resp::Reply& reply, Node* node) {
+  node->supports_atomic_migration = reply.kind == resp::Reply::Kind::kArray;
   for (const resp::Reply& migration : reply.items) {
     auto pairs = PairsOf(migration);
     const std::string& state = pairs["state"];

@@ -65,6 +65,7 @@ struct Node {
   std::map<Slot, std::string> importing;
   std::map<std::string, std::string, std::less<>> fields;  // of INFO, CLUSTER INFO and CONFIG GET
   bool has_keys = false;
+  bool supports_atomic_migration = false;
   bool in_atomic_migration = false;
   std::string migration_failure;  // of its latest atomic migration
 
@@ -75,6 +76,7 @@ struct Node {
   SlotSet AssignedSlots() const;
   bool owns_slots() const { return !self.is_replica && !self.slots.empty(); }
   bool has_record() const { return !Field("sync_record_id").empty(); }
+  bool saves_at_shutdown() const { return !Field("save").empty(); }
   // Says whether it is Valkey, Redis or a release that had no synchronous replication yet.
   bool lacks_sync_mode() const { return Field("sync_enabled").empty(); }
   bool is_terminating() const { return Field("replica-priority") == kTerminatingPriority; }

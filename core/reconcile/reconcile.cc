@@ -189,6 +189,6 @@ bool HadReplicas(std::string_view nodes_conf) {
   });
 }
 
-bool EndsCleanly(const Node& node) { return node.self.is_replica || !node.Field("save").empty(); }
+bool EndsCleanly(const Node& node) { return node.self.is_replica || node.saves_at_shutdown(); }
 
 }  // namespace gossamer::reconcile

@@ -28,6 +28,11 @@ enum class Goal : uint8_t {
 // The pods of a shard, each with the host name that it announces.
 using Shard = std::vector<Address>;
 
+struct SavedSnapshot {
+  int64_t offset = 0;  // of the replication stream; 0 if the server had no backlog
+  Duration age;
+};
+
 struct Wanted {
   Goal goal = Goal::kApply;
   std::vector<Shard> shards;
@@ -49,6 +54,7 @@ struct Wanted {
   bool is_last_attempt = false;        // the server starts or stops after this step in any case
   // The names and values that `self` is to have once it may serve full syncs; see README.md.
   Arguments sync_settings;
+  std::optional<SavedSnapshot> snapshot;  // that `self` would load
 
   bool is_job() const { return goal == Goal::kApply || goal == Goal::kRetire; }
   bool assigns_slots() const { return is_job() || recreates_lost_shards; }

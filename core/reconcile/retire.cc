@@ -12,6 +12,7 @@ namespace {
 // from memory; FLUSHALL also reaches the append-only file, and ends a snapshot that is under way.
 Step WithReset(const Node& node, Step step) {
   step.commands.push_back({node.address, {"CLUSTER", "RESET", "HARD"}, true});
+  step.commands.push_back({node.address, {"FUNCTION", "FLUSH"}, true, Command::Kind::kBestEffort});
   step.commands.push_back({node.address, {"FLUSHALL"}, true, Command::Kind::kBestEffort});
   step.commands.push_back({node.address, {"SAVE"}, true});
   return step;
@@ -169,7 +170,10 @@ class Retirement {
     };
     const std::string& id = *std::ranges::min_element(leaving_, {}, order);
     const Node* const gone = survey_.WithId(id);
-    Step step{Step::Kind::kSend, (gone != nullptr ? gone->address.Text() : id) + " leaves"};
+    Step step{Step::Kind::kSend,
+              gone != nullptr
+                  ? gone->address.Text() + " leaves"
+                  : id + " leaves without a reset; delete its volume claim if it has one"};
     for (const Node* node : members_) {
       step.commands.push_back(
           {node->address, {"CLUSTER", "CANREMOVE", id}, true, Command::Kind::kCheckRemoval});

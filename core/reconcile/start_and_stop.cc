@@ -6,25 +6,41 @@ namespace gossamer::reconcile {
 namespace {
 
 // Says whether another node may have taken over slots of the crashed primary.
-bool MayBeReplaced(const Survey& survey, const Entry& crashed) {
+bool MayBeReplaced(const Survey& survey, const Node& replica, const Entry& crashed) {
+  bool has_silent_replica = false;
   for (const Node* node : survey.nodes()) {
     for (const auto& [id, entry] : node->table) {
       if (id != crashed.id && Overlap(entry.SlotsAsSet(), crashed.SlotsAsSet())) return true;
-      if (entry.primary == crashed.id && survey.WithId(id) == nullptr) return true;
+      if (entry.primary == crashed.id && survey.WithId(id) == nullptr) has_silent_replica = true;
     }
   }
-  return false;
+  // A successor serves only beside a majority of the primaries, so one that answers would know it.
+  int64_t margin = 0;
+  for (const auto& [id, entry] : replica.table) {
+    if (!entry.slots.empty()) margin += id != crashed.id && survey.WithId(id) == nullptr ? 1 : -1;
+  }
+  return has_silent_replica && margin > 0;
 }
 
-// Returns the replica of the crashed `self` that would lose its data to a full sync. A replica of
-// Gossamer protects them by itself, and one that has restarted has only a snapshot too.
+bool IsAheadOf(const Node& replica, const std::optional<SavedSnapshot>& snapshot) {
+  const int64_t offset = replica.Number("slave_repl_offset");
+  if (!snapshot) return replica.has_keys || offset > 1;
+  if (snapshot->offset > 0) return offset > snapshot->offset;
+  const Duration unlinked =
+      Seconds(std::clamp<int64_t>(replica.Number("master_link_down_since_seconds"), 0, INT32_MAX));
+  return unlinked.us > 0 && unlinked < snapshot->age;
+}
+
+// Returns the replica of the crashed `self` that would lose writes to a full sync. A replica of
+// Gossamer protects them by itself.
 const Node* EndangeredReplica(const Survey& survey) {
   const Node* best = nullptr;
   for (const Node* node : survey.nodes()) {
     const Entry* const primary = node->Find(node->self.primary);
     if (primary == nullptr || primary->hostname != survey.wanted().self.host) continue;
-    if (!primary->down || primary->slots.empty() || MayBeReplaced(survey, *primary)) return nullptr;
-    if (!node->lacks_sync_mode() || node->Number("master_link_down_since_seconds") <= 0) continue;
+    if (!primary->down || primary->slots.empty() || MayBeReplaced(survey, *node, *primary))
+      return nullptr;
+    if (!node->lacks_sync_mode() || !IsAheadOf(*node, survey.wanted().snapshot)) continue;
     if (best == nullptr || node->Number("slave_repl_offset") > best->Number("slave_repl_offset"))
       best = node;
   }

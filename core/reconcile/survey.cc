@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <array>
+#include <tuple>
 #include <utility>
 
 #include "core/base/strings.h"
@@ -41,13 +42,19 @@ Survey::Survey(const Wanted& wanted, const Observation& observed, const Memory& 
   };
   for (const Address& pod : pods_) add(At(pod));
   for (const auto& [address, node] : observed.nodes) add(At(address));
-  const auto rank = [](const Node* node) {
-    return std::pair(node->Number("cluster_slots_assigned"), node->table.size());
-  };
+  std::map<std::string, size_t> known_by;
   for (const Node* node : nodes_) {
     for (const auto& [id, entry] : node->table) {
+      ++known_by[id];
       if (!entry.hostname.empty()) hostnames_.emplace(id, entry.hostname);
     }
+  }
+  // A node that was forgotten while it was down has a large table, but nobody knows it.
+  const auto rank = [&known_by](const Node* node) {
+    return std::tuple(node->Number("cluster_slots_assigned"), known_by[node->self.id],
+                      node->table.size());
+  };
+  for (const Node* node : nodes_) {
     const bool is_pod = shards_.contains(node->address.host);
     if (is_pod && (anchor_ == nullptr || rank(node) > rank(anchor_))) anchor_ = node;
   }

@@ -8,8 +8,8 @@
 #include "core/base/integer_text.h"
 #include "core/base/sha1.h"
 #include "core/base/strings.h"
-#include "core/persistence/rdb_reader.h"
 #include "core/storage/append_only_file.h"
+#include "core/storage/snapshot_header.h"
 
 namespace gossamer {
 namespace {
@@ -29,29 +29,6 @@ absl::StatusOr<std::string> ReadHead(Storage* storage, const std::string& path,
   }
   return head.substr(0, limit_bytes);
 }
-
-// The fields that precede the keys of an RDB file. Those that it lacks are zero.
-struct SnapshotHeader final : RdbSink {
-  explicit SnapshotHeader(std::string_view head) { RdbReader(this).Feed(head).IgnoreError(); }
-
-  void OnAux(std::string_view name, std::string_view value) override {
-    if (name == "ctime") created_s = ParseInteger(value).value_or(0);
-    if (name == "repl-offset") offset = ParseInteger(value).value_or(0);
-    if (name == kBesideAofField) is_beside_aof = true;
-  }
-  absl::Status OnString(DatabaseId, std::string_view, std::string_view,
-                        const RdbKeyFacts&) override {
-    return absl::CancelledError();
-  }
-  absl::Status OnElements(DatabaseId, std::string_view, ValueType,
-                          std::span<const std::string_view>, const RdbKeyFacts&) override {
-    return absl::CancelledError();
-  }
-
-  int64_t created_s = 0;
-  int64_t offset = 0;
-  bool is_beside_aof = false;
-};
 
 std::vector<AofFile> PartsOf(const AofManifest& manifest) {
   std::vector<AofFile> parts = manifest.increments;
@@ -95,7 +72,7 @@ absl::StatusOr<OutdatedAof::Fingerprints> OutdatedAof::TakeFingerprints() const 
   if (!bytes.ok()) return Explained(bytes.status(), "cannot read " + path);
   // Not a CRC-64, which is the same for all small files that end in their own.
   return Fingerprints{TextOf(Sha1(sizes)), TextOf(Sha1(absl::StrCat(*bytes, *head))),
-                      SnapshotHeader(*head).created_s};
+                      ReadSnapshotHeader(*head).created_s};
 }
 
 absl::StatusOr<std::string> OutdatedAof::PrepareMarker(WallTime now) const {
@@ -146,14 +123,14 @@ absl::StatusOr<bool> OutdatedAof::IsSnapshotAhead(const AofManifest& manifest,
                                                   int64_t offset) const {
   const absl::StatusOr<std::string> head = ReadHead(&storage_, DumpPath(options_));
   if (!head.ok()) return head.status();
-  const SnapshotHeader snapshot(*head);
+  const SnapshotHeader snapshot = ReadSnapshotHeader(*head);
   if (head->empty() || snapshot.is_beside_aof || snapshot.offset <= offset) return false;
   if (!manifest.base) return true;
   // The offset of a snapshot from before the base may belong to another history.
   const absl::StatusOr<std::string> base = ReadHead(&storage_, PathOf(manifest.base->name));
   if (!base.ok()) return base.status();
   // The base may be this very snapshot.
-  return *base != *head && snapshot.created_s >= SnapshotHeader(*base).created_s;
+  return *base != *head && snapshot.created_s >= ReadSnapshotHeader(*base).created_s;
 }
 
 // ---- What the append-only file does about it ----

@@ -18,9 +18,6 @@
 
 namespace gossamer {
 
-// An auxiliary field of the snapshots that a standalone server saves while its AOF is on.
-inline constexpr char kBesideAofField[] = "gossamer-beside-aof";
-
 class OutdatedAof {
  public:
   enum class Verdict : uint8_t { kCurrent, kLacksWrites, kSnapshotIsNewer };

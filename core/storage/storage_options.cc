@@ -4,7 +4,7 @@
 
 #include "core/commands/dispatch/data_orders.h"
 #include "core/commands/state/access_clock.h"
-#include "core/storage/outdated_aof.h"
+#include "core/storage/snapshot_header.h"
 
 namespace gossamer {
 

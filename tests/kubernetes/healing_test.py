@@ -46,8 +46,9 @@ class Case(scripts_test.Case):
             pod.start()
 
     def change_persistence(self, mode):
-        """Restarts all pods at once, with the chart's directives for that mode."""
-        self.recreate([pod.address for pod in self.pods.pods])
+        """Restarts all pods, with the chart's directives for that mode."""
+        for pod in self.pods.pods:
+            pod.stop()
         for pod in self.pods.pods:
             pod.configure(save='""' if mode == "none" else "3600 1", appendonly="yes" if mode == "aof" else "no")
             pod.start()
@@ -129,10 +130,22 @@ class Healing(Case):
     def test_old_files_do_not_return_without_persistence(self):
         self.assert_modes_keep_the_latest_values([("aof", True), ("none", True), ("none", False), ("aof", False), ("none", True),
                                                   ("rdb", False), ("none", True)])
-        self.pods.pods[0]("SET", "key", "saved by hand")
-        self.pods.pods[0]("SAVE")
-        self.change_persistence("rdb")
-        self.assertEqual(self.pods.pods[0]("GET", "key"), "saved by hand")
+        (pod,) = self.pods.pods
+        for command, expected in ((["SAVE"], None), (["CONFIG", "SET", "save", "3600 1"], "kept")):
+            self.change_persistence("none")
+            pod("SET", "key", "kept")
+            pod(*command)
+            self.change_persistence("rdb")
+            self.assertEqual(pod("GET", "key"), expected)
+
+    def test_a_crash_keeps_the_append_only_file_on(self):
+        (pod,) = self.install(shards=1, replicas=0, appendonly="yes", save="3600 1")
+        pod.configure(appendonly="no")
+        for expected in ("yes", "no"):
+            pod.start()
+            pod.until_ready()
+            self.assertEqual((set(self.for_all_keys("GET")), pod("CONFIG", "GET", "appendonly")[1]), ({"kept"}, expected))
+            pod.stop()
 
     def test_a_mistyped_name_retires_nobody(self):
         primary, replica = self.install(shards=1)
@@ -317,6 +330,30 @@ class Scaling(Case):
         self.form(2)
         self.assertEqual(self.pods.pods[2]("FCALL", "answer", 0), 42)
 
+    def test_a_full_new_shard_gets_no_part_of_a_slot(self):
+        (source,) = self.install(shards=1, replicas=0)
+        source("SET", "{06S}", "in slot 0")
+        self.start([1], replicas=0)
+        target = self.pods.pods[1]
+        self.form(2, REBALANCE="no")
+        target("CONFIG", "SET", "maxmemory", 1)
+        self.form(2, expected=1, PATIENCE_S="3")
+        self.assertNotIn("[", source("CLUSTER", "NODES") + target("CLUSTER", "NODES"))
+
+    def test_a_pod_that_was_retired_while_it_was_down_is_named(self):
+        self.pods.environment["MIGRATION"] = "atomic"
+        first, *_, leaving, stopped = self.install()
+        leaving("FUNCTION", "LOAD", LIBRARY)
+        stopped("SAVE")
+        stopped.stop()
+        self.assertIn("without a reset", self.pods.run("retire", first.node, leaving.node, stopped.node))
+        self.assertEqual(leaving("FUNCTION", "LIST"), [])
+        stopped.start()
+        self.assertIn(f"{stopped.node} has left the cluster but has old keys", self.form(3, expected=1, PATIENCE_S="8"))
+        self.replace(stopped)
+        self.form(3)
+        self.assert_whole()
+
     def test_more_memory_reaches_the_full_target_of_a_migration(self):
         self.start([0], replicas=0)
         self.start([1], replicas=0, maxmemory=1)
@@ -368,6 +405,23 @@ class Valkey(Case):
             pod.start(FAILOVER_S="9")
         for pod in crashed:
             until(pod.answers, "the server")
+        self.assert_whole()
+
+    def test_a_stale_replica_does_not_replace_a_newer_snapshot(self):
+        primary, replica = self.install(shards=1, save="3600 1")
+        replica("CONFIG", "SET", "masterauth", "wrong")
+        primary("CLIENT", "KILL", "TYPE", "replica")
+        self.for_all_keys("SET", "later")
+        primary("SAVE")
+        primary.start(FAILOVER_S="9")
+        primary.until_ready()
+        self.assertEqual((primary("ROLE")[0], set(self.for_all_keys("GET"))), ("master", {"later"}))
+
+    def test_a_primary_that_crashed_in_another_mode_waits(self):
+        primary, *_ = self.install(save="3600 1")
+        primary.configure(appendonly="yes")
+        primary.start(FAILOVER_S=str(PATIENCE))
+        until(primary.answers, "the server")
         self.assert_whole()
 
     def test_persistence_modes(self):

@@ -104,6 +104,14 @@ class Case(unittest.TestCase):
     def pods(self):
         return {pod["metadata"]["name"]: pod for pod in json.loads(self.kubectl("get", "pods", SERVERS, "--output=json"))["items"]}
 
+    def delete_pods(self, kinds, selector):
+        """kubectl's own wait can miss the end of a pod that is created again at once."""
+        def uids():
+            return set(self.kubectl("get", "pods", selector, "--output=jsonpath={.items[*].metadata.uid}").split())
+        old = uids()
+        self.kubectl("delete", kinds, selector, "--wait=false")
+        eventually(lambda: not old & uids(), "the pods to end")
+
     def ask(self, pod, *words):
         with contextlib.closing(self.connect(f"{pod['status']['podIP']}:6379")) as client:
             return client(*words)
@@ -213,7 +221,7 @@ class Asynchronous(Case):
             eventually(lambda: synced in self.ask(self.pods()[lost], "INFO"), "the new pod to be in sync")
             self.assertNotEqual(self.ask(self.pods()[lost], "CLUSTER", "MYID"), old_id)
         with self.writing("all pods are deleted", planned=False):
-            self.kubectl("delete", "pods", SERVERS)
+            self.delete_pods("pods", SERVERS)
 
     def test_scaling_and_upgrades(self):
         self.install()
@@ -282,7 +290,7 @@ class Releases(Case):
             pass
         with self.stage("recovering a shard"):
             self.keys -= set(self.ask(self.pods()["db-1-0"], "KEYS", "*"))
-            self.kubectl("delete", "pvc,pods", "--selector=gossamer/shard=1")
+            self.delete_pods("pvc,pods", "--selector=gossamer/shard=1")
             self.kubectl("exec", "db-0-1", "-c", "agent", "--", "gossamer-reconcile", "recover")
             self.until_whole()
         with self.writing("further writes"):

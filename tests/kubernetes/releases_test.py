@@ -237,6 +237,10 @@ class Releases(unittest.TestCase):
             self.assertEqual(spec["containers"][0]["image"], f"valkey/valkey:{tag}")
             self.assertRegex(spec["initContainers"][0]["image"], r"^ours:(?!0\.[1-4]\.0)")
 
+    def test_a_new_port_is_refused(self):
+        self.helm("install", "db", CHART)
+        self.assertIn("uninstall and install again", self.upgrade("port=7000", fails=True))
+
     def test_a_job_knows_whether_an_earlier_one_has_succeeded(self):
         def formed(values="shards=3"):
             self.upgrade(values)

@@ -10,12 +10,15 @@
 #include <array>
 #include <atomic>
 #include <cerrno>
+#include <ctime>
+#include <fstream>
 #include <thread>
 #include <utility>
 #include <vector>
 
 #include "core/base/strings.h"
 #include "core/reconcile/step_run.h"
+#include "core/storage/snapshot_header.h"
 #include "tools/gossamer_reconcile/connections.h"
 #include "tools/gossamer_reconcile/system.h"
 #include "tools/gossamer_server/os/atomic_file.h"
@@ -72,6 +75,15 @@ absl::StatusOr<int> ListenForProbes(uint16_t port) {
     const int client = ::accept4(listener, nullptr, nullptr, SOCK_CLOEXEC | SOCK_NONBLOCK);
     if (client >= 0) sockets.push_back({client, POLLIN, 0});
   }
+}
+
+std::optional<SavedSnapshot> SnapshotAt(const std::string& path) {
+  struct stat status {};
+  if (::stat(path.c_str(), &status) != 0) return std::nullopt;
+  std::string head(4096, '\0');
+  std::ifstream file(path, std::ios::binary);
+  head.resize(static_cast<size_t>(file.read(head.data(), std::ssize(head)).gcount()));
+  return SavedSnapshot{ReadSnapshotHeader(head).offset, Seconds(::time(nullptr) - status.st_mtime)};
 }
 
 class Agent {
@@ -163,6 +175,7 @@ class Agent {
     wanted_.goal = goal;
     while (goal == Goal::kStop || !Has("stopping")) {
       wanted_.is_last_attempt = server::MonotonicNow() >= deadline;
+      if (goal == Goal::kStart) wanted_.snapshot = SnapshotAt(PathOf("snapshot"));
       const Step step = Decide();
       const bool is_last = std::exchange(wanted_.is_last_attempt, false);
       CarryOut(step);
@@ -193,6 +206,10 @@ class Agent {
     } while (server::MonotonicNow() < deadline && Decide().kind != Step::Kind::kDone);
     const absl::StatusOr<Node> self = connections_.ObserveOne(wanted_.self);
     if (self.ok() && EndsCleanly(*self)) ::unlink((options_.data_directory + "/running").c_str());
+    // An operator may have turned snapshots on, in order to keep the data of a cache.
+    const std::string mode = options_.data_directory + "/persistence";
+    if (self.ok() && self->saves_at_shutdown() && FileText(mode) == "none\n")
+      Log(server::WriteFileAtomically(mode, "rdb\n", /*fsync=*/true));
     ::unlink(PathOf("stopping").c_str());
   }
 

@@ -173,19 +173,36 @@ TEST_F(ReconcileTest, TheLastAttemptIgnoresDnsCachesButNotATerminatingPod) {
   EXPECT_EQ(Commands(0, Goal::kStop), "");
 }
 
-TEST_F(ReconcileTest, ACrashedPrimaryPromotesOnlyAnUnprotectedReplicaWithLiveData) {
+TEST_F(ReconcileTest, ACrashedPrimaryPromotesOnlyAnUnprotectedReplicaThatIsAhead) {
+  const auto promotes = [this] {
+    return Commands(0, Goal::kStart) == "CLUSTER FAILOVER TAKEOVER, ROLE";
+  };
   Cut(0);
-  nodes_[1].fields["master_link_down_since_seconds"] = "45";
-  EXPECT_EQ(Commands(0, Goal::kStart), "");
+  nodes_[1].fields.insert({{"master_link_down_since_seconds", "45"}, {"slave_repl_offset", "100"}});
+  EXPECT_FALSE(promotes());
   wanted_.is_last_attempt = true;
-  EXPECT_EQ(Commands(0, Goal::kStart), "CLUSTER FAILOVER TAKEOVER, ROLE");
+  EXPECT_TRUE(promotes());
+  for (const SavedSnapshot snapshot : {SavedSnapshot{100, Seconds(99)}, {0, Seconds(40)}}) {
+    wanted_.snapshot = snapshot;
+    EXPECT_FALSE(promotes());
+  }
+  for (const SavedSnapshot snapshot : {SavedSnapshot{99, Seconds(1)}, {0, Seconds(50)}}) {
+    wanted_.snapshot = snapshot;
+    EXPECT_TRUE(promotes());
+  }
   nodes_[4].self.slots.push_back({0, 0});
-  EXPECT_EQ(Commands(0, Goal::kStart), "");
+  EXPECT_FALSE(promotes());
   nodes_[4].self.slots.pop_back();
-  nodes_[1].fields["master_link_down_since_seconds"] = "-1";
-  EXPECT_EQ(Commands(0, Goal::kStart), "");
-  nodes_[1].fields["master_link_down_since_seconds"] = "45";
   nodes_[1].fields["sync_enabled"] = "0";
+  EXPECT_FALSE(promotes());
+}
+
+TEST_F(ReconcileTest, ACrashedPrimaryPromotesNobodyWhileAMajorityMayHaveElectedAnother) {
+  wanted_.is_last_attempt = true;
+  table_[Id(3)].primary = Id(0);
+  for (const size_t i : {0U, 2U, 3U}) Cut(i);
+  EXPECT_EQ(Commands(0, Goal::kStart), "CLUSTER FAILOVER TAKEOVER, ROLE");
+  Cut(4);
   EXPECT_EQ(Commands(0, Goal::kStart), "");
 }
 

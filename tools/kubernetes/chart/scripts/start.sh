@@ -6,7 +6,7 @@
 #   RUN            a folder in memory, for the configuration with the password
 #   NODE           this node's host name and port, as clients and other nodes find it
 #   ANNOUNCE       a name or an address that leads the others here
-#   FAILOVER_S     so long the cluster may take to replace a primary; 0 where a crash loses no data
+#   FAILOVER_S     so long the cluster may take to replace a primary
 #   REDISCLI_AUTH  the password, if there is one
 #   TLS            a folder with tls.crt, tls.key and ca.crt, if the nodes speak TLS
 #   USERS          a file with lines `user <name> <rule>...`, if there is one
@@ -74,18 +74,29 @@ set_aside() {
   say "$1 is outdated and is not loaded; its new name is $1.$2"
 }
 
-# Files from an earlier persistence.mode must not win over later writes. The file `persistence` has the mode and the time of the last start.
-adapt_files() {
+# The file `persistence` has the mode and the time of the last start, and `running` stays after a crash.
+choose_mode() {
+  snapshot=$(setting dbfilename dump.rdb)
+  folder=$(setting appenddirname appendonlydir)
+  last=$(cat "$DATA/persistence" 2>/dev/null || true)
   mode=rdb
   if [ -z "$(setting save 1)" ]; then mode=none; fi
   if [ "$(setting appendonly no)" = yes ]; then mode=aof; fi
-  last=$(cat "$DATA/persistence" 2>/dev/null || true)
-  snapshot=$(setting dbfilename dump.rdb)
-  folder=$(setting appenddirname appendonlydir)
+  if [ ! -e "$DATA/running" ]; then return; fi
+  if [ "$last $mode" = "aof rdb" ]; then
+    say "only the append-only file has the last writes, so it stays on until the next restart"
+    mode=aof
+  elif [ $mode = none ] && [ -n "$last" ]; then
+    last=none
+  fi
+}
+
+# Files from an earlier persistence.mode must not win over later writes.
+adapt_files() {
   if [ "$last" = none ]; then
-    # An operator may have saved the data in order to turn persistence on.
-    if [ $mode = none ]; then reference=; else reference=persistence; fi
-    set_aside "$snapshot" outdated "$reference"
+    set_aside "$snapshot" outdated ""
+    # An operator may have turned the append-only file on, in order to keep the data.
+    if [ $mode = aof ]; then reference=persistence; else reference=; fi
     set_aside "$folder" "outdated-$(date +%s)" "$reference"
   fi
   if [ $mode = aof ] && [ "$last" != aof ] && [ -e "$DATA/$snapshot" ]; then
@@ -115,7 +126,12 @@ is_gossamer() { [ "${server##*/}" = gossamer-server ]; }
 server=$(command -v gossamer-server || command -v valkey-server || command -v redis-server) || fail "the image has no server"
 
 rm -f "$RUN/agent/unresponsive"
-if [ "$FAILOVER_S" -gt 0 ] && [ -e "$DATA/running" ]; then
+choose_mode
+# An append-only file has what a crashed primary has acknowledged; a snapshot does not.
+if [ "$FAILOVER_S" -gt 0 ] && [ -e "$DATA/running" ] && [ "$last $mode" != "aof aof" ]; then
+  (umask 077 && mkdir -p "$RUN/agent")
+  rm -f "$RUN/agent/snapshot"
+  if [ "$last" != none ]; then ln -s "$DATA/$snapshot" "$RUN/agent/snapshot"; fi
   # In the background, because a trap waits for a command in the foreground.
   "${0%/*}/ask.sh" starting $((FAILOVER_S + 30)) &
   wait $!
@@ -139,6 +155,7 @@ umask 077
   fi
   say "cluster-announce-ip $address"
   say "cluster-announce-hostname ${NODE%:*}"
+  if [ $mode = aof ]; then say "appendonly yes"; fi
   zone_directive
   sync_directives
   if [ -n "${REDISCLI_AUTH:-}" ]; then

@@ -161,6 +161,15 @@ stops the upgrade before that: (dict "root" $ "shard" number) */}}
 {{- end }}
 {{- end }}
 
+{{- /* The job would look for the old pods at the new port. */}}
+{{- define "gossamer.checkPort" -}}
+{{- range lookup "v1" "Service" .Release.Namespace .Release.Name | dig "spec" "ports" list }}
+{{- if and (ne (int .port) (int $.Values.port)) (eq $.Values.rollout.order "replicasFirst") }}
+{{- fail (printf "the release has port=%v; to change it, uninstall and install again, which keeps the data" .port) }}
+{{- end }}
+{{- end }}
+{{- end }}
+
 {{- /* "yes" or "no". With --reuse-values, a release of an earlier chart has none of these values. */}}
 {{- define "gossamer.sync" -}}
 {{- (.Values.syncReplication | default dict).enabled | default false | ternary "yes" "no" }}

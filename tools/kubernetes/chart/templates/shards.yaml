@@ -7,8 +7,7 @@
 - {name: DATA, value: /data}
 # In memory, so that the password does not reach the disk; a volume of its own would keep `kubectl drain` from the pod.
 - {name: RUN, value: /dev/shm}
-# An append-only file has what a crashed primary acknowledged; a dump does not.
-- {name: FAILOVER_S, value: {{ eq .Values.persistence.mode "aof" | ternary 0 (mul 3 .Values.nodeTimeoutSeconds) | quote }}}
+- {name: FAILOVER_S, value: {{ mul 3 .Values.nodeTimeoutSeconds | quote }}}
 {{- end }}
 {{- $probePort := eq (int .Values.port) 9122 | ternary 9123 9122 }}
 {{- /* The rest of the grace period is for the last snapshot. */}}
@@ -16,6 +15,7 @@
 {{- $ownUser := eq (include "gossamer.user" .) "999" }}
 {{- $users := .Values.auth.usersSecret }}
 {{- $usersVersion := and $users (lookup "v1" "Secret" .Release.Namespace $users | dig "metadata" "resourceVersion" "") }}
+{{- include "gossamer.checkPort" . }}
 {{- range $shard := until (int .Values.shards) }}
 {{- include "gossamer.checkVolume" (dict "root" $ "shard" $shard) }}
 ---
