@@ -58,6 +58,11 @@ if(GOSSAMER_BENCH AND GOSSAMER_TESTS)
     COMMAND "${Python3_EXECUTABLE}" "${CMAKE_CURRENT_SOURCE_DIR}/server_bench.py" $<TARGET_FILE:gossamer-server> --rounds 1
       --scale 50000 --standalone --port 21100
     LABELS bench)
+  gossamer_add_ctest(bench_builds
+    COMMAND "${Python3_EXECUTABLE}" "${CMAKE_CURRENT_SOURCE_DIR}/builds_bench.py" $<TARGET_FILE:gossamer-sim>
+      --base $<TARGET_FILE:gossamer-sim> -- run "${PROJECT_SOURCE_DIR}/scenarios/quickstart.yaml"
+    LABELS bench)
+  set_tests_properties(bench_builds PROPERTIES PASS_REGULAR_EXPRESSION "times faster: [0-9].*digests: equal")
   foreach(row IN ITEMS "eviction;3000;lru, standalone" "pause;20000;^set, BGSAVE" "memory;1000;^100 B" "command;10;^hash")
     list(POP_FRONT row name size only)
     gossamer_add_ctest(bench_${name}
