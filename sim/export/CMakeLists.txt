@@ -22,3 +22,4 @@ gossamer_layer(sim_export
     gossamer::sim_report
     absl::flat_hash_map
   PRIVATE_DEPS gossamer::perfetto_proto absl::strings absl::str_format)
+gossamer_cold(gossamer_sim_export)

@@ -28,3 +28,4 @@ gossamer_layer(sim_fuzz
     shrink.h
     symptom.h
   DEPS gossamer::sim_measure gossamer::sim_scenario gossamer::cluster)
+gossamer_cold(gossamer_sim_fuzz)

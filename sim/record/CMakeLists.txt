@@ -11,3 +11,4 @@ gossamer_layer(sim_record
     gossamer::sim_model
     absl::statusor
   PRIVATE_DEPS gossamer::recording_proto absl::status absl::strings absl::str_format)
+gossamer_cold(gossamer_sim_record)

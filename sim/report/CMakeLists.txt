@@ -127,4 +127,4 @@ gossamer_layer(sim_report
     absl::function_ref
     nlohmann_json::nlohmann_json
   PRIVATE_DEPS absl::strings absl::str_format)
-gossamer_cold(gossamer_sim_report)
+gossamer_cold(gossamer_sim_report ONCE)

@@ -67,18 +67,24 @@ function(gossamer_layer name)
   set_property(GLOBAL APPEND PROPERTY GOSSAMER_LAYERS ${name})
 endfunction()
 
-# gossamer_cold(<target>): code that runs once per command or per run, not per event or request. Where the build optimizes
-# fully it gets -O1, which compiles in about 70 % of the time. Under sanitizers it gets -O0.
+# gossamer_cold(<target> [ONCE]): code that runs once per run, not per event or request. Where the build optimizes fully it gets -O1,
+# which compiles in about 70 % of the time. Code that runs ONCE per command gets -Og, which takes 55 %. Under sanitizers both get -O0.
 function(gossamer_cold target)
+  set(level -O1)
+  set(pch gossamer_cold_pch)
+  if("ONCE" IN_LIST ARGN)
+    set(level -Og)
+    set(pch gossamer_once_pch)
+  endif()
   string(TOUPPER "${CMAKE_BUILD_TYPE}" type)
   if(CMAKE_CXX_FLAGS_${type} MATCHES "-O[23]")
-    target_compile_options(${target} PRIVATE -O1)
+    target_compile_options(${target} PRIVATE ${level})
   elseif(GOSSAMER_SANITIZE AND NOT GOSSAMER_FUZZ)
     target_compile_options(${target} PRIVATE -O0)
   endif()
   # clang++ and g++ 14 reject a header that was precompiled at another level.
-  if(GOSSAMER_PCH AND NOT target STREQUAL "gossamer_cold_pch")
-    set_target_properties(${target} PROPERTIES PRECOMPILE_HEADERS_REUSE_FROM gossamer_cold_pch)
+  if(GOSSAMER_PCH AND NOT target STREQUAL pch)
+    set_target_properties(${target} PROPERTIES PRECOMPILE_HEADERS_REUSE_FROM ${pch})
   endif()
 endfunction()
 
@@ -106,6 +112,7 @@ function(gossamer_proto name)
   # Generated code follows its generator's taste: none of our warnings, all of our code generation flags.
   target_link_libraries(gossamer_${name} PUBLIC protobuf::libprotobuf PRIVATE $<BUILD_INTERFACE:gossamer_flags>)
   target_compile_options(gossamer_${name} PRIVATE -w)
+  gossamer_cold(gossamer_${name})
   target_include_directories(gossamer_${name} SYSTEM PUBLIC "$<BUILD_INTERFACE:${out}>")
   set_property(GLOBAL APPEND PROPERTY GOSSAMER_GENERATED gossamer_${name})
 endfunction()
@@ -182,6 +189,8 @@ function(gossamer_precompiled_headers)
   gossamer_pch(gossamer_common_pch HEADERS ${common} ${abseil} DEPS absl::flat_hash_map absl::str_format)
   gossamer_pch(gossamer_cold_pch HEADERS ${common} ${abseil} DEPS absl::flat_hash_map absl::str_format)
   gossamer_cold(gossamer_cold_pch)
+  gossamer_pch(gossamer_once_pch HEADERS ${common} ${abseil} DEPS absl::flat_hash_map absl::str_format)
+  gossamer_cold(gossamer_once_pch ONCE)
   if(GOSSAMER_TESTS)
     gossamer_pch(gossamer_gtest_pch TEST
       HEADERS ${common} ${abseil} <gmock/gmock.h> <gtest/gtest.h>

@@ -9,4 +9,4 @@ add_library(gossamer_fidelity STATIC
 target_include_directories(gossamer_fidelity PUBLIC "${PROJECT_SOURCE_DIR}")
 target_link_libraries(gossamer_fidelity PUBLIC gossamer::sim PRIVATE gossamer_flags)
 gossamer_reuse_pch(gossamer_fidelity)
-gossamer_cold(gossamer_fidelity)
+gossamer_cold(gossamer_fidelity ONCE)

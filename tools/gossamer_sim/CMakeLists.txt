@@ -14,6 +14,8 @@ add_library(gossamer_sim_tool STATIC
   run/exit_code.cc
   run/exit_code.h
   run/contention.h
+  run/huge_pages.cc
+  run/huge_pages.h
   run/progress.cc
   run/progress.h
   run/repeat_check.cc
@@ -48,7 +50,7 @@ add_library(gossamer_sim_arguments STATIC
 target_link_libraries(gossamer_sim_arguments
   PUBLIC gossamer_sim_tool gossamer_sweep gossamer_real_cluster gossamer_guest_cluster PRIVATE gossamer_flags CLI11::CLI11)
 gossamer_reuse_pch(gossamer_sim_arguments)
-gossamer_cold(gossamer_sim_arguments)
+gossamer_cold(gossamer_sim_arguments ONCE)
 
 gossamer_program(gossamer-sim
   SOURCES
@@ -131,7 +133,7 @@ gossamer_program(gossamer-sim
     main.cc
   DEPS gossamer_sim_arguments gossamer_sim_tool gossamer_sweep gossamer_fidelity gossamer_real_cluster gossamer_input_log
     absl::time nlohmann_json::nlohmann_json OpenSSL::SSL)
-gossamer_cold(gossamer-sim)
+gossamer_cold(gossamer-sim ONCE)
 
 # The man page and the shells' completions, from the program's own description of its command line.
 set(man "${PROJECT_BINARY_DIR}/share/man/man1")

@@ -23,4 +23,4 @@ target_link_libraries(gossamer_real_cluster
   PUBLIC gossamer_real_server nlohmann_json::nlohmann_json
   PRIVATE gossamer_flags absl::strings absl::str_format)
 gossamer_reuse_pch(gossamer_real_cluster)
-gossamer_cold(gossamer_real_cluster)
+gossamer_cold(gossamer_real_cluster ONCE)

@@ -14,4 +14,4 @@ add_library(gossamer_real_server STATIC
 target_include_directories(gossamer_real_server PUBLIC "${PROJECT_SOURCE_DIR}")
 target_link_libraries(gossamer_real_server PUBLIC gossamer::sim gossamer::resp PRIVATE gossamer_flags absl::strings)
 gossamer_reuse_pch(gossamer_real_server)
-gossamer_cold(gossamer_real_server)
+gossamer_cold(gossamer_real_server ONCE)

@@ -44,4 +44,4 @@ add_library(gossamer_sweep STATIC
 target_include_directories(gossamer_sweep PUBLIC "${PROJECT_SOURCE_DIR}")
 target_link_libraries(gossamer_sweep PUBLIC gossamer::sim nlohmann_json::nlohmann_json PRIVATE gossamer_flags)
 gossamer_reuse_pch(gossamer_sweep)
-gossamer_cold(gossamer_sweep)
+gossamer_cold(gossamer_sweep ONCE)

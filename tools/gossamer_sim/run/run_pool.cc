@@ -19,6 +19,7 @@
 #include "sim/measure/settled.h"
 #include "sim/scenario/generate/scenario_text.h"
 #include "tools/gossamer_sim/run/build_info.h"
+#include "tools/gossamer_sim/run/huge_pages.h"
 #include "tools/gossamer_sim/run/repeat_check.h"
 #include "tools/gossamer_sim/run/thread_crew.h"
 
@@ -150,6 +151,7 @@ class Pool {
   void Watch() {
     std::unique_lock<std::mutex> lock(mutex_);
     bool told = false;
+    HugePages huge_pages;
     while (running_ > 0) {
       ended_.wait_for(lock, std::chrono::milliseconds(200));
       if (interrupted != 0 && !told) {
@@ -157,6 +159,10 @@ class Pool {
         for (const Running& run : worlds_) run.world->Interrupt();
       }
       if (progress_ != nullptr) progress_->Show();
+      // The kernel may take its time, and the workers need the lock.
+      lock.unlock();
+      huge_pages.Update();
+      lock.lock();
       // Workers take the two locks in the other order.
       const std::unique_lock<std::mutex> series_lock(series_mutex_, std::try_to_lock);
       if (series_lock) InterruptAbandoned();

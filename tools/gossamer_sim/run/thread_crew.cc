@@ -15,20 +15,23 @@ namespace {
 
 // Waking a thread that sleeps takes longer than most tasks.
 constexpr std::chrono::microseconds kSpinning{2000};
+// Most waits are shorter than this, and a thread that is in a system call is late for its task.
+constexpr std::chrono::microseconds kSpinningWithoutYield{100};
 
 // Waits until `word` is not `old`, and returns it. A thread that yields may lose its core to
 // another process for milliseconds, which only one that nobody waits for can afford.
 uint32_t AwaitChange(const std::atomic<uint32_t>& word, uint32_t old, bool yields) {
   constexpr int kLooksAtOnce = 2000;
-  const auto until = std::chrono::steady_clock::now() + kSpinning;
+  const auto began = std::chrono::steady_clock::now();
   for (;;) {
     for (int i = 0; i < kLooksAtOnce; ++i) {
       const uint32_t now = word.load(std::memory_order_acquire);
       if (now != old) return now;
     }
-    if (std::chrono::steady_clock::now() > until) {
+    const auto waited = std::chrono::steady_clock::now() - began;
+    if (waited > kSpinning) {
       word.wait(old, std::memory_order_acquire);
-    } else if (yields) {
+    } else if (yields && waited > kSpinningWithoutYield) {
       std::this_thread::yield();
     }
   }
