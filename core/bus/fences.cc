@@ -63,6 +63,7 @@ void Fences::Assign(Base base, std::vector<Fence> recent) {
     sum.Add(fence.epoch.value, fence.shard);
     sum.Add(fence.withdrawn ? 1 : 0, fence.candidate);
     ++list.size;
+    list.filter.set(fence.shard % kFilterBits);
     list.highest_epoch = std::max(list.highest_epoch, fence.epoch);
   }
   list.digest = sum.Finish();
@@ -94,7 +95,7 @@ std::vector<Fence> Fences::ToVector() const {
 }
 
 std::span<const Fence> Fences::OfShard(uint64_t shard) const {
-  if (!list_) return {};
+  if (!list_ || !list_->filter[shard % kFilterBits]) return {};
   const std::span<const Fence> recent = FindShard(list_->recent, shard);
   return recent.empty() ? FindShard(*list_->base, shard) : recent;
 }

@@ -5,6 +5,7 @@
 #ifndef GOSSAMER_CORE_BUS_FENCES_H_
 #define GOSSAMER_CORE_BUS_FENCES_H_
 
+#include <bitset>
 #include <cstddef>
 #include <cstdint>
 #include <memory>
@@ -58,6 +59,7 @@ class Fences {
   friend bool operator==(const Fences& a, const Fences& b);
 
  private:
+  static constexpr size_t kFilterBits = 512;
   using Base = std::shared_ptr<const std::vector<Fence>>;
   // Each vote in flight holds its own version of the voter's set, so versions share a base.
   struct List {
@@ -66,6 +68,9 @@ class Fences {
     size_t size = 0;
     Epoch highest_epoch = {};
     uint64_t digest = 0;
+    // A bit for each shard, by its lowest bits. Most shards have no fence, and this spares a
+    // search.
+    std::bitset<kFilterBits> filter = {};
   };
 
   void Assign(Base base, std::vector<Fence> recent);

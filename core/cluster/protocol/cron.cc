@@ -199,6 +199,17 @@ void RandomPing(Turn& t) {
   SendPing(t, oldest, MessageType::kPing);
 }
 
+// Such nodes are rare, and the table is searched much faster by key than in its order.
+std::vector<NodeKey> StrayHeads(const State& s) {
+  std::vector<NodeKey> heads;
+  for (NodeKey node{0}; node.value < s.peers.row_count(); ++node.value) {
+    if (s.peers.IsVoting(node) || !s.peers.Contains(node)) continue;
+    if (s.peers.IsPrimary(node) || s.peers.HasReplicas(node)) heads.push_back(node);
+  }
+  std::ranges::sort(heads, {}, [&s](NodeKey node) { return s.peers.order_position(node); });
+  return heads;
+}
+
 // Of the nodes that neither have slots nor follow one that has, pings the one that has said nothing
 // for longest. Mostly this node has missed that it got slots or a primary, or took an overtaken
 // word for its last. DEVIATION: the releases wait for a random ping, as gossip vouches for it. In a
@@ -214,14 +225,7 @@ void PingStray(Turn& t) {
     oldest = node;
     heard = s.peers.data_received_ms(node);
   };
-  // Such nodes are rare, and the table is searched much faster by key than in its order.
-  std::vector<NodeKey> heads;
-  for (NodeKey node{0}; node.value < s.peers.row_count(); ++node.value) {
-    if (s.peers.IsVoting(node) || !s.peers.Contains(node)) continue;
-    if (s.peers.IsPrimary(node) || s.peers.HasReplicas(node)) heads.push_back(node);
-  }
-  std::ranges::sort(heads, {}, [&s](NodeKey node) { return s.peers.order_position(node); });
-  for (const NodeKey node : heads) {
+  for (const NodeKey node : t.s.stray_heads.At(s.peers.version(), [&s] { return StrayHeads(s); })) {
     if (s.peers.IsPrimary(node)) consider(node);
     s.peers.ForEachReplica(node, consider);
   }

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <array>
 #include <bit>
+#include <cstring>
 #include <span>
 
 #include "core/base/cache_line.h"
@@ -156,14 +157,21 @@ class Selector {
 #pragma GCC unroll 4
     for (size_t i = 0; i < nodes.size(); ++i) block::Put(hot_[nodes[i].value], i, &rows);
     block::PrefetchAhead(s_.tables);
+    AppendFit(nodes, rows);
+  }
+
+  // In a wave or a storm one cannot predict which nodes owe an answer or are gone, so no branch
+  // asks.
+  void AppendFit(std::span<const NodeKey> nodes, const gossip_block::Words& rows) {
+    namespace block = gossip_block;
     const uint32_t barred = BarredFlags();
     constexpr uint32_t kUseful = block::Marks(mark::kOutLink | mark::kHasSlots);
     const uint32_t myself = s_.myself.value;
     const uint32_t receiver = receiver_.value;
     const WallSeconds seconds = seconds_;
     block::Words entries;
-    block::Results fits{};
-    block::Results has_details{};
+    BitResults fits{};
+    BitResults has_details{};
     for (size_t i = 0; i < nodes.size(); ++i) {
       const uint32_t node = nodes[i].value;
       const uint32_t bits = rows[2 * i + 1];
@@ -173,7 +181,7 @@ class Selector {
                                      (node != myself) & (node != receiver));
       has_details[i] = (bits & block::Marks(kDetailed)) != 0;
     }
-    uint64_t fit = block::BitsOf(fits);
+    uint64_t fit = BitsOf(fits);
     if (s_.peers.bulk_links().may_be_open()) {
       for (uint64_t left = ~fit & block::FirstBits(nodes.size()); left != 0; left &= left - 1) {
         const int i = std::countr_zero(left);
@@ -181,7 +189,7 @@ class Selector {
         fit |= uint64_t{Fit(nodes[static_cast<size_t>(i)], &unfit)} << i;
       }
     }
-    AppendBlock(entries, nodes.size(), fit, block::BitsOf(has_details));
+    AppendBlock(entries, nodes.size(), fit, BitsOf(has_details));
   }
 
   void AppendBlock(const gossip_block::Words& entries, size_t count, uint64_t fit,
@@ -190,34 +198,6 @@ class Selector {
     next_ = gossip_block::CopySelected(entries, count, fit, first);
     for (uint64_t left = detailed & fit; left != 0; left &= left - 1) {
       const GossipEntry* entry = first + std::popcount(fit & ~left & (left - 1));
-      AppendDetails(entry->node, static_cast<uint32_t>(entry - begin_));
-    }
-  }
-
-  // Appends the fit ones among the rows of a cache line. In a wave or a storm one cannot predict
-  // which nodes owe an answer or are gone, so no branch asks. REQUIRES: there is room for all.
-  void ConsiderLine(size_t first_row) {
-    const uint32_t barred = BarredFlags();
-    const uint32_t myself = s_.myself.value;
-    const uint32_t receiver = receiver_.value;
-    const WallSeconds seconds = seconds_;
-    const PeerTable::Hot* hot = hot_;
-    GossipEntry* const first = next_;
-    size_t fit = 0;
-    uint64_t detailed = 0;
-    for (size_t i = 0; i < PeerTable::kRowsPerLine; ++i) {
-      const NodeKey node{static_cast<uint16_t>(first_row + i)};
-      const PeerTable::Hot row = hot[node.value];
-      const uint64_t takes = uint64_t{(row.flags & barred) == 0} &
-                             uint64_t{(row.marks & (mark::kOutLink | mark::kHasSlots)) != 0} &
-                             uint64_t{node.value != myself} & uint64_t{node.value != receiver};
-      first[fit] = {node, row.flags, seconds.Of(row.pong)};
-      detailed |= (takes & uint64_t{(row.marks & kDetailed) != 0}) << fit;
-      fit += takes;
-    }
-    next_ = first + fit;
-    for (; detailed != 0; detailed &= detailed - 1) {
-      const GossipEntry* entry = first + std::countr_zero(detailed);
       AppendDetails(entry->node, static_cast<uint32_t>(entry - begin_));
     }
   }
@@ -233,9 +213,9 @@ class Selector {
     PrefetchBytes(next_, static_cast<size_t>(wanted_) * sizeof(GossipEntry));
     for (size_t left = 2 * s_.peers.size(); left > 0 && taken() < wanted_;) {
       if (ring.lap_over()) StartLap();
-      const RowRun rows = ring.Take(std::min(left, static_cast<size_t>(wanted_ - taken())));
-      TakeRows(rows.first, rows.count);
-      left -= rows.count;
+      const size_t most = std::min(left, static_cast<size_t>(wanted_ - taken()));
+      const bool fills_block = most >= PeerTable::kRowsPerLine && chosen_ == nullptr;
+      left -= fills_block ? TakeRuns(std::min(most, gossip_block::kSize)) : TakeRun(most);
     }
   }
 
@@ -247,30 +227,35 @@ class Selector {
     for (const GossipEntry* e = begin_; e != next_; ++e) chosen_[e->node.value] = stamp_;
   }
 
-  void TakeRows(size_t first, size_t rows) {
-    const size_t end = first + rows;
-    if (chosen_ == nullptr && rows == PeerTable::kRowsPerLine) {
-      if (!TakeLine(first)) ConsiderLine(first);
-      return;
-    }
-    for (size_t k = first; k < end; ++k) {
-      const NodeKey node{static_cast<uint16_t>(k)};
+  // These look at the ring's next rows of this lap, at most so many, and return their number.
+  size_t TakeRun(size_t most) {
+    const RowRun run = s_.ring.Take(most);
+    for (NodeKey node{run.first}; node.value < run.first + run.count; ++node.value) {
       if (chosen_ == nullptr || !Chosen(node)) Consider(node);
     }
+    return run.count;
   }
-
-  // Takes the rows of a cache line if all of them are plain.
-  bool TakeLine(size_t first) {
-    const PeerTable::Hot* line = hot_ + first;
-    uint16_t common = mark::kPlain;
-    for (size_t i = 0; i < PeerTable::kRowsPerLine; ++i) common &= line[i].marks;
-    if (common == 0 || receiver_.value - first < PeerTable::kRowsPerLine) return false;
-    for (size_t i = 0; i < PeerTable::kRowsPerLine; ++i) {
-      const NodeKey node{static_cast<uint16_t>(first + i)};
-      next_[i] = {node, line[i].flags, seconds_.Of(line[i].pong)};
+  size_t TakeRuns(size_t most) {
+    constexpr size_t kLine = PeerTable::kRowsPerLine;
+    std::array<NodeKey, gossip_block::kSize> nodes;
+    gossip_block::Words rows;
+    size_t count = 0;
+    while (count < most && !s_.ring.lap_over()) {
+      const RowRun run = s_.ring.Take(most - count);
+      if (run.count == kLine) {
+        for (size_t i = 0; i < kLine; ++i)
+          nodes[count + i].value = static_cast<uint16_t>(run.first + i);
+        std::memcpy(&rows[2 * count], hot_ + run.first, kCacheLineBytes);
+      } else {
+        for (size_t i = 0; i < run.count; ++i) {
+          nodes[count + i].value = static_cast<uint16_t>(run.first + i);
+          gossip_block::Put(hot_[run.first + i], count + i, &rows);
+        }
+      }
+      count += run.count;
     }
-    next_ += PeerTable::kRowsPerLine;
-    return true;
+    AppendFit(std::span(nodes).first(count), rows);
+    return count;
   }
 
   [[gnu::always_inline]] inline void Consider(NodeKey node) {
@@ -410,7 +395,7 @@ class Receiver {
     constexpr uint32_t kKnown = block::Marks(mark::kKnown);
     constexpr uint32_t kUnrest = kKnown | block::Marks(mark::kHasReports) | kFailing;
     const uint32_t tick_offset = tick_offset_;
-    block::Results matters{};
+    BitResults matters{};
     for (size_t i = 0; i < count; ++i) {
       const uint32_t head = entries[2 * i];
       const uint32_t bits = rows[2 * i + 1];
@@ -419,7 +404,7 @@ class Receiver {
       const bool unrest = ((bits | head >> 16) & kUnrest) != kKnown;
       matters[i] = static_cast<uint8_t>((newer & trusted) | unrest | ((head & 0xffff) > last));
     }
-    return block::BitsOf(matters);
+    return BitsOf(matters);
   }
 
   void ApplyBlock(size_t first, size_t count) {

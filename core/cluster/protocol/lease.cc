@@ -1,7 +1,6 @@
 #include "core/cluster/protocol/lease.h"
 
 #include <algorithm>
-#include <functional>
 #include <utility>
 #include <vector>
 
@@ -66,23 +65,24 @@ void DropGrantsOfFencedVoters(State& s) {
     if (grantor.confirmed != kLongAgo && s.peers.IsVoting({key}) && IsFenced(s, {key})) {
       s.rare_paths.Mark(RarePath::kFencedGrantDropped);
       grantor.confirmed = kLongAgo;
+      leases.quorum_time.reset();
     }
   }
 }
 
+MonoMs CachedConfirmedByVoters(Turn& t, size_t needed) {
+  if (needed == 0) return t.ms;
+  const uint64_t version = t.s.peers.version();
+  std::optional<QuorumTime>& last = t.s.leases.quorum_time;
+  if (!last || last->peers_version != version || last->needed != needed)
+    last = QuorumTime{version, needed, ConfirmedByVoters(t.s, needed)};
+  return last->confirmed;
+}
+
 // The time from which the grants of `needed` voters count.
 MonoMs GrantedByVoters(Turn& t, size_t needed) {
-  if (needed == 0) return t.ms;
-  DropGrantsOfFencedVoters(t.s);
-  std::vector<MonoMs>& times = t.s.tables->times;
-  times.clear();
-  for (const auto& [key, grantor] : t.s.leases.grantors) {
-    if (t.s.peers.IsVoting({key})) times.push_back(grantor.confirmed);
-  }
-  if (times.size() < needed) return kLongAgo;
-  const auto nth = times.begin() + static_cast<std::ptrdiff_t>(needed - 1);
-  std::nth_element(times.begin(), nth, times.end(), std::greater<>());
-  return *nth;
+  if (needed > 0) DropGrantsOfFencedVoters(t.s);
+  return CachedConfirmedByVoters(t, needed);
 }
 
 void ExtendLease(Turn& t, MonoMs granted) {
@@ -92,14 +92,7 @@ void ExtendLease(Turn& t, MonoMs granted) {
 bool IsFresh(const Turn& t, MonoMs granted) { return t.ms - granted < LeaseMs(t.s) / 2; }
 
 // Says whether the confirmed grants of a quorum are fresh.
-bool HasFreshQuorum(Turn& t) {
-  size_t lacking = GrantsForQuorum(t);
-  const auto& grantors = t.s.leases.grantors;
-  for (auto at = grantors.begin(); lacking > 0 && at != grantors.end(); ++at) {
-    if (IsFresh(t, at->second.confirmed) && t.s.peers.IsVoting({at->first})) --lacking;
-  }
-  return lacking == 0;
-}
+bool HasFreshQuorum(Turn& t) { return IsFresh(t, CachedConfirmedByVoters(t, GrantsForQuorum(t))); }
 
 // A refusal is often over in a moment, so the request is repeated soon, then less and less often.
 bool RequestIsDue(const Turn& t, const Grantor& grantor) {
@@ -165,6 +158,7 @@ void NoteAnswer(Turn& t, NodeKey peer, const Header& header, Grantor* grantor) {
   if (granted) grantor->granted = grantor->asked;
   if (granted && confirmed) {
     grantor->confirmed = grantor->asked;
+    t.s.leases.quorum_time.reset();
     grantor->confirmed_epoch = grantor->asked_epoch;
     grantor->refusals = 0;
   } else if (grantor->refusals < kMaxRefusalsCounted) {
@@ -280,6 +274,7 @@ void AskAnew(Turn& t) {
   for (auto& [key, grantor] : t.s.leases.grantors) {
     grantor = {.request = grantor.request, .answered = grantor.answered};
   }
+  t.s.leases.quorum_time.reset();
   t.s.leases.grants_received = 0;
   t.Todo(todo::kAskForLease);
 }
@@ -325,6 +320,7 @@ void ForgetLeasesOf(State& s, NodeKey node) {
   Leases& leases = s.leases;
   const auto forget = [node](NodeKey* key) { *key = *key == node ? kNoKey : *key; };
   leases.grantors.erase(node.value);
+  leases.quorum_time.reset();
   std::erase(leases.peers_without_fences, node);
   ForgetImportSource(s, node);
   const bool erases = s.rules.bugs.Has(Bug::kForgetErasesGrants);

@@ -62,6 +62,11 @@ std::string CheckLeases(const State& s) {
   if (succession && succession->voters.size() != succession->grant_ends.size()) {
     return "the succession does not have one grant for each vote";
   }
+  const std::optional<QuorumTime>& cached = s.leases.quorum_time;
+  if (cached && cached->peers_version == s.peers.version() &&
+      cached->confirmed != ConfirmedByVoters(s, cached->needed)) {
+    return "the cached time of the quorum's grants is outdated";
+  }
   return "";
 }
 

@@ -12,6 +12,7 @@
 #include <cstdint>
 #include <cstring>
 
+#include "core/base/bit_results.h"
 #include "core/base/cache_line.h"
 #include "core/cluster/state/state.h"
 
@@ -36,20 +37,6 @@ void Put(const T& value, size_t i, Words* words) {
   // Keeps g++ from vectorizing a loop that only moves words, which would slow it down.
   asm("" : "+r"(both));
   std::memcpy(&(*words)[2 * i], &both, sizeof(both));
-}
-
-// One test result for each position: 0 or 1.
-using Results = std::array<uint8_t, kSize>;
-
-// Returns one bit for each result.
-inline uint64_t BitsOf(const Results& results) {
-  uint64_t bits = 0;
-  for (size_t i = 0; i < kSize; i += 8) {
-    uint64_t eight;
-    std::memcpy(&eight, &results[i], sizeof(eight));
-    bits |= (eight * 0x0102040810204080u >> 56) << i;
-  }
-  return bits;
 }
 
 // Returns the bits of the first `count` positions. REQUIRES: 0 < count <= kSize.

@@ -78,6 +78,13 @@ struct RecentImport {
   SlotSet awaiting_epoch = {};  // those that this node cannot win before its EpochRequest ends
 };
 
+// The last result of ConfirmedByVoters, which every cron needs and which few answers change.
+struct QuorumTime {
+  uint64_t peers_version = 0;
+  size_t needed = 0;
+  MonoMs confirmed = kLongAgo;
+};
+
 struct Leases {
   bool needed = false;  // this node has slots, and another node could serve them
   MonoMs begin = kLongAgo;
@@ -113,6 +120,8 @@ struct Leases {
   // Of a replica: its primary has not been seen with a lease, so an earlier one may still serve.
   bool primary_may_wait = false;
   std::vector<RecentImport> recent_imports = {};  // one per source
+  // Whoever changes a grantor's `confirmed` resets this. It is not saved.
+  std::optional<QuorumTime> quorum_time = {};
 };
 
 }  // namespace gossamer

@@ -4,6 +4,7 @@
 #include <bit>
 #include <utility>
 
+#include "core/base/bit_results.h"
 #include "core/base/check.h"
 
 namespace gossamer {
@@ -414,40 +415,64 @@ void PeerTable::Wake(uint32_t now) {
 uint64_t PeerTable::DueRows(size_t block, uint32_t due) {
   const Hot* rows = &hot_[block * kBlock];
   const size_t count = std::min(kBlock, hot_.size() - block * kBlock);
-  PrefetchBytes(rows, count * sizeof(Hot));
-  uint64_t late = 0;
-  uint32_t oldest = UINT32_MAX;
+  const uint64_t attention = attention_[block];
+  std::array<uint32_t, kBlock> pongs;
+  pongs.fill(UINT32_MAX);
   for (size_t i = 0; i < count; ++i) {
-    const uint32_t apart = ((rows[i].marks ^ mark::kKnown) & (mark::kKnown | mark::kMyself)) |
-                           static_cast<uint32_t>((attention_[block] >> i) & 1);
-    const uint32_t pong = rows[i].pong | -static_cast<uint32_t>(apart != 0);
-    const auto is_late = static_cast<uint32_t>(pong < due);
-    late |= uint64_t{is_late} << i;
-    oldest = std::min(oldest, pong | -is_late);
+    const auto row = std::bit_cast<uint64_t>(rows[i]);
+    const auto marks = static_cast<uint32_t>(row >> (8 * offsetof(Hot, marks)));
+    const bool apart = (marks & (mark::kKnown | mark::kMyself)) != mark::kKnown;
+    pongs[i] = static_cast<uint32_t>(row) | -static_cast<uint32_t>(apart);
+  }
+  for (uint64_t left = attention; left != 0; left &= left - 1)
+    pongs[static_cast<size_t>(std::countr_zero(left))] = UINT32_MAX;
+  BitResults late;
+  uint32_t oldest = UINT32_MAX;
+  for (size_t i = 0; i < kBlock; ++i) {
+    late[i] = pongs[i] < due;
+    oldest = std::min(oldest, pongs[i] | -uint32_t{late[i]});
   }
   block_pong_[block] = oldest;
-  return late;
+  return BitsOf(late);
 }
 
+// Each pass fetches what the next one reads, since a cron finds none of it in the cache.
 void PeerTable::CollectCronRows(MonoMs now, int64_t ping_interval_ms, std::vector<NodeKey>* rows) {
   Wake(ToTick(now));
-  by_position_.resize((order_.size() + kBlock - 1) / kBlock);
+  rows->clear();
   const uint32_t due = ToTick(now - ping_interval_ms);  // older pongs are due
-  bool any = false;
+  for (size_t block = 0; block < attention_.size(); ++block) {
+    if (block_pong_[block] < due) PrefetchBytes(&hot_[block * kBlock], kBlock * sizeof(Hot));
+  }
   for (size_t block = 0; block < attention_.size(); ++block) {
     uint64_t wanted = attention_[block] & ~asleep_[block];
     if (block_pong_[block] < due) wanted |= DueRows(block, due);
-    any = any || wanted != 0;
     for (; wanted != 0; wanted &= wanted - 1) {
-      const size_t at = position_[block * kBlock + static_cast<size_t>(std::countr_zero(wanted))];
-      by_position_[at / kBlock] |= uint64_t{1} << (at % kBlock);
+      const size_t row = block * kBlock + static_cast<size_t>(std::countr_zero(wanted));
+      PrefetchLine(&position_[row]);
+      rows->push_back(NodeKey{static_cast<uint16_t>(row)});
     }
   }
-  rows->clear();
-  for (size_t block = 0; any && block < by_position_.size(); ++block) {
-    for (uint64_t bits = std::exchange(by_position_[block], 0); bits != 0; bits &= bits - 1) {
-      rows->push_back(order_[block * kBlock + static_cast<size_t>(std::countr_zero(bits))]);
-    }
+  if (rows->size() > 1) SortInTableOrder(rows);
+}
+
+void PeerTable::SortInTableOrder(std::vector<NodeKey>* rows) {
+  // A few rows are sorted faster than `order_` is fetched.
+  constexpr size_t kFewRows = 16;
+  if (rows->size() <= kFewRows) {
+    std::ranges::sort(*rows, {}, [this](NodeKey key) { return order_position(key); });
+    return;
+  }
+  by_position_.resize((order_.size() + kBlock - 1) / kBlock);
+  for (const NodeKey key : *rows) {
+    const size_t at = position_[key.value];
+    PrefetchLine(&order_[at]);
+    by_position_[at / kBlock] |= uint64_t{1} << (at % kBlock);
+  }
+  auto next = rows->begin();
+  for (size_t block = 0; block < by_position_.size(); ++block) {
+    for (uint64_t bits = std::exchange(by_position_[block], 0); bits != 0; bits &= bits - 1)
+      *next++ = order_[block * kBlock + static_cast<size_t>(std::countr_zero(bits))];
   }
 }
 

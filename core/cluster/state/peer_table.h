@@ -351,6 +351,7 @@ class PeerTable {
   void Count(const Hot& row, int sign);
   // Returns the block's rows that need no attention and whose last answer is older than `due`.
   uint64_t DueRows(size_t block, uint32_t due);
+  void SortInTableOrder(std::vector<NodeKey>* rows);
   void Wake(uint32_t now);
   void LinkReplica(NodeKey replica, NodeKey primary);
   void UnlinkReplica(NodeKey replica, NodeKey primary);
@@ -384,7 +385,7 @@ class PeerTable {
   uint32_t first_wake_ = UINT32_MAX;  // no sleep ends before this tick; 0: a change has ended one
   BulkLinks bulk_;
   MonoMs bulk_round_ms_ = kLongAgo;
-  std::vector<uint64_t> by_position_;  // scratch of CollectCronRows: one bit a place of the order
+  std::vector<uint64_t> by_position_;  // scratch of SortInTableOrder: one bit a place of the order
   std::vector<uint32_t> block_pong_;   // per block of rows: no eligible row has an older pong
   absl::flat_hash_map<uint32_t, uint32_t> moments_;  // by MomentIndex: a tick
 };

@@ -1,5 +1,8 @@
 #include "core/cluster/state/state.h"
 
+#include <algorithm>
+#include <functional>
+
 namespace gossamer {
 namespace {
 
@@ -60,5 +63,17 @@ State::State(const ClusterOptions& opts, const Rules& node_rules, HostTables* ho
 NodeName State::RandomName() { return RandomId<NodeName>(&id_rng); }
 
 ShardId State::RandomShardId() { return RandomId<ShardId>(&id_rng); }
+
+MonoMs ConfirmedByVoters(const State& s, size_t needed) {
+  std::vector<MonoMs>& times = s.tables->times;
+  times.clear();
+  for (const auto& [key, grantor] : s.leases.grantors) {
+    if (s.peers.IsVoting({key})) times.push_back(grantor.confirmed);
+  }
+  if (times.size() < needed) return kLongAgo;
+  const auto nth = times.begin() + static_cast<std::ptrdiff_t>(needed - 1);
+  std::nth_element(times.begin(), nth, times.end(), std::greater<>());
+  return *nth;
+}
 
 }  // namespace gossamer

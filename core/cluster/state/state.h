@@ -305,6 +305,9 @@ struct State {
   // The nodes that an operator has removed and not added again, the oldest first. It is saved.
   std::vector<NodeName> forgotten_nodes;
   ClockStep clock_step;
+  // The primaries without slots and the replicas with replicas, in the order of the table. It is
+  // kept by PeerTable::version(), and not saved.
+  Memo<std::vector<NodeKey>> stray_heads;
 
   NodeKey my_primary() const { return peers.facts(myself).replicaof; }
   bool i_am_primary() const { return peers.IsPrimary(myself); }
@@ -327,6 +330,9 @@ struct State {
 int64_t ReportValidityMs(const ClusterOptions& options, const Rules& rules);
 
 SavedLeases LeasesToSave(const State& s);
+
+// Returns the time from which the confirmed grants of `needed` voters count. REQUIRES: needed > 0.
+MonoMs ConfirmedByVoters(const State& s, size_t needed);
 
 // One input that is being handled: the state, the time, and the effects so far.
 struct Turn {

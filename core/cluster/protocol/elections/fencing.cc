@@ -198,6 +198,7 @@ void LearnFences(Turn& t, NodeKey sender, const Header& header) {
 void DropEarlierSupport(State& s, NodeKey voter) {
   const auto grantor = s.leases.grantors.find(voter.value);
   if (grantor != s.leases.grantors.end()) grantor->second.confirmed = kLongAgo;
+  s.leases.quorum_time.reset();
   if (!s.leases.succession || !s.leases.succession->binding) return;
   s.election.votes -= static_cast<uint32_t>(std::erase(s.election.voters, voter));
 }
