@@ -21,7 +21,13 @@ uint64_t SumHot(const PeerTable& peers, const NameTable& names) {
   return sum;
 }
 
+// The order of the table is random, so its rows are first fetched from end to end.
+void FetchRows(const PeerTable& peers) {
+  for (NodeKey key{0}; key.value < peers.row_count(); ++key.value) peers.Prefetch(key);
+}
+
 uint64_t SumFacts(const PeerTable& peers, const NameTable& names) {
+  FetchRows(peers);
   uint64_t h = peers.size();
   for (const NodeKey key : peers.order()) {
     h = FoldMultiply(h ^ peers.shared_facts(key).hash(),
@@ -31,6 +37,7 @@ uint64_t SumFacts(const PeerTable& peers, const NameTable& names) {
 }
 
 uint64_t SumCold(const PeerTable& peers) {
+  FetchRows(peers);
   uint64_t h = 0;
   for (const NodeKey key : peers.order()) {
     const auto received = static_cast<uint64_t>(peers.data_received_ms(key));

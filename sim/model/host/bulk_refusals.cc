@@ -2,6 +2,7 @@
 
 #include <bit>
 
+#include "absl/container/inlined_vector.h"
 #include "core/base/check.h"
 #include "core/cluster/state/bulk_connects.h"
 #include "sim/model/common/kinds.h"
@@ -10,6 +11,8 @@ namespace gossamer::sim {
 namespace {
 
 constexpr size_t kStepsPerWord = 64;
+// So many refusals of one cron need no allocation.
+constexpr size_t kUsualRefusals = 512;
 
 // Returns the instant of the first step in `bits`, which are of that word of the steps.
 Instant FirstStep(const PendingRefusals& pending, size_t word, uint64_t bits) {
@@ -70,13 +73,19 @@ void BulkRefusals::AfterCron(uint32_t node) {
   PendingRefusals& pending = h.refusals;
   const Instant origin = pending.origin = Refusals::NoticedAt(queue_->now());
   pending.steps.resize(step_words_);
+  absl::InlinedVector<uint32_t, kUsualRefusals> peers;
   links.ForEachOpen([&](NodeKey peer) {
-    const uint32_t index = registry_->IndexOf(peer);
-    const auto takes_us = static_cast<uint32_t>((network_->RefuseInBulk(node, index) - origin).us);
-    const auto step = static_cast<uint16_t>(takes_us / uint32_t{Refusals::kStep.us});
-    pending.entries.push_back({peer, static_cast<uint16_t>(index), step});
-    pending.steps[step / kStepsPerWord] |= uint64_t{1} << (step % kStepsPerWord);
+    peers.push_back(registry_->IndexOf(peer));
+    pending.entries.push_back({peer, static_cast<uint16_t>(peers.back())});
   });
+  absl::InlinedVector<Instant, kUsualRefusals> noticed(peers.size());
+  network_->RefuseInBulk(node, peers, noticed);
+  for (size_t i = 0; i < peers.size(); ++i) {
+    const auto takes_us = static_cast<uint32_t>((noticed[i] - origin).us);
+    const auto step = static_cast<uint16_t>(takes_us / uint32_t{Refusals::kStep.us});
+    pending.entries[i].step = step;
+    pending.steps[step / kStepsPerWord] |= uint64_t{1} << (step % kStepsPerWord);
+  }
   PassSteps(queue_->now(), &pending, &h.timers);
   if (watched()) ScheduleDeliveries(node);
 }

@@ -34,13 +34,13 @@ bool InputIsLocal(const Host& host, const HostInput& input) {
 
 // Such a node pays for its turns even with `cpu: none`, as a slow one does.
 bool MayBlockOnDisk(const Host& host, Instant now) {
-  return host.rules.saves_inline && host.disk.stalled(now);
+  return host.disk.stalled(now) && host.rules.saves_inline;
 }
 
 // A server saves before it writes to its links, so it sends nothing in the turn in which it exits.
 void DropSendsIfExiting(const Host& host, std::vector<Effect>* effects) {
   const auto saves = [](const Effect& effect) { return std::holds_alternative<Persist>(effect); };
-  if (!ExitsOnSave(host) || std::ranges::none_of(*effects, saves)) return;
+  if (std::ranges::none_of(*effects, saves) || !ExitsOnSave(host)) return;
   std::erase_if(*effects,
                 [](const Effect& effect) { return std::holds_alternative<Send>(effect); });
 }

@@ -13,8 +13,17 @@ namespace {
 
 // ---- What every turn needs, stage by stage ----
 
+// Fetches the fields of one object from `first` up to the beginning of `last`.
+void FetchFields(const void* first, const void* last) {
+  const auto bytes = static_cast<const char*>(last) - static_cast<const char*>(first);
+  PrefetchBytes(first, static_cast<size_t>(bytes) + kCacheLineBytes);
+}
+
 void FetchHost(const Hosts& hosts, uint32_t node) {
-  PrefetchBytes(&hosts.host(node), 3 * kCacheLineBytes);
+  const Host& host = hosts.host(node);
+  FetchFields(&host, &host.disk);
+  PrefetchLine(&host.rules.cron_drifts);
+  PrefetchLine(&host.loaded);
   hosts.replication().Prefetch(node);
 }
 
@@ -24,7 +33,8 @@ const State* StateOf(const Hosts& hosts, uint32_t node) {
 
 void FetchState(const Hosts& hosts, uint32_t node) {
   if (const State* state = StateOf(hosts, node)) {
-    PrefetchBytes(state, sizeof(State) - sizeof(SlotSet));
+    FetchFields(state, &state->slots);
+    FetchFields(&state->absent_replicas, &state->clock_step);
   }
   const uint32_t source = hosts.replication().source(node);
   if (source < hosts.size()) hosts.replication().Prefetch(source);

@@ -112,9 +112,20 @@ bool ConnectionSetup::KeepsRefusing(uint32_t node, uint32_t peer, const Endpoint
 }
 
 Instant ConnectionSetup::RefuseInBulk(uint32_t node, uint32_t peer) {
-  ++connects_;
+  Instant noticed;
+  RefuseInBulk(node, {&peer, 1}, {&noticed, 1});
+  return noticed;
+}
+
+// With everything inlined, the draws of several peers overlap in the processor.
+[[gnu::flatten]] void ConnectionSetup::RefuseInBulk(uint32_t node, std::span<const uint32_t> peers,
+                                                    std::span<Instant> noticed) {
+  connects_ += peers.size();
   const Instant now = queue_->now();
-  return SendRefusedSyn(node, BulkRefusalBy(peer), now, packets_.FirstDraw(node, peer, now));
+  for (size_t i = 0; i < peers.size(); ++i) {
+    const uint64_t bits = packets_.FirstDraw(node, peers[i], now);
+    noticed[i] = SendRefusedSyn(node, BulkRefusalBy(peers[i]), now, bits);
+  }
 }
 
 void ConnectionSetup::ShowBulkRefusal(uint32_t node, uint32_t peer) const {

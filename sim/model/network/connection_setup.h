@@ -6,6 +6,7 @@
 #define GOSSAMER_SIM_MODEL_NETWORK_CONNECTION_SETUP_H_
 
 #include <cstdint>
+#include <span>
 #include <vector>
 
 #include "core/base/time.h"
@@ -35,6 +36,7 @@ class ConnectionSetup {
   // See the functions of Network with these names.
   bool KeepsRefusing(uint32_t node, uint32_t peer, const Endpoint& address) const;
   Instant RefuseInBulk(uint32_t node, uint32_t peer);
+  void RefuseInBulk(uint32_t node, std::span<const uint32_t> peers, std::span<Instant> noticed);
   void ShowBulkRefusal(uint32_t node, uint32_t peer) const;
 
   // These handle kind::kSyn, kSynReply, kAccept, kSynRetry and kRefusals.

@@ -108,6 +108,10 @@ class Network {
   // Makes such a connect now, and returns when its refusal is noticed: at the time that Open would
   // give, but the sink is not notified. The caller then shows the refusal to the tap, if any.
   Instant RefuseInBulk(uint32_t node, uint32_t peer) { return setup_.RefuseInBulk(node, peer); }
+  // Does the same for many peers, which is faster. REQUIRES: the spans have the same size.
+  void RefuseInBulk(uint32_t node, std::span<const uint32_t> peers, std::span<Instant> noticed) {
+    setup_.RefuseInBulk(node, peers, noticed);
+  }
   void ShowBulkRefusal(uint32_t node, uint32_t peer) const { setup_.ShowBulkRefusal(node, peer); }
   bool has_tap() const { return packets_.options().tap != nullptr; }
   void DetachTap() { tap_ = TapReporter(nullptr, context_); }
