@@ -10,6 +10,9 @@ namespace gossamer::bench {
 
 // Returns how many there have been since the program started.
 uint64_t Allocations();
+// Returns the most bytes that were in use at once since the previous call. Memory with a special
+// alignment is not counted.
+uint64_t TakePeakBytes();
 
 }  // namespace gossamer::bench
 

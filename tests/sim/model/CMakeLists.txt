@@ -32,3 +32,11 @@ gossamer_test(sim_world_test
     world_fixture.h
   DEPS gossamer::sim_model gossamer::sim_fuzz
   LABELS unit)
+
+# A program of its own, because it replaces operator new, as the sanitizers do.
+if(NOT GOSSAMER_SANITIZE)
+  gossamer_test(sim_growth_test
+    SOURCES growth_test.cc ../../bench/allocations.cc
+    DEPS gossamer::sim_model
+    LABELS determinism)
+endif()
