@@ -59,7 +59,7 @@ Step AwaitSuccessor(const Survey& survey) {
 }
 
 Step StepDown(const Survey& survey) {
-  const Step done = {Step::Kind::kDone, "there is nothing to hand over"};
+  Step done = {Step::Kind::kDone, "there is nothing to hand over"};
   const Node* const self = survey.At(survey.wanted().self);
   if (self == nullptr) return done;
   MaybeStep step;

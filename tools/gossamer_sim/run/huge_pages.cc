@@ -13,7 +13,8 @@
 namespace gossamer::tool {
 namespace {
 
-// SOURCE: MADV_COLLAPSE in madvise(2), which the headers of glibc 2.36 lack.
+// MADV_COLLAPSE, which the headers of glibc 2.36 lack.
+// SOURCE: https://man7.org/linux/man-pages/man2/madvise.2.html
 constexpr int kCollapse = 25;
 // Smaller processes gain nothing.
 constexpr size_t kLeastBytes = size_t{96} << 20;
