@@ -194,6 +194,8 @@ class MigrationTest(case.Case):
             fail()
             until(lambda: latest(self.source)["state"] in ("failed", "cancelled"), "the export to end")
             until_keys(0, *self.all[1:])
+            # The import ends after its keys are gone, and refuses another one until then.
+            until_state(self.target, "failed")
             self.assertEqual([self.source("DBSIZE"), self.source("INCR", "{b}7")], [100, 8])
         self.go_half_way()
         self.source.kill()
