@@ -45,7 +45,8 @@ size_t Socket::Write(std::string_view bytes, Instant leave) {
   size_t taken = std::min(bytes.size(), limit - std::min(held, limit));
   wants_room_ = taken < bytes.size();
   if (taken == 0) return 0;
-  const uint64_t draw = taken > 1 ? streams.rng_.Below(kPartialEvery) : kPartialEvery;
+  const bool may_split = taken > 1 && !stream_->internal;
+  const uint64_t draw = may_split ? streams.rng_.Below(kPartialEvery) : kPartialEvery;
   const size_t part = draw < 2 ? 1 + streams.rng_.Below(taken - 1) : taken;
   if (draw == 0) {
     taken = part;
@@ -125,8 +126,15 @@ SocketPtr ByteStreams::ConnectAtOnce(uint32_t machine, uint32_t node) {
   return socket;
 }
 
+std::pair<SocketPtr, SocketPtr> ByteStreams::ConnectInternally() {
+  Stream* const stream = NewStream(kNoServer, kNoServer);
+  stream->internal = true;
+  return {SocketPtr(&stream->ends[0]), SocketPtr(&stream->ends[1])};
+}
+
 SocketPtr ByteStreams::Connect(uint32_t machine, uint32_t address, Ports ports) {
   Stream* const stream = NewStream(machine, kNoServer);
+  stream->of_application = ports.of_application;
   stream->ends[0].port_ = ports.own;
   stream->ends[1].port_ = ports.peer;
   stream->ends[0].state_ = Socket::State::kConnecting;
@@ -171,7 +179,8 @@ void ByteStreams::SendSyn(Stream* stream, uint32_t address, Instant began, int t
 void ByteStreams::Establish(Socket* socket) {
   if (socket->state_ != Socket::State::kConnecting) return;
   socket->state_ = Socket::State::kOpen;
-  if (connection_observer_ && socket->machine_ != kNoServer && !socket->on_bus())
+  const bool of_node = socket->machine_ != kNoServer && !socket->stream_->of_application;
+  if (connection_observer_ && of_node && !socket->on_bus())
     connection_observer_(socket->machine_, socket->peer_->machine_);
   socket->Notify();
 }
@@ -184,7 +193,17 @@ void ByteStreams::Fail(Socket* socket) {
 void ByteStreams::Close(Socket* socket) {
   socket->closed_ = true;
   socket->owner_ = nullptr;
-  if (!socket->peer_->closed_) Send(socket->peer_, 0, /*fin=*/true, scheduler_.now());
+  Socket& peer = *socket->peer_;
+  if (socket->resets_on_close_ && (socket->state_ == Socket::State::kFailed || !CarriesTo(peer))) {
+    // The peer gets a reset when it next sends something.
+    peer.segments_.clear();
+    peer.bytes_.resize(peer.arrived_);
+  } else if (socket->resets_on_close_ && !peer.closed_) {
+    const Instant arrival = std::max(ArrivalOf(peer, 0, scheduler_.now()), peer.last_arrival_);
+    SetTimer<&ByteStreams::Fail>(arrival, &peer);
+  } else if (!peer.closed_) {
+    Send(&peer, 0, /*fin=*/true, scheduler_.now());
+  }
   // A peer that waits for room learns from a reset that there will be none.
   if (socket->arrived_ != socket->read_ && socket->peer_->wants_room_) {
     Send(socket, 0, /*fin=*/false, scheduler_.now());
@@ -231,6 +250,10 @@ void ByteStreams::OnSegmentDue(Socket* to) {
   const Instant now = scheduler_.now();
   to->timer_set_ = false;
   if (to->segments_.empty() || to->segments_.front().arrival > now) return Arm(to);
+  // Linux counts from the first retransmission. SOURCE: Linux 6.5, retransmits_timed_out.
+  const Duration user_timeout = to->peer_->user_timeout_;
+  const Duration user_limit = user_timeout + kFirstRetransmission;
+  if (user_timeout.us != 0 && to->stalled_since_ <= now - user_limit) return TimeOut(to->peer_);
   if (CarriesTo(*to)) {
     to->stalled_since_ = kNever;
     Receive(to, now);
@@ -239,16 +262,28 @@ void ByteStreams::OnSegmentDue(Socket* to) {
   }
   to->stalled_since_ = std::min(to->stalled_since_, now);
   const Duration stalled = now - to->stalled_since_;
-  if (stalled >= kTcpRetransmissionLimit) {
+  if (user_timeout.us == 0 && stalled >= kTcpRetransmissionLimit) {
     // The other end finds out by its keepalive.
     to->segments_.clear();
     SetTimer<&ByteStreams::Fail>(now, to);
+    to->peer_->timed_out_ = true;
     return Fail(to->peer_);
   }
   // Each timeout is twice the one before, so it is as long as all earlier ones and the first.
-  to->segments_.front().arrival =
-      now + std::min(stalled + kFirstRetransmission, kLongestRetransmission);
+  Duration wait = std::min(stalled + kFirstRetransmission, kLongestRetransmission);
+  if (user_timeout.us != 0) wait = std::min(wait, user_limit - stalled);
+  to->segments_.front().arrival = now + wait;
   Arm(to);
+}
+
+// The peer is not notified.
+void ByteStreams::TimeOut(Socket* sender) {
+  Socket& to = *sender->peer_;
+  to.segments_.clear();
+  to.bytes_.resize(to.arrived_);
+  to.stalled_since_ = kNever;
+  sender->timed_out_ = sender->resets_on_close_ = true;
+  Fail(sender);
 }
 
 std::optional<Instant> ByteStreams::Receive(Socket* to, Instant deadline) {
@@ -300,7 +335,8 @@ std::set<std::pair<uint32_t, uint32_t>> ByteStreams::OpenConnections() const {
   std::set<std::pair<uint32_t, uint32_t>> open;
   for (const Stream& stream : streams_) {
     const Socket& opener = stream.ends[0];
-    if (!stream.in_use || stream.on_bus || opener.machine_ == kNoServer) continue;
+    if (!stream.in_use || stream.on_bus || stream.of_application || opener.machine_ == kNoServer)
+      continue;
     if (!opener.closed_ && opener.state_ == Socket::State::kOpen)
       open.emplace(opener.machine_, opener.peer_machine());
   }
@@ -309,7 +345,8 @@ std::set<std::pair<uint32_t, uint32_t>> ByteStreams::OpenConnections() const {
 
 void ByteStreams::Reset(const Between& between) {
   for (Stream& stream : streams_) {
-    if (!stream.in_use || !between(stream.ends[0].machine_, stream.ends[1].machine_)) continue;
+    if (!stream.in_use || stream.internal) continue;
+    if (!between(stream.ends[0].machine_, stream.ends[1].machine_)) continue;
     for (Socket& end : stream.ends) {
       end.segments_.clear();
       end.bytes_.resize(end.arrived_);
@@ -321,7 +358,8 @@ void ByteStreams::Reset(const Between& between) {
 void ByteStreams::Blackhole(uint32_t number, const Between& between) {
   for (Stream& stream : streams_) {
     const bool connected = stream.in_use && stream.ends[0].state_ != Socket::State::kConnecting;
-    if (connected && between(stream.ends[0].machine_, stream.ends[1].machine_)) {
+    if (connected && !stream.internal &&
+        between(stream.ends[0].machine_, stream.ends[1].machine_)) {
       stream.blackholes.push_back(number);
     }
   }

@@ -38,10 +38,12 @@ inline constexpr Duration kTcpConnectLimit = Seconds(131);
 class ByteStreams;
 struct Stream;
 
-// Only guests (tools/guest) have more than one port; simulated nodes use 0.
+// Only guests (tools/guest) have more than one port; a simulated node takes any for its client
+// port.
 struct Ports {
   uint16_t own = 0;
   uint16_t peer = 0;
+  bool of_application = false;  // it is not the node on that machine that connects
 };
 
 // A Socket is one end of a connection.
@@ -79,6 +81,12 @@ class Socket {
   void EndOutput();
   // Fails the connection. The peer gets a reset when it next sends something.
   void Abort();
+  // Closing then sends a reset instead of the end of the stream, and nothing is retransmitted.
+  void ResetOnClose() { resets_on_close_ = true; }
+  // TCP_USER_TIMEOUT: for how long this end retransmits. Zero stands for the default.
+  void set_user_timeout(Duration timeout) { user_timeout_ = timeout; }
+  // Says whether it has failed because its retransmissions were not acknowledged.
+  bool timed_out() const { return timed_out_; }
   // Returns when the last byte that was written arrives, unless the path is blocked.
   Instant output_arrives_at() const { return peer_->last_arrival_; }
   bool has_unacknowledged_output() const { return !peer_->segments_.empty(); }
@@ -116,6 +124,9 @@ class Socket {
   bool closed_ = false;
   bool ended_ = false;
   bool wants_room_ = false;
+  bool resets_on_close_ = false;
+  bool timed_out_ = false;
+  Duration user_timeout_;
   // What the peer has written: consumed up to read_, arrived up to arrived_.
   std::string bytes_;
   size_t read_ = 0;
@@ -138,6 +149,8 @@ struct Stream {
   uint32_t timers = 0;
   bool in_use = false;
   bool on_bus = false;  // it leads to the bus port of a guest
+  bool of_application = false;
+  bool internal = false;  // see ConnectInternally
   std::vector<uint32_t> blackholes;
 };
 
@@ -175,6 +188,8 @@ class ByteStreams {
   SocketPtr Connect(uint32_t machine, uint32_t address, Ports ports = {});
   // Returns a connection whose handshake has taken no time, or null if the node does not listen.
   SocketPtr ConnectAtOnce(uint32_t machine, uint32_t node);
+  // Returns both ends of a connection within one process. It takes no time and has no faults.
+  std::pair<SocketPtr, SocketPtr> ConnectInternally();
   bool Passes(uint32_t a, uint32_t b) const;
 
   // Drops what the sockets of a process have written and not sent yet. To be called before they
@@ -203,6 +218,7 @@ class ByteStreams {
   };
 
   const Acceptor& AcceptorOf(uint32_t node, uint16_t port) {
+    if (const Acceptor& simulated = acceptors_[node][0]) return simulated;
     return acceptors_[node][port != 0 ? port : ports_[node].client];
   }
   Stream* NewStream(uint32_t machine, uint32_t node);
@@ -217,6 +233,7 @@ class ByteStreams {
   bool CarriesTo(const Socket& to) const;
   void Arm(Socket* to);
   void OnSegmentDue(Socket* to);
+  void TimeOut(Socket* sender);
   // Takes the segments that arrive by then. Returns the arrival of the last one.
   std::optional<Instant> Receive(Socket* to, Instant deadline);
   void Notify(Socket* socket) { socket->Notify(); }

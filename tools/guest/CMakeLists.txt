@@ -5,16 +5,18 @@ endif()
 
 # The shim runs inside other programs before their libraries are ready, so it gets no sanitizer and no C++ runtime.
 add_library(gossamer_shim MODULE EXCLUDE_FROM_ALL
-  shim/batch.cc shim/batch.h shim/channel.h shim/direct_calls.cc shim/shim.cc shim/shim.h shim/spin_check.h)
+  shim/batch.cc shim/batch.h shim/channel.h shim/direct_calls.cc shim/filter.cc shim/shim.cc shim/shim.h shim/spin_check.h
+  shim/static_program.cc)
 target_include_directories(gossamer_shim PRIVATE "${PROJECT_SOURCE_DIR}")
 target_compile_features(gossamer_shim PRIVATE cxx_std_20)
 target_compile_options(gossamer_shim PRIVATE -O2 -Wall -Wextra -fno-exceptions -fno-sanitize=all -fvisibility=hidden
-  "-ffile-prefix-map=${PROJECT_SOURCE_DIR}/=")
-target_link_options(gossamer_shim PRIVATE -fno-sanitize=all "LINKER:-z,initfirst,-z,now,--as-needed")
+  -fno-stack-protector "-ffile-prefix-map=${PROJECT_SOURCE_DIR}/=")
+target_link_options(gossamer_shim PRIVATE -fno-sanitize=all "LINKER:-z,initfirst,-z,now,--as-needed,-e,ProgramEntry")
 set_target_properties(gossamer_shim PROPERTIES LIBRARY_OUTPUT_DIRECTORY "${CMAKE_CURRENT_BINARY_DIR}")
 set(shim "${CMAKE_CURRENT_BINARY_DIR}/libgossamer_shim.so")
 
 add_library(gossamer_guest STATIC EXCLUDE_FROM_ALL
+  calls/application_calls.cc
   calls/call.cc calls/call.h
   calls/descriptor_calls.cc
   calls/file_calls.cc
@@ -22,11 +24,16 @@ add_library(gossamer_guest STATIC EXCLUDE_FROM_ALL
   calls/process_calls.cc
   calls/ready_sockets.cc calls/ready_sockets.h
   calls/socket_calls.cc
+  calls/socket_option_calls.cc
   calls/system_info_calls.cc
+  host/command.cc host/command.h
   host/core_binding.cc host/core_binding.h
   host/executable.cc host/executable.h
+  host/host_files.cc host/host_files.h
   host/host_process.cc host/host_process.h
   host/launch.cc host/launch.h
+  host/shell_words.cc host/shell_words.h
+  host/wrappers.cc host/wrappers.h
   kernel/devices.cc kernel/devices.h
   kernel/disk_file.h
   kernel/environment.h
@@ -36,7 +43,12 @@ add_library(gossamer_guest STATIC EXCLUDE_FROM_ALL
   kernel/file_copies.h
   kernel/file_system.cc kernel/file_system.h
   kernel/kernel.cc kernel/kernel.h
+  kernel/name_server.cc kernel/name_server.h
+  kernel/socket_file.h
+  kernel/system_files.cc kernel/system_files.h
   kernel/tcp_socket.cc kernel/tcp_socket.h
+  kernel/udp_socket.cc kernel/udp_socket.h
+  kernel/unix_socket.cc kernel/unix_socket.h
   machine.cc machine.h
   probe.cc probe.h)
 target_include_directories(gossamer_guest PUBLIC "${PROJECT_SOURCE_DIR}")

@@ -11,6 +11,7 @@
 #include "absl/strings/str_cat.h"
 #include "core/base/check.h"
 #include "core/base/hash.h"
+#include "core/base/strings.h"
 #include "tools/guest/calls/call.h"
 #include "tools/guest/calls/injected_errors.h"
 #include "tools/guest/calls/ready_sockets.h"
@@ -21,6 +22,14 @@ namespace {
 
 bool WaitsForEvents(const Thread& thread) {
   return thread.channel->number == SYS_epoll_wait || thread.channel->number == SYS_epoll_pwait;
+}
+
+// An application's child process runs only until it names the program that it wants to execute.
+// Says whether the call shows that it has work of its own.
+bool IsWorkOfChild(const Call& call, const Result& result) {
+  if (!call.kernel.is_application || call.process.parent == 0 || call.process.has_tried_exec)
+    return false;
+  return !result || call.thread.channel->number == SYS_connect;
 }
 
 }  // namespace
@@ -37,10 +46,26 @@ absl::Status Machine::Start(const Executable& executable, std::span<const std::s
   auto host = HostProcess::Launch(executable, arguments, rng_.Next64());
   if (!host.ok()) return host.status();
   paused_ = hangs_ = false;
+  if (executable.is_application) kernel_.PrepareFor(executable);
   Process& process = kernel_.AddProcess({.host = *std::move(host)});
+  if (executable.is_application) {
+    // As in a container. A program may close every descriptor up to the limit.
+    process.open_files = {1 << 16, 1 << 16};
+    process.directory = executable.directory;
+    kernel_.host_files_read.insert(executable.path);
+    NoteLoadedFiles();
+  }
   const FilePtr log = NewOutput();
   process.files = {NewNullDevice(), log, log};
   return absl::OkStatus();
+}
+
+void Machine::NoteLoadedFiles() {
+  const std::string map = MemoryMap();
+  for (const std::string_view line : SplitWords(map, "\n")) {
+    const std::string path(line.substr(std::min(line.find('/'), line.size())));
+    if (FindHostFile(path)) kernel_.host_files_read.insert(path);
+  }
 }
 
 bool Machine::StartCopyOf(const Machine& original, bool with_disk) {
@@ -52,10 +77,11 @@ bool Machine::StartCopyOf(const Machine& original, bool with_disk) {
 }
 
 FilePtr Machine::NewOutput() {
-  return NewLog([this](std::string_view line) {
+  const auto on_line = [this](std::string_view line) {
     if (takes_backtrace_) return absl::StrAppend(&failure_->text, "\n", std::string(line));
     kernel_.environment.OnLog(options_.node, line);
-  });
+  };
+  return NewLog(on_line, /*as_console=*/kernel_.is_application);
 }
 
 void Machine::Signal(int signal) {
@@ -142,7 +168,7 @@ void Machine::RunThreads() {
 // A loop that makes calls may be waiting for another thread too.
 void Machine::RunSlice(Thread* thread) {
   constexpr int64_t kSliceCalls = 500;
-  if (kernel_.now() < thread->preempted_until) return;
+  if (kernel_.now() < thread->preempted_until || !thread->MayProceed(kernel_.now())) return;
   while (!Run(thread, kSliceCalls)) {
     thread->calls_since_wait += kSliceCalls;
     if (thread->calls_since_wait >= options_.call_limit)
@@ -166,7 +192,7 @@ bool Machine::Run(Thread* thread, int64_t most_calls) {
 
 std::optional<int64_t> Machine::Execute(Thread* thread) {
   const Channel& channel = *thread->channel;
-  const SystemCall* const known = FindSystemCall(channel.number);
+  const SystemCall* const known = FindSystemCall(channel.number, kernel_.is_application);
   Call call(&kernel_, thread);
   // An I/O thread may poll on behalf of the event loop.
   thread->has_event_loop |= WaitsForEvents(*thread) && call.Int(3) != 0;
@@ -177,12 +203,16 @@ std::optional<int64_t> Machine::Execute(Thread* thread) {
   } else if (!result) {
     result = known->run(call);
   }
+  if (!call.failure() && IsWorkOfChild(call, result)) {
+    call.Fail({Failure::Kind::kUnsupported,
+               "it starts a subprocess with fork; an application has to be a single process"});
+  }
   if (call.failure() && !failure_) failure_ = call.failure();
   if (call.faulted()) result = -EFAULT;
   if (!result || thread->ended() || call.failure()) return std::nullopt;
 
   const uint64_t hash = CombineHash(
-      CombineHash(call.hash(), static_cast<uint64_t>(*result)),
+      CombineHash(call.hash(), call.records_result ? static_cast<uint64_t>(*result) : 0),
       CombineHash(static_cast<uint64_t>(channel.number), static_cast<uint64_t>(kernel_.now().us)));
   // Where a hang is interrupted depends on real time.
   if (!takes_backtrace_) kernel_.environment.OnCall(options_.node, {channel.number, hash});
@@ -214,7 +244,7 @@ bool Machine::Attempt(Thread* thread) {
   if (!result) return false;
   has_run_ = true;
   if (channel.number != kIdlePoll) kernel_.last_activity = ++kernel_.tickets;
-  const Now now = last_clocks_ = kernel_.environment.servers().NowOf(options_.node);
+  const Now now = last_clocks_ = kernel_.environment.NowOf(options_.node);
   channel.result = *result;
   channel.monotonic_ns = (now.mono + Kernel::kUptime).us * 1000;
   channel.wall_ns = now.wall.us * 1000;
@@ -242,7 +272,7 @@ bool Machine::OthersCanRun(const Thread& thread) const {
 
 void Machine::Await(Thread* thread) {
   HostProcess& host = *thread->process->host;
-  switch (host.Await(thread->channel, options_.cpu_limit, OthersCanRun(*thread))) {
+  switch (host.Await(thread->channel, options_.cpu_limit, [&] { return OthersCanRun(*thread); })) {
     case HostProcess::Stop::kCall:
       thread->process->ignored_signals = thread->channel->ignored_signals;
       return ExecuteBatch(thread);
@@ -267,6 +297,8 @@ void Machine::ReportHang(Thread* thread, std::string_view how, bool in_call) {
       others_wait ? Failure::Kind::kHang : Failure::Kind::kUnsupported,
       absl::StrCat("a thread ", std::string(how),
                    others_wait ? "" : " while another could run; preemption is not simulated")};
+  // The unwinder of the C library cannot follow the stacks of most runtimes.
+  if (kernel_.is_application) return kernel_.End(thread->process, 0);
   takes_backtrace_ = true;
   if (in_call) {
     thread->signals.push_front(kBacktraceSignal);

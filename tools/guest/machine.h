@@ -13,10 +13,12 @@
 #include <span>
 #include <string>
 #include <string_view>
+#include <vector>
 
 #include "absl/status/status.h"
 #include "core/base/rng.h"
 #include "tools/guest/host/executable.h"
+#include "tools/guest/host/host_files.h"
 #include "tools/guest/kernel/environment.h"
 #include "tools/guest/kernel/file_system.h"
 #include "tools/guest/kernel/kernel.h"
@@ -26,8 +28,9 @@ namespace gossamer::guest {
 class Machine {
  public:
   struct Options {
+    // For an application, the machine from which it connects: a node's, or sim::kNoServer.
     uint32_t node = 0;
-    uint64_t seed = 0;
+    uint64_t seed = 0;  // copies of an application need different ones
     // A thread hangs if it uses so much real CPU time without a system call, or makes so many
     // without blocking.
     std::chrono::milliseconds cpu_limit{3000};
@@ -46,6 +49,11 @@ class Machine {
   Now last_clocks() const { return last_clocks_; }
   // Returns the program's /proc/PID/maps, or nothing if it has ended. OnLog may call it.
   std::string MemoryMap() const;
+  // Returns the sorted paths of the host's files that an application has opened or mapped, also
+  // after it has ended. See HashHostFiles.
+  std::vector<std::string> HostFilesRead() const {
+    return {kernel_.host_files_read.begin(), kernel_.host_files_read.end()};
+  }
   // REQUIRES for these four: it runs.
   pid_t host_pid() const { return kernel_.processes.front().host->pid(); }
   // Returns when the first timer of its event loops expires, or nothing if none waits for events.
@@ -55,7 +63,8 @@ class Machine {
   // If the thread of an event loop waits in another call, returns the deadline of that call.
   std::optional<Instant> EventLoopBlockedUntil() const;
 
-  // The program begins in FileSystem::kHome, later in this instant. REQUIRES: none runs.
+  // The program begins later in this instant, a server in FileSystem::kHome. REQUIRES: none runs,
+  // and no server follows an application.
   absl::Status Start(const Executable& executable, std::span<const std::string> arguments);
   // Continues a copy of the program that `original` runs; see FileCopies. Returns false if the host
   // has no room for it. REQUIRES: none runs here.
@@ -75,6 +84,8 @@ class Machine {
 
  private:
   FilePtr NewOutput();
+  // The dynamic loader has mapped these before the shim could see it.
+  void NoteLoadedFiles();
   void Wake();
   void RunSlice(Thread* thread);
   // Runs the thread until it blocks or ends, or has made so many calls. Returns false in that case.

@@ -59,7 +59,6 @@ class LoneWorld final : public Environment, private sim::Servers {
     });
   }
 
-  const Servers& servers() const override { return *this; }
   uint32_t IpOf(uint32_t /*node*/) const override { return INADDR_LOOPBACK; }
   uint32_t Resolve(uint32_t /*ip*/, uint16_t /*port*/) const override { return sim::kNoServer; }
   void OnLog(uint32_t /*node*/, std::string_view line) override {

@@ -84,7 +84,10 @@ class GuestCluster final : public sim::Guests, private Environment {
 
   sim::Scheduler& scheduler() override { return scheduler_; }
   sim::ByteStreams& streams() override { return streams_; }
-  const sim::Servers& servers() const override { return *world_.servers; }
+  Now NowOf(uint32_t node) const override { return servers().NowOf(node); }
+  bool disk_full(uint32_t node) const override { return servers().disk_full(node); }
+  sim::ErrorRates error_rates(uint32_t node) const override { return servers().error_rates(node); }
+  Instant SyncedAt(uint32_t node) const override { return servers().SyncedAt(node); }
   uint32_t IpOf(uint32_t node) const override;
   uint32_t Resolve(uint32_t ip, uint16_t port) const override;
   bool IsOnIdealDisk(const std::string& path) const override;
@@ -96,6 +99,7 @@ class GuestCluster final : public sim::Guests, private Environment {
   void OnFailure(uint32_t node, const Failure& failure) override;
   void OnBlocked(uint32_t node) override;
 
+  const sim::Servers& servers() const { return *world_.servers; }
   Instant now() const { return scheduler_.now(); }
   sim::Host& host(uint32_t node) const;
   const Binary& BinaryOf(uint32_t node) const;

@@ -8,6 +8,7 @@
 #include <cstdint>
 #include <deque>
 #include <map>
+#include <memory>
 #include <optional>
 #include <set>
 #include <string>
@@ -16,6 +17,7 @@
 
 #include "core/base/hash.h"
 #include "sim/engine/event_queue.h"
+#include "tools/guest/host/command.h"
 #include "tools/guest/machine.h"
 
 namespace gossamer::guest {
@@ -29,11 +31,13 @@ class TestWorld final : public Environment, private sim::Servers {
     std::string log;
     std::optional<int> wait_status;
     std::optional<Failure> failure;
+    // Of an application: ignored calls, unknown names, and what happens to its connections.
+    std::vector<std::string> events;
   };
 
   explicit TestWorld(uint32_t size, uint64_t seed = 1,
                      std::chrono::milliseconds cpu_limit = Machine::Options().cpu_limit)
-      : nodes(size), streams_(seed, this, &scheduler_) {
+      : nodes(size), seed_(seed), streams_(seed, this, &scheduler_) {
     for (uint32_t i = 0; i < size; ++i) {
       machines.emplace_back(Machine::Options{i, seed, cpu_limit, /*call_limit=*/20'000}, this);
     }
@@ -47,6 +51,15 @@ class TestWorld final : public Environment, private sim::Servers {
     ASSERT_TRUE(status.ok()) << status;
   }
 
+  // Runs it beside that node, or on sim::kNoServer, at 10.1.0.0. Its record is `application_node`.
+  void StartApplication(const std::string& command, uint32_t beside = sim::kNoServer) {
+    const absl::StatusOr<Executable> executable = ResolveCommand(command, {});
+    ASSERT_TRUE(executable.ok()) << executable.status();
+    application.emplace(Machine::Options{beside, seed_, std::chrono::seconds(60)}, &outside_);
+    const absl::Status status = application->Start(*executable, {});
+    ASSERT_TRUE(status.ok()) << status;
+  }
+
   void RunFor(Duration time) {
     bool over = false;
     scheduler_.At(queue_.now() + time, [&over] { over = true; });
@@ -57,13 +70,60 @@ class TestWorld final : public Environment, private sim::Servers {
   sim::ByteStreams& streams() override { return streams_; }
 
   std::vector<Node> nodes;
+  Node application_node;
+  std::vector<HostName> names;
   std::set<uint32_t> isolated;
   bool disks_full = false;
   sim::ErrorRates errors;
   uint64_t digest = 0;  // of all calls
 
  private:
-  const Servers& servers() const override { return *this; }
+  class Tap final : public StreamTap {
+   public:
+    explicit Tap(std::vector<std::string>* events) : events_(*events) {}
+    ~Tap() override { events_.emplace_back("closed"); }
+    void OnWritten(std::string_view /*bytes*/) override {}
+    void OnRead(std::string_view /*bytes*/) override {}
+    void OnEstablished(const sim::Socket& /*socket*/) override { events_.emplace_back("open"); }
+    void OnEnded() override { events_.emplace_back("ended"); }
+
+   private:
+    std::vector<std::string>& events_;
+  };
+
+  // The environment of the application.
+  class Outside final : public Environment {
+   public:
+    explicit Outside(TestWorld* world) : world_(*world), node_(world->application_node) {}
+
+   private:
+    sim::Scheduler& scheduler() override { return world_.scheduler(); }
+    sim::ByteStreams& streams() override { return world_.streams(); }
+    Now NowOf(uint32_t node) const override { return world_.NowOf(node); }
+    uint32_t IpOf(uint32_t node) const override { return world_.IpOf(node); }
+    uint32_t Resolve(uint32_t ip, uint16_t port) const override { return world_.Resolve(ip, port); }
+    std::vector<HostName> HostNames() const override { return world_.names; }
+    void OnCall(uint32_t node, const CallRecord& call) override { world_.OnCall(node, call); }
+    std::unique_ptr<StreamTap> OnConnect(uint32_t /*node*/, uint32_t ip, uint16_t port) override {
+      node_.events.push_back("connect " + IpText(ip) + ":" + std::to_string(port));
+      return std::make_unique<Tap>(&node_.events);
+    }
+    void OnUnknownName(uint32_t /*node*/, std::string_view name) override {
+      node_.events.push_back("unknown " + std::string(name));
+    }
+    void OnIgnoredCall(uint32_t /*node*/, std::string_view what) override {
+      node_.events.push_back("ignored " + std::string(what));
+    }
+    void OnLog(uint32_t /*node*/, std::string_view line) override {
+      node_.log.append(line).append("\n");
+    }
+    void OnExit(uint32_t /*node*/, int wait_status) override { node_.wait_status = wait_status; }
+    void OnFailure(uint32_t /*node*/, const Failure& failure) override { node_.failure = failure; }
+
+    TestWorld& world_;
+    Node& node_;
+  };
+
   uint32_t IpOf(uint32_t node) const override { return kFirstIp + node; }
   uint32_t Resolve(uint32_t ip, uint16_t /*port*/) const override {
     return ip - kFirstIp < size() ? ip - kFirstIp : sim::kNoServer;
@@ -97,12 +157,16 @@ class TestWorld final : public Environment, private sim::Servers {
     return Millis(1);
   }
 
+  const uint64_t seed_;
+  Outside outside_{this};
   sim::EventQueue queue_{1};
   sim::Scheduler scheduler_{&queue_, /*kind=*/1};
   sim::ByteStreams streams_;
 
  public:
-  std::deque<Machine> machines;  // come last, since their sockets use the rest when they close
+  // These come last, since their sockets use the rest when they close.
+  std::deque<Machine> machines;
+  std::optional<Machine> application;
 };
 
 }  // namespace gossamer::guest

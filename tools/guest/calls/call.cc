@@ -36,13 +36,34 @@ void Call::Record(std::string_view bytes) { hash_ = HashText(bytes, hash_); }
 // Timers fire late, as in Linux, which also lets time pass in a loop that polls. The delay depends
 // only on the instant, so that one thread's waits do not shift another's.
 Result Call::Block(std::optional<Duration> timeout, int64_t expired) {
-  if (!std::ranges::all_of(thread.signals, [this](int signal) { return thread.Blocks(signal); }))
-    return -EINTR;
+  if (thread.has_signal()) return -EINTR;
   const uint64_t draw =
       CombineHash(kernel.seed + kernel.node, static_cast<uint64_t>(kernel.now().us));
   const Duration slack = Micros(50 + static_cast<int64_t>(draw % 100));
   const Instant deadline = timeout ? kernel.now() + std::max(*timeout, Duration{}) + slack : kNever;
   return BlockUntil(deadline) ? Result(expired) : std::nullopt;
+}
+
+Result Call::BlockOnFile(std::optional<Duration> timeout, int64_t expired) {
+  const FilePtr file = FileAt(0);
+  const Result result = Block(timeout, expired);
+  if (result) return result;
+  thread.wait->files = {{file, file->changes()}};
+  thread.wait->on_first_argument = true;
+  return result;
+}
+
+Result Call::BlockOnFiles(std::span<const FilePtr> files, std::optional<Duration> timeout) {
+  const Result result = Block(timeout);
+  if (result) return result;
+  thread.wait->files.clear();
+  for (const FilePtr& file : files) thread.wait->files.emplace_back(file, file->changes());
+  return result;
+}
+
+Result Call::Polling(Result result) {
+  if (!result) thread.wait->on_anything = true;
+  return result;
 }
 
 Result Call::BlockUntil(Instant deadline) {
@@ -61,6 +82,13 @@ Result Call::Unsupported(const std::string& what) {
   return Fail({Failure::Kind::kUnsupported, absl::StrCat(name, " ", what, " is not simulated")});
 }
 
+Result Call::Ignored(const std::string& what, int64_t result) {
+  if (!kernel.is_application) return Unsupported(what);
+  const std::string name(FindSystemCall(thread.channel->number)->name);
+  kernel.ReportIgnored(absl::StrCat(name, " ", what));
+  return result;
+}
+
 Result Call::Fail(Failure failure) {
   failure_ = std::move(failure);
   return std::nullopt;
@@ -72,17 +100,19 @@ Duration DurationOf(const timespec& time) {
          Micros((time.tv_nsec + 999) / 1000);
 }
 
-const SystemCall* FindSystemCall(int64_t number) {
+const SystemCall* FindSystemCall(int64_t number, bool of_application) {
   static const auto* const kByNumber = [] {
     auto* const all = new std::map<int64_t, const SystemCall*>;
-    for (const auto table :
-         {DescriptorCalls(), FileCalls(), ProcessCalls(), SocketCalls(), SystemInfoCalls()}) {
+    for (const auto table : {DescriptorCalls(), FileCalls(), ProcessCalls(), SocketCalls(),
+                             SocketOptionCalls(), SystemInfoCalls()}) {
       for (const SystemCall& call : table) all->emplace(call.number, &call);
     }
     return all;
   }();
-  const auto found = kByNumber->find(number);
-  return found == kByNumber->end() ? nullptr : found->second;
+  if (const auto found = kByNumber->find(number); found != kByNumber->end()) return found->second;
+  const std::span<const SystemCall> more = ApplicationCalls();
+  const auto found = std::ranges::find(more, number, &SystemCall::number);
+  return of_application && found != more.end() ? &*found : nullptr;
 }
 
 }  // namespace gossamer::guest

@@ -1,5 +1,5 @@
-// A Call is one attempt of a system call. One that blocks is attempted again whenever something on
-// its machine has changed, until it has a result. Thread safety: none.
+// A Call is one attempt of a system call. One that blocks is attempted again whenever what it
+// waits for has changed, until it has a result. Thread safety: none.
 #ifndef GOSSAMER_TOOLS_GUEST_CALLS_CALL_H_
 #define GOSSAMER_TOOLS_GUEST_CALLS_CALL_H_
 
@@ -37,7 +37,9 @@ class Call {
   // Returns null if the descriptor is not open or of another kind.
   template <class Kind = File>
   std::shared_ptr<Kind> FileAt(size_t i) const {
-    return std::dynamic_pointer_cast<Kind>(process.FileOf(Int(i)));
+    const bool is_held = i == 0 && thread.wait && thread.wait->on_first_argument;
+    return std::dynamic_pointer_cast<Kind>(is_held ? thread.wait->files[0].first
+                                                   : process.FileOf(Int(i)));
   }
 
   // These copy from and to the guest's memory. After a bad address the result is EFAULT, whatever
@@ -64,10 +66,17 @@ class Call {
   // Blocks. Returns `expired` once the timeout has passed since the first attempt, and EINTR for a
   // signal.
   Result Block(std::optional<Duration> timeout = std::nullopt, int64_t expired = 0);
+  // The same, until the file of the first argument changes, or one of these.
+  Result BlockOnFile(std::optional<Duration> timeout, int64_t expired);
+  Result BlockOnFiles(std::span<const FilePtr> files, std::optional<Duration> timeout);
+  // Has a call that blocks attempted whenever the machine wakes. Returns `result`.
+  Result Polling(Result result);
   // Blocks until the deadline of the first attempt, whatever signals come. Returns 0 then.
   Result BlockUntil(Instant deadline);
   // Stops the machine. `what` follows the call's name in the message.
   Result Unsupported(const std::string& what);
+  // The same for a server. For an application, it reports the call and returns `result`.
+  Result Ignored(const std::string& what, int64_t result);
   Result Fail(Failure failure);
   // Makes bytes that leave the guest part of the call's record.
   void Record(std::string_view bytes);
@@ -80,6 +89,7 @@ class Call {
   Thread& thread;
   Process& process;
   bool writes_short = false;  // a write transfers only some of its bytes
+  bool records_result = true;
 
  private:
   bool faulted_ = false;
@@ -100,10 +110,13 @@ std::span<const SystemCall> DescriptorCalls();
 std::span<const SystemCall> FileCalls();
 std::span<const SystemCall> ProcessCalls();
 std::span<const SystemCall> SocketCalls();
+std::span<const SystemCall> SocketOptionCalls();
 std::span<const SystemCall> SystemInfoCalls();
+// A server that makes one of these is stopped.
+std::span<const SystemCall> ApplicationCalls();
 
 // Returns null if it is not simulated.
-const SystemCall* FindSystemCall(int64_t number);
+const SystemCall* FindSystemCall(int64_t number, bool of_application = true);
 
 // For calls whose result never changes.
 template <int64_t kResult>
@@ -111,13 +124,32 @@ Result Always(Call& /*call*/) {
   return kResult;
 }
 
+// For calls that a kernel may lack, so that their callers fall back.
+inline Result Missing(Call& call) {
+  call.kernel.ReportIgnored(std::string(FindSystemCall(call.thread.channel->number)->name));
+  return -ENOSYS;
+}
+
+// Runs `kRun` if the first argument is a socket.
+template <Result (*kRun)(Call&, SocketFile&)>
+Result OnSocket(Call& call) {
+  const auto socket = call.FileAt<SocketFile>(0);
+  if (socket != nullptr) return kRun(call, *socket);
+  return call.FileAt(0) == nullptr ? -EBADF : -ENOTSOCK;
+}
+// Stores as much of the value as the length at the second address allows, and then its full length.
+Result StoreSized(Call& call, uint64_t address, uint64_t length_address, std::string_view value);
+// Opens both files, or neither, and stores their descriptors.
+Result OpenPair(Call& call, FilePtr first, FilePtr second, uint64_t address);
+
 // What read and write share with the socket calls. `dont_wait` is MSG_DONTWAIT, and without
 // `signals` a broken pipe raises no SIGPIPE.
 struct Transfer {
   bool dont_wait = false;
   bool signals = true;
+  bool peeks = false;  // only for a socket
 };
-Result ReadInto(Call& call, File* file, uint64_t address, size_t bytes, Transfer how);
+Result ReadInto(Call& call, File* file, std::span<const iovec> parts, Transfer how);
 Result WriteFrom(Call& call, File* file, std::span<const iovec> parts, Transfer how);
 // Loads an array of iovec. Returns nothing if it is too long.
 std::optional<std::vector<iovec>> LoadParts(Call& call, uint64_t address, uint64_t count);

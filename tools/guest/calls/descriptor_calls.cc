@@ -4,6 +4,7 @@
 #include <sys/ioctl.h>
 #include <sys/syscall.h>
 #include <sys/uio.h>
+#include <unistd.h>
 
 #include <algorithm>
 #include <climits>
@@ -36,7 +37,15 @@ std::string LoadChunk(Call& call, std::span<const iovec> parts, size_t skipped) 
 
 Result Read(Call& call) {
   const FilePtr file = call.FileAt(0);
-  return file == nullptr ? -EBADF : ReadInto(call, file.get(), call.Word(1), call.Word(2), {});
+  const iovec part = {reinterpret_cast<void*>(call.Word(1)), call.Word(2)};
+  return file == nullptr ? -EBADF : ReadInto(call, file.get(), {&part, 1}, {});
+}
+
+Result ReadParts(Call& call) {
+  const FilePtr file = call.FileAt(0);
+  if (file == nullptr) return -EBADF;
+  const auto parts = LoadParts(call, call.Word(1), static_cast<uint64_t>(call.Int(2)));
+  return parts ? ReadInto(call, file.get(), *parts, {}) : -EINVAL;
 }
 
 Result Write(Call& call) {
@@ -52,9 +61,33 @@ Result WriteParts(Call& call) {
   return parts ? WriteFrom(call, file.get(), *parts, {}) : -EINVAL;
 }
 
+// With SO_LINGER, close waits for the acknowledgement, also if the socket does not block.
+Result Linger(Call& call, const std::shared_ptr<TcpSocket>& socket) {
+  socket->Shutdown(SHUT_WR);
+  if (!socket->has_unacknowledged_output()) return 0;
+  if (call.Polling(call.BlockOnFile(Seconds(socket->options().linger_s.value_or(0)), 0))) return 0;
+  // No event marks an acknowledgement.
+  if (const Instant next = call.kernel.now() + Millis(1); next < call.thread.alarm)
+    call.kernel.environment.scheduler().At(call.thread.alarm = next, call.kernel.wake);
+  return std::nullopt;
+}
+
 Result Close(Call& call) {
   if (call.FileAt(0) == nullptr) return -EBADF;
+  const auto socket = call.FileAt<TcpSocket>(0);
+  if (call.thread.wait) return Linger(call, socket);
+  const bool lingers = socket.use_count() == 2 && socket->options().linger_s > 0;
+  const Result result = lingers ? Linger(call, socket) : 0;
   call.process.files[static_cast<size_t>(call.Int(0))] = nullptr;
+  return result;
+}
+
+Result CloseRange(Call& call) {
+  if ((call.Word(2) & CLOSE_RANGE_CLOEXEC) != 0) return 0;
+  std::vector<FilePtr>& files = call.process.files;
+  const size_t last = static_cast<uint32_t>(call.Int(1));
+  for (size_t fd = static_cast<uint32_t>(call.Int(0)); fd <= last && fd < files.size(); ++fd)
+    files[fd] = nullptr;
   return 0;
 }
 
@@ -87,8 +120,13 @@ Result ControlFile(Call& call) {
     case F_SETFL:
       file->flags = (file->flags & ~kSettable) | (call.Int(2) & kSettable);
       return 0;
+    case F_SETLK:
+    case F_SETLKW:
+      // Such a lock excludes only other processes, and an application has none.
+      if (call.kernel.is_application) return 0;
+      [[fallthrough]];
     default:
-      return call.Unsupported(absl::StrCat("with command ", call.Int(1)));
+      return call.Ignored(absl::StrCat("with command ", call.Int(1)), -EINVAL);
   }
 }
 
@@ -98,7 +136,12 @@ Result ControlDevice(Call& call) {
   if (file == nullptr) return -EBADF;
   const auto request = static_cast<uint32_t>(call.Int(1));
   if (request == TCGETS || request == kTcGets2 || request == TIOCGWINSZ) return -ENOTTY;
-  if (request != FIONBIO) return call.Unsupported(absl::StrCat("0x", absl::Hex(request)));
+  if (request == FIOCLEX || request == FIONCLEX) return 0;
+  if (request == FIONREAD) {
+    call.Store(call.Word(2), static_cast<int>(std::min<size_t>(file->unread_bytes(), INT_MAX)));
+    return 0;
+  }
+  if (request != FIONBIO) return call.Ignored(absl::StrCat("0x", absl::Hex(request)), -ENOTTY);
   file->flags = (file->flags & ~O_NONBLOCK) | (call.Load<int>(call.Word(2)) != 0 ? O_NONBLOCK : 0);
   return 0;
 }
@@ -108,13 +151,7 @@ Result MakePipe(Call& call, int flags) {
   const auto [reader, writer] = NewPipe(call.kernel.wake);
   reader->flags |= flags & O_NONBLOCK;
   writer->flags |= flags & O_NONBLOCK;
-  const int fds[] = {call.process.Open(reader), call.process.Open(writer)};
-  if (fds[1] < 0) {
-    if (fds[0] >= 0) call.process.files[static_cast<size_t>(fds[0])] = nullptr;
-    return fds[1];
-  }
-  call.Store(call.Word(0), fds);
-  return 0;
+  return OpenPair(call, reader, writer, call.Word(0));
 }
 
 Result MakeEventCounter(Call& call) {
@@ -150,7 +187,7 @@ Result AwaitEvents(Call& call) {
   call.thread.epoll_fd = call.Int(0);
   const std::vector<epoll_event> events =
       poll->TakeEvents(static_cast<size_t>(call.Int(2)), &call.thread.ready_fds);
-  if (events.empty()) return call.Block(TimeoutOf(call.Int(3)));
+  if (events.empty()) return call.BlockOnFile(TimeoutOf(call.Int(3)), 0);
   call.Store<epoll_event>(call.Word(1), events);
   return std::ssize(events);
 }
@@ -159,29 +196,83 @@ Result AwaitEventsWithMask(Call& call) {
   return call.Word(4) == 0 ? AwaitEvents(call) : call.Unsupported("with a signal mask");
 }
 
-Result Poll(Call& call) {
+Result Poll(Call& call, std::optional<Duration> timeout) {
   if (call.Word(1) > call.process.open_files.rlim_cur) return -EINVAL;
   std::vector<pollfd> entries(call.Word(1));
+  std::vector<FilePtr> files;
   int64_t count = 0;
   for (size_t i = 0; i < entries.size(); ++i) {
     pollfd& entry = entries[i] = call.Load<pollfd>(call.Word(0) + i * sizeof(pollfd));
     const FilePtr file = call.process.FileOf(entry.fd);
+    if (file != nullptr) files.push_back(file);
     // The bits of poll are those of epoll.
     const auto ready = static_cast<int>(file == nullptr ? POLLNVAL : file->Ready());
     const int wanted = entry.fd < 0 ? 0 : entry.events | POLLERR | POLLHUP | POLLNVAL;
     entry.revents = static_cast<int16_t>(ready & wanted);
     if (entry.revents != 0) ++count;
   }
-  const Result result = count != 0 ? count : call.Block(TimeoutOf(call.Int(2)));
+  const Result result = count != 0 ? count : call.BlockOnFiles(files, timeout);
   if (result >= 0) call.Store<pollfd>(call.Word(0), entries);
+  return result;
+}
+
+Result PollWithMask(Call& call) {
+  if (call.Word(3) != 0) return call.Unsupported("with a signal mask");
+  if (call.Word(2) == 0) return Poll(call, std::nullopt);
+  return Poll(call, DurationOf(call.Load<timespec>(call.Word(2))));
+}
+
+Result AwaitSets(Call& call, std::optional<Duration> timeout) {
+  // SOURCE: select(2), "Correspondence between select() and poll() notifications".
+  constexpr uint32_t kEvents[] = {EPOLLIN | EPOLLHUP | EPOLLERR, EPOLLOUT | EPOLLERR, EPOLLPRI};
+  if (call.Int(0) < 0) return -EINVAL;
+  const size_t fds = std::min<size_t>(call.Word(0) & INT_MAX, call.process.open_files.rlim_max);
+  std::string sets[std::size(kEvents)];
+  std::vector<FilePtr> files;
+  int64_t count = 0;
+  for (size_t i = 0; i < std::size(sets); ++i) {
+    if (call.Word(i + 1) != 0) sets[i] = call.LoadBytes(call.Word(i + 1), (fds + 7) / 8);
+    for (size_t fd = 0; fd < sets[i].size() * 8; ++fd) {
+      char& byte = sets[i][fd / 8];
+      const int bit = 1 << fd % 8;
+      if ((byte & bit) == 0) continue;
+      if (fd < fds && files.emplace_back(call.process.FileOf(static_cast<int>(fd))) == nullptr)
+        return -EBADF;
+      const bool is_ready = fd < fds && (files.back()->Ready() & kEvents[i]) != 0;
+      count += is_ready ? 1 : 0;
+      if (!is_ready) byte = static_cast<char>(byte & ~bit);
+    }
+  }
+  const Result result = count != 0 ? count : call.BlockOnFiles(files, timeout);
+  for (size_t i = 0; result >= 0 && i < std::size(sets); ++i)
+    call.StoreBytes(call.Word(i + 1), sets[i]);
+  return result;
+}
+
+// The timeout is a timeval or a timespec, and gets the time that is left.
+template <int64_t kUnitNs>
+Result Select(Call& call) {
+  if (kUnitNs == 1 && call.Word(5) != 0 && call.Load<uint64_t>(call.Word(5)) != 0)
+    return call.Unsupported("with a signal mask");
+  if (call.Word(4) == 0) return AwaitSets(call, std::nullopt);
+  const auto time = call.Load<timespec>(call.Word(4));
+  if (time.tv_sec < 0 || time.tv_nsec < 0 || time.tv_nsec > INT32_MAX) return -EINVAL;
+  const Duration timeout = DurationOf({time.tv_sec, time.tv_nsec * kUnitNs});
+  const Result result = AwaitSets(call, timeout);
+  if (!result || !call.thread.wait) return result;
+  const int64_t us =
+      std::clamp<int64_t>((call.thread.wait->deadline - call.kernel.now()).us, 0, timeout.us);
+  call.Store(call.Word(4), timespec{us / 1'000'000, us % 1'000'000 * 1000 / kUnitNs});
   return result;
 }
 
 constexpr SystemCall kDescriptorCalls[] = {
     {SYS_read, "read", Read},
+    {SYS_readv, "readv", ReadParts},
     {SYS_write, "write", Write},
     {SYS_writev, "writev", WriteParts},
     {SYS_close, "close", Close},
+    {SYS_close_range, "close_range", CloseRange},
     {SYS_dup, "dup", Duplicate},
     {SYS_dup2, "dup2", DuplicateTo},
     {SYS_dup3, "dup3", DuplicateTo},
@@ -195,20 +286,40 @@ constexpr SystemCall kDescriptorCalls[] = {
     {SYS_epoll_ctl, "epoll_ctl", ControlEventPoll},
     {SYS_epoll_wait, "epoll_wait", AwaitEvents},
     {SYS_epoll_pwait, "epoll_pwait", AwaitEventsWithMask},
-    {SYS_poll, "poll", Poll},
+    {SYS_poll, "poll", [](Call& call) { return Poll(call, TimeoutOf(call.Int(2))); }},
+    {SYS_ppoll, "ppoll", PollWithMask},
+    {SYS_select, "select", Select<1000>},
+    {SYS_pselect6, "pselect6", Select<1>},
 };
 
 }  // namespace
 
 std::span<const SystemCall> DescriptorCalls() { return kDescriptorCalls; }
 
-Result ReadInto(Call& call, File* file, uint64_t address, size_t bytes, Transfer how) {
+Result OpenPair(Call& call, FilePtr first, FilePtr second, uint64_t address) {
+  const int fds[] = {call.process.Open(std::move(first)), call.process.Open(std::move(second))};
+  if (fds[1] < 0) {
+    if (fds[0] >= 0) call.process.files[static_cast<size_t>(fds[0])] = nullptr;
+    return fds[1];
+  }
+  call.Store(address, fds);
+  return 0;
+}
+
+Result ReadInto(Call& call, File* file, std::span<const iovec> parts, Transfer how) {
+  size_t bytes = 0;
+  for (const iovec& part : parts) bytes += std::min<size_t>(part.iov_len, INT_MAX);
+  if (file->type() != S_IFREG) bytes = std::min(bytes, kChunkBytes);
   std::string read;
   const int64_t result =
-      file->Read(file->type() == S_IFREG ? bytes : std::min(bytes, kChunkBytes), &read);
+      how.peeks ? static_cast<SocketFile*>(file)->Peek(bytes, &read) : file->Read(bytes, &read);
   if (result == -EAGAIN && file->blocks() && !how.dont_wait)
-    return call.Block(file->read_timeout, -EAGAIN);
-  call.StoreBytes(address, read);
+    return call.BlockOnFile(file->read_timeout, -EAGAIN);
+  std::string_view rest = read;
+  for (const iovec& part : parts) {
+    call.StoreBytes(reinterpret_cast<uint64_t>(part.iov_base), rest.substr(0, part.iov_len));
+    rest.remove_prefix(std::min(part.iov_len, rest.size()));
+  }
   return result;
 }
 
@@ -225,7 +336,7 @@ Result WriteFrom(Call& call, File* file, std::span<const iovec> parts, Transfer 
     if (call.writes_short) break;
   }
   if (result == -EAGAIN && file->blocks() && !how.dont_wait) {
-    result = call.Block(file->write_timeout, -EAGAIN);
+    result = call.BlockOnFile(file->write_timeout, -EAGAIN);
     if (!result) {
       call.thread.wait->bytes = written;
       return result;

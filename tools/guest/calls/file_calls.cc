@@ -1,5 +1,5 @@
-// The system calls for files on a guest's disk. Of the host's files a guest sees only shared
-// libraries, their index and a part of /proc/self, which it cannot change.
+// The system calls for files on a guest's disk. Of the host's files a server sees only shared
+// libraries, their index and a part of /proc/self. No guest can change one.
 #include <dirent.h>
 #include <elf.h>
 #include <sys/file.h>
@@ -20,6 +20,7 @@
 #include "tools/guest/calls/call.h"
 #include "tools/guest/kernel/devices.h"
 #include "tools/guest/kernel/disk_file.h"
+#include "tools/guest/kernel/system_files.h"
 
 namespace gossamer::guest {
 namespace {
@@ -27,21 +28,27 @@ namespace {
 constexpr char kLibraryIndex[] = "/etc/ld.so.cache";
 
 // Returns an absolute path, or an empty one that names no file.
-std::string Resolve(Call& call, int directory_fd, uint64_t address) {
+std::string Resolve(Call& call, int directory_fd, uint64_t address, bool follows) {
   const std::string name = call.LoadText(address);
   const auto directory = std::dynamic_pointer_cast<DiskFile>(call.process.FileOf(directory_fd));
   std::filesystem::path base = call.process.directory;
   if (directory_fd != AT_FDCWD) base = directory == nullptr ? "" : directory->path();
-  std::string path = (base / name).lexically_normal();
-  if (path.size() > 1 && path.back() == '/') path.pop_back();
-  if (name.empty() || !path.starts_with('/')) return "";
+  if (name.empty() || (base / name).is_relative()) return "";
+  std::string path = call.kernel.disk.Canonical(base / name, follows);
   call.Record(path);
   return path;
 }
 
 // The path in argument `i`, relative to the working directory, or to the directory before it.
-std::string PathIn(Call& call, size_t i) { return Resolve(call, AT_FDCWD, call.Word(i)); }
-std::string PathAt(Call& call, size_t i) { return Resolve(call, call.Int(i - 1), call.Word(i)); }
+std::string PathIn(Call& call, size_t i, bool follows = true) {
+  return Resolve(call, AT_FDCWD, call.Word(i), follows);
+}
+std::string PathAt(Call& call, size_t i, bool follows = true) {
+  return Resolve(call, call.Int(i - 1), call.Word(i), follows);
+}
+// The same for a call that concerns a symbolic link itself.
+std::string NameIn(Call& call, size_t i) { return PathIn(call, i, /*follows=*/false); }
+std::string NameAt(Call& call, size_t i) { return PathAt(call, i, /*follows=*/false); }
 
 InodePtr FindLibrary(Kernel* kernel, const std::string& path) {
   // The loader takes files with the same inode number for the same library.
@@ -90,10 +97,10 @@ InodePtr BootIdFile(const Kernel& kernel) {
 InodePtr Find(Call& call, const std::string& path) {
   if (path == "/proc/sys/kernel/random/boot_id") return BootIdFile(call.kernel);
   constexpr std::string_view kOwnProcess = "/proc/self/";
+  if (InodePtr inode = call.kernel.disk.Find(path)) return inode;
   if (path.starts_with(kOwnProcess))
     return FindProcFile(call.process, std::filesystem::path(path).filename());
-  InodePtr inode = call.kernel.disk.Find(path);
-  return inode != nullptr ? inode : FindLibrary(&call.kernel, path);
+  return call.kernel.is_application ? nullptr : FindLibrary(&call.kernel, path);
 }
 
 bool LookupFails(Call& call, const std::string& path) {
@@ -106,14 +113,42 @@ bool ChangeFails(Call& call, const std::string& path) {
 
 // ---- Names ----
 
+// Returns null if the path is of no device.
+FilePtr OpenDevice(Call& call, const std::string& path) {
+  if (path == "/dev/null") return NewNullDevice();
+  if (path == "/dev/urandom" || path == "/dev/random") return NewRandomDevice(&call.kernel.entropy);
+  if (!call.kernel.is_application) return nullptr;
+  if (path == "/dev/stdout") return call.process.FileOf(STDOUT_FILENO);
+  return path == "/dev/stderr" ? call.process.FileOf(STDERR_FILENO) : nullptr;
+}
+
+// Notes that the guest depends on the file's contents, if they are the host's.
+int UseContents(Call& call, Inode* inode, bool changes) {
+  if (!inode->origin || inode->is_directory()) return 0;
+  if (access(inode->origin->path.c_str(), R_OK) != 0) return -errno;
+  call.kernel.host_files_read.insert(inode->origin->path);
+  return changes ? inode->CopyFromHost() : 0;
+}
+
+// A file that is replaced does not depend on what the host has in it.
+int PrepareContents(Call& call, Inode* inode, int flags) {
+  const bool writes = (flags & O_ACCMODE) != O_RDONLY;
+  if (writes && (flags & O_TRUNC) != 0) {
+    inode->origin.reset();
+    inode->Resize(0);
+  }
+  return UseContents(call, inode, writes);
+}
+
 Result Open(Call& call, const std::string& path, int flags) {
   Kernel& kernel = call.kernel;
   if (!call.process.HasFreeDescriptor()) return -EMFILE;
-  if (path == "/dev/null") return call.process.Open(NewNullDevice());
-  if (path == "/dev/urandom" || path == "/dev/random")
-    return call.process.Open(NewRandomDevice(&kernel.entropy));
-  if ((flags & (O_DSYNC | O_DIRECT | O_PATH)) != 0 || (flags & O_TMPFILE) == O_TMPFILE)
-    return call.Unsupported("with O_SYNC, O_DIRECT, O_PATH or O_TMPFILE");
+  if (FilePtr device = OpenDevice(call, path)) return call.process.Open(std::move(device));
+  if ((flags & O_TMPFILE) == O_TMPFILE) return call.Ignored("with O_TMPFILE", -EOPNOTSUPP);
+  if ((flags & (O_DSYNC | O_DIRECT | O_PATH)) != 0 &&
+      !call.Ignored("with O_SYNC, O_DIRECT or O_PATH", 0)) {
+    return std::nullopt;
+  }
   if (LookupFails(call, path)) return -EIO;
   const bool writes = (flags & O_ACCMODE) != O_RDONLY;
   InodePtr inode = writes ? kernel.disk.Find(path) : Find(call, path);
@@ -126,7 +161,8 @@ Result Open(Call& call, const std::string& path, int flags) {
   }
   if (inode->is_directory() && writes) return -EISDIR;
   if (!inode->is_directory() && (flags & O_DIRECTORY) != 0) return -ENOTDIR;
-  if (writes && (flags & O_TRUNC) != 0) inode->Resize(0);
+  if (inode->is_link()) return -ELOOP;
+  if (const int error = PrepareContents(call, inode.get(), flags)) return error;
   auto file = std::make_shared<DiskFile>(path, inode, &kernel);
   file->flags = flags & (O_ACCMODE | O_APPEND | O_NONBLOCK);
   return call.process.Open(std::move(file));
@@ -134,7 +170,7 @@ Result Open(Call& call, const std::string& path, int flags) {
 
 Result Rename(Call& call, const std::string& from, const std::string& to) {
   const InodePtr inode = call.kernel.disk.Find(from);
-  if (inode != nullptr && inode->is_directory()) return call.Unsupported("of a directory");
+  if (inode != nullptr && inode->is_directory()) return call.Ignored("of a directory", -EXDEV);
   return ChangeFails(call, to) ? -EIO : call.kernel.disk.Rename(from, to);
 }
 
@@ -156,12 +192,25 @@ Result Exists(Call& call, const std::string& path) {
   return Find(call, path) == nullptr ? -ENOENT : 0;
 }
 
-Result ReadLink(Call& call, const std::string& path) {
-  return Find(call, path) == nullptr ? -ENOENT : -EINVAL;
+// The buffer and its size are in argument `i` and the next.
+Result ReadLink(Call& call, const std::string& path, size_t i) {
+  const InodePtr inode = Find(call, path);
+  if (inode == nullptr || !inode->is_link()) return inode == nullptr ? -ENOENT : -EINVAL;
+  const std::string target = inode->link_target.substr(0, call.Word(i + 1));
+  call.StoreBytes(call.Word(i), target);
+  return std::ssize(target);
 }
 
-Result ChangeDirectory(Call& call) {
-  const std::string path = PathIn(call, 0);
+Result MakeLink(Call& call, const std::string& path) {
+  if (!call.kernel.is_application) return call.Unsupported("in a server");
+  const std::string target = call.LoadText(call.Word(0));
+  if (target.empty()) return -ENOENT;
+  if (const int error = call.kernel.disk.Create(path, /*is_directory=*/false)) return error;
+  call.kernel.disk.Find(path)->link_target = target;
+  return 0;
+}
+
+Result ChangeDirectory(Call& call, const std::string& path) {
   const InodePtr inode = call.kernel.disk.Find(path);
   if (inode == nullptr || !inode->is_directory()) return inode == nullptr ? -ENOENT : -ENOTDIR;
   call.process.directory = path;
@@ -179,6 +228,8 @@ Result ListDirectory(Call& call) {
   const auto directory = call.FileAt<DiskFile>(0);
   if (directory == nullptr || directory->type() != S_IFDIR) return -ENOTDIR;
   if (LookupFails(call, directory->path())) return -EIO;
+  // An unrelated file in a directory of the host must not change the digest.
+  call.records_result = !call.kernel.is_application;
   std::vector<std::string> names = call.kernel.disk.List(directory->path());
   names.insert(names.begin(), {".", ".."});
   std::string entries;
@@ -197,18 +248,25 @@ Result ListDirectory(Call& call) {
 
 // ---- Status ----
 
-// All times are 0.
-Result StoreStatus(Call& call, mode_t type, const Inode* inode, uint64_t address) {
+// All times are 0, except those of the host's regular files.
+Result StoreStatus(Call& call, mode_t type, const Inode* inode, uint64_t address,
+                   dev_t device = 0) {
   constexpr blksize_t kBlockBytes = 4096;
   struct stat status = {};
   const bool is_library = inode != nullptr && inode->bytes().starts_with(ELFMAG);
   status.st_mode = type | (type == S_IFDIR || is_library ? 0755 : 0644);
   status.st_nlink = 1;
+  status.st_rdev = device;
   status.st_blksize = kBlockBytes;
+  if (call.kernel.is_application) status.st_uid = status.st_gid = kUser;
   if (inode != nullptr) {
     status.st_ino = inode->number();
-    status.st_size = std::ssize(inode->bytes());
+    status.st_size = static_cast<off_t>(inode->size() + inode->link_target.size());
     status.st_blocks = (status.st_size + 511) / 512;
+  }
+  if (inode != nullptr && inode->origin) {
+    status.st_mode = inode->origin->mode;
+    status.st_atim = status.st_ctim = status.st_mtim = inode->origin->modified;
   }
   call.Store(address, status);
   return 0;
@@ -218,20 +276,24 @@ Result StatusOfPath(Call& call, const std::string& path, uint64_t address) {
   if (LookupFails(call, path)) return -EIO;
   const InodePtr inode = Find(call, path);
   if (inode == nullptr) return -ENOENT;
-  return StoreStatus(call, inode->is_directory() ? S_IFDIR : S_IFREG, inode.get(), address);
+  mode_t type = inode->is_link() ? S_IFLNK : S_IFREG;
+  if (OpenDevice(call, path) != nullptr) type = S_IFCHR;
+  return StoreStatus(call, inode->is_directory() ? S_IFDIR : type, inode.get(), address);
 }
 
 Result StatusOfFile(Call& call, uint64_t address) {
   const FilePtr file = call.FileAt(0);
   if (file == nullptr) return -EBADF;
   const auto on_disk = call.FileAt<DiskFile>(0);
-  return StoreStatus(call, file->type(), on_disk == nullptr ? nullptr : &on_disk->inode(), address);
+  return StoreStatus(call, file->type(), on_disk == nullptr ? nullptr : &on_disk->inode(), address,
+                     file->device());
 }
 
 Result StatusAt(Call& call) {
   const bool of_file = (call.Int(3) & AT_EMPTY_PATH) != 0 && call.LoadText(call.Word(1)).empty();
   return of_file ? StatusOfFile(call, call.Word(2))
-                 : StatusOfPath(call, PathAt(call, 1), call.Word(2));
+                 : StatusOfPath(call, PathAt(call, 1, (call.Int(3) & AT_SYMLINK_NOFOLLOW) == 0),
+                                call.Word(2));
 }
 
 // ---- Contents ----
@@ -246,8 +308,8 @@ Result OnDiskFile(Call& call) {
 
 Result Seek(Call& call, const std::shared_ptr<DiskFile>& file) {
   const int whence = call.Int(2);
-  if (whence < SEEK_SET || whence > SEEK_END) return call.Unsupported("to data or to a hole");
-  const size_t bases[] = {0, file->offset, file->inode().bytes().size()};
+  if (whence < SEEK_SET || whence > SEEK_END) return call.Ignored("to data or to a hole", -EINVAL);
+  const size_t bases[] = {0, file->offset, file->inode().size()};
   const auto offset = static_cast<int64_t>(bases[whence] + call.Word(1));
   if (offset < 0) return -EINVAL;
   file->offset = static_cast<size_t>(offset);
@@ -275,6 +337,7 @@ Result Resize(Call& call, const std::string& path, Inode* inode) {
   if (inode->is_directory()) return -EISDIR;
   if (call.Word(1) > DiskFile::kLargestBytes) return call.Long(1) < 0 ? -EINVAL : -EFBIG;
   if (ChangeFails(call, path)) return -EIO;
+  if (const int error = UseContents(call, inode, /*changes=*/true)) return error;
   inode->Resize(call.Word(1));
   return 0;
 }
@@ -314,41 +377,72 @@ Result Lock(Call& call, const std::shared_ptr<DiskFile>& file) {
 Result Map(Call& call) {
   const auto file = call.FileAt<DiskFile>(4);
   if (file == nullptr) return call.FileAt(4) == nullptr ? -EBADF : -ENODEV;
-  if ((call.Int(3) & MAP_SHARED) != 0) return call.Unsupported("of a file with MAP_SHARED");
+  if ((call.Int(3) & MAP_SHARED) != 0) return call.Ignored("of a file with MAP_SHARED", -ENODEV);
   std::string bytes;
   if (file->ReadAt(call.Word(5), call.Word(1), &bytes) < 0) return -EACCES;
   call.StoreBytes(call.Word(0), bytes);
   return 0;
 }
 
+// The other arguments are the protection and the flags of a mapping.
+Result ShareHostPath(Call& call, const std::shared_ptr<DiskFile>& file) {
+  const std::optional<HostFile>& origin = file->inode().origin;
+  if (!origin || ((call.Int(1) & PROT_WRITE) != 0 && (call.Int(2) & MAP_SHARED) != 0))
+    return -ENODEV;
+  call.process.host->SharePath(origin->path);
+  return 0;
+}
+
+Result EnterDirectory(Call& call, const std::shared_ptr<DiskFile>& file) {
+  return ChangeDirectory(call, file->path());
+}
+
 constexpr SystemCall kFileCalls[] = {
-    {SYS_open, "open", [](Call& c) { return Open(c, PathIn(c, 0), c.Int(1)); }},
-    {SYS_openat, "openat", [](Call& c) { return Open(c, PathAt(c, 1), c.Int(2)); }},
+    {SYS_open, "open",
+     [](Call& c) { return Open(c, PathIn(c, 0, (c.Int(1) & O_NOFOLLOW) == 0), c.Int(1)); }},
+    {SYS_openat, "openat",
+     [](Call& c) { return Open(c, PathAt(c, 1, (c.Int(2) & O_NOFOLLOW) == 0), c.Int(2)); }},
     {SYS_rename, "rename",
      [](Call& c) {
-       const std::string from = PathIn(c, 0);
-       return Rename(c, from, PathIn(c, 1));
+       const std::string from = NameIn(c, 0);
+       return Rename(c, from, NameIn(c, 1));
      }},
+    {SYS_renameat, "renameat",
+     [](Call& c) {
+       const std::string from = NameAt(c, 1);
+       return Rename(c, from, NameAt(c, 3));
+     }},
+    {SYS_linkat, "linkat",
+     [](Call& c) -> Result {
+       const std::string from = NameAt(c, 1);
+       return ChangeFails(c, from) ? -EIO : c.kernel.disk.Link(from, NameAt(c, 3));
+     }},
+    {SYS_symlink, "symlink", [](Call& c) { return MakeLink(c, NameIn(c, 1)); }},
+    {SYS_symlinkat, "symlinkat", [](Call& c) { return MakeLink(c, NameAt(c, 2)); }},
     {SYS_link, "link",
      [](Call& c) -> Result {
        const std::string from = PathIn(c, 0);
        return ChangeFails(c, from) ? -EIO : c.kernel.disk.Link(from, PathIn(c, 1));
      }},
-    {SYS_unlink, "unlink", [](Call& c) { return Remove(c, PathIn(c, 0), false); }},
-    {SYS_rmdir, "rmdir", [](Call& c) { return Remove(c, PathIn(c, 0), true); }},
+    {SYS_unlink, "unlink", [](Call& c) { return Remove(c, NameIn(c, 0), false); }},
+    {SYS_rmdir, "rmdir", [](Call& c) { return Remove(c, NameIn(c, 0), true); }},
     {SYS_unlinkat, "unlinkat",
-     [](Call& c) { return Remove(c, PathAt(c, 1), (c.Int(2) & AT_REMOVEDIR) != 0); }},
+     [](Call& c) { return Remove(c, NameAt(c, 1), (c.Int(2) & AT_REMOVEDIR) != 0); }},
     {SYS_mkdir, "mkdir", [](Call& c) { return MakeDirectory(c, PathIn(c, 0)); }},
+    {SYS_mkdirat, "mkdirat", [](Call& c) { return MakeDirectory(c, NameAt(c, 1)); }},
+    {SYS_faccessat, "faccessat", [](Call& c) { return Exists(c, PathAt(c, 1)); }},
+    {SYS_fchmodat, "fchmodat", [](Call& c) { return Exists(c, PathAt(c, 1)); }},
     {SYS_access, "access", [](Call& c) { return Exists(c, PathIn(c, 0)); }},
     {SYS_chmod, "chmod", [](Call& c) { return Exists(c, PathIn(c, 0)); }},
     {SYS_fchmod, "fchmod", Always<0>},
-    {SYS_readlink, "readlink", [](Call& c) { return ReadLink(c, PathIn(c, 0)); }},
-    {SYS_readlinkat, "readlinkat", [](Call& c) { return ReadLink(c, PathAt(c, 1)); }},
-    {SYS_chdir, "chdir", ChangeDirectory},
+    {SYS_readlink, "readlink", [](Call& c) { return ReadLink(c, NameIn(c, 0), 1); }},
+    {SYS_readlinkat, "readlinkat", [](Call& c) { return ReadLink(c, NameAt(c, 1), 2); }},
+    {SYS_chdir, "chdir", [](Call& c) { return ChangeDirectory(c, PathIn(c, 0)); }},
+    {SYS_fchdir, "fchdir", OnDiskFile<EnterDirectory, ENOTDIR>},
     {SYS_getcwd, "getcwd", GetDirectory},
     {SYS_getdents64, "getdents64", ListDirectory},
     {SYS_stat, "stat", [](Call& c) { return StatusOfPath(c, PathIn(c, 0), c.Word(1)); }},
-    {SYS_lstat, "lstat", [](Call& c) { return StatusOfPath(c, PathIn(c, 0), c.Word(1)); }},
+    {SYS_lstat, "lstat", [](Call& c) { return StatusOfPath(c, NameIn(c, 0), c.Word(1)); }},
     {SYS_fstat, "fstat", [](Call& c) { return StatusOfFile(c, c.Word(1)); }},
     {SYS_newfstatat, "newfstatat", StatusAt},
     {SYS_lseek, "lseek", OnDiskFile<Seek, ESPIPE>},
@@ -364,9 +458,10 @@ constexpr SystemCall kFileCalls[] = {
     {SYS_fdatasync, "fdatasync", OnDiskFile<Sync, EINVAL>},
     {SYS_flock, "flock", OnDiskFile<Lock, EINVAL>},
     {SYS_mmap, "mmap", Map},
+    {kHostPathOf, "mmap", OnDiskFile<ShareHostPath, ENODEV>},
     // A caller falls back to read and write.
-    {SYS_sendfile, "sendfile", Always<-ENOSYS>},
-    {SYS_copy_file_range, "copy_file_range", Always<-ENOSYS>},
+    {SYS_sendfile, "sendfile", Missing},
+    {SYS_copy_file_range, "copy_file_range", Missing},
     // These two promise nothing about durability.
     {SYS_sync_file_range, "sync_file_range", Always<0>},
     {SYS_fadvise64, "fadvise64", Always<0>},

@@ -100,7 +100,7 @@ class Injector {
     if (listener == nullptr || listener->Ready() != EPOLLIN) return std::nullopt;
     if (call_.kernel.errors.rng().Chance(1, 2)) return OneOf({EMFILE, ENFILE, ENOBUFS, ENOMEM});
     const Result error = OneOf({ECONNABORTED, EPROTO, ENETDOWN, EHOSTUNREACH});
-    if (std::shared_ptr<TcpSocket> dropped; error) listener->Accept(&dropped);
+    if (std::shared_ptr<SocketFile> dropped; error) listener->Accept(&dropped);
     return error;
   }
 

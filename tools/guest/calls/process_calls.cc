@@ -19,7 +19,7 @@ namespace {
 
 // Returns how long it is until a clock shows that time.
 Duration TimeUntil(Call& call, bool wall_clock, const timespec& time) {
-  const Now now = call.kernel.environment.servers().NowOf(call.kernel.node);
+  const Now now = call.kernel.environment.NowOf(call.kernel.node);
   return DurationOf(time) - Micros(wall_clock ? now.wall.us : (now.mono + Kernel::kUptime).us);
 }
 
@@ -42,33 +42,42 @@ Result SleepByClock(Call& call) {
   return call.Block(TimeUntil(call, call.Int(0) == CLOCK_REALTIME, time));
 }
 
-Result Select(Call& call) {
-  if (call.Int(0) != 0 || call.Word(4) == 0) return call.Unsupported("other than to sleep");
-  return Sleep(call, DurationOf(call.Load<timespec>(call.Word(4))), call.Word(4));
+void ArmAlarm(Kernel* kernel, Process* process, Duration after) {
+  process->alarm = after.us == 0 ? kNever : kernel->now() + after;
+  if (process->alarm == kNever) return;
+  kernel->environment.scheduler().At(process->alarm, [kernel] {
+    for (Process& due : kernel->processes) {
+      if (due.host == nullptr || due.alarm > kernel->now()) continue;
+      ArmAlarm(kernel, &due, due.alarm_interval);
+      kernel->Signal(&due, SIGALRM);
+    }
+  });
 }
 
 Result SetTimer(Call& call) {
-  const timeval first = call.Load<itimerval>(call.Word(1)).it_value;
-  if (first.tv_sec != 0 || first.tv_usec != 0) return call.Unsupported("with a running timer");
-  if (call.Word(2) != 0) call.Store(call.Word(2), itimerval{});
-  return 0;
+  const auto length = [](timeval time) { return DurationOf({time.tv_sec, time.tv_usec * 1000}); };
+  const auto time = [](Duration d) { return timeval{d.us / 1'000'000, d.us % 1'000'000}; };
+  const auto wanted = call.Load<itimerval>(call.Word(1));
+  const Duration first = length(wanted.it_value);
+  if (first.us < 0 || length(wanted.it_interval).us < 0) return -EINVAL;
+  Process& process = call.process;
+  itimerval old = {};
+  if (call.Int(0) == ITIMER_REAL) {
+    if (process.alarm != kNever)
+      old = {time(process.alarm_interval), time(process.alarm - call.kernel.now())};
+    process.alarm_interval = length(wanted.it_interval);
+    ArmAlarm(&call.kernel, &process, first);
+  }
+  if (call.Word(2) != 0) call.Store(call.Word(2), old);
+  return call.Int(0) == ITIMER_REAL || first.us == 0 ? 0 : call.Ignored("for CPU time", 0);
 }
 
 Result SetAlarm(Call& call) {
-  Kernel& kernel = call.kernel;
-  const auto seconds = static_cast<uint32_t>(call.Word(0));
-  const Instant due = seconds == 0 ? kNever : kernel.now() + Seconds(seconds);
-  const Instant before = std::exchange(call.process.alarm, due);
-  if (due != kNever) {
-    kernel.environment.scheduler().At(due, [&kernel] {
-      for (Process& process : kernel.processes) {
-        if (process.host == nullptr || process.alarm > kernel.now()) continue;
-        process.alarm = kNever;
-        kernel.Signal(&process, SIGALRM);
-      }
-    });
-  }
-  return before == kNever ? 0 : std::max<int64_t>(1, ((before - kernel.now()).ms() + 500) / 1000);
+  const Instant before = call.process.alarm;
+  call.process.alarm_interval = {};
+  ArmAlarm(&call.kernel, &call.process, Seconds(static_cast<uint32_t>(call.Word(0))));
+  if (before == kNever) return 0;
+  return std::max<int64_t>(1, ((before - call.kernel.now()).ms() + 500) / 1000);
 }
 
 // ---- Threads ----
@@ -85,7 +94,9 @@ Result AwaitFutex(Call& call, bool absolute) {
     }
   }
   const Result result = call.Block(timeout, -ETIMEDOUT);
-  if (!result) call.thread.wait->futex = call.Word(0);
+  if (result) return result;
+  call.thread.wait->futex = call.Word(0);
+  call.thread.wait->on_futex = true;
   return result;
 }
 
@@ -102,13 +113,15 @@ Result Futex(Call& call) {
 // Work can come only from another thread, but this one may be waiting for the clock after all.
 Result AwaitActivity(Call& call) {
   if (call.thread.wait && call.thread.wait->ticket < call.kernel.last_activity) return 0;
-  return call.BlockUntil(call.kernel.now() + Millis(20));
+  return call.Polling(call.BlockUntil(call.kernel.now() + Millis(20)));
 }
 
 // The shim creates the real thread or process.
 Result Clone(Call& call) {
   const bool is_thread = (call.Word(0) & CLONE_THREAD) != 0;
-  if (!is_thread && (call.Word(0) & (CLONE_VM | CLONE_FILES)) != 0)
+  // The child of an application only gets as far as execve, for which a copy of the memory will do.
+  const uint64_t shared = call.kernel.is_application ? CLONE_FILES : CLONE_VM | CLONE_FILES;
+  if (!is_thread && (call.Word(0) & shared) != 0)
     return call.Unsupported("for vfork or posix_spawn");
   Process& parent = call.process;
   Channel* const channel = parent.host->NewChannel(call.thread.channel);
@@ -156,7 +169,7 @@ Result AwaitChild(Call& call) {
     return child.pid;
   }
   if (!has_child) return -ECHILD;
-  return (call.Int(2) & WNOHANG) != 0 ? 0 : call.Block();
+  return (call.Int(2) & WNOHANG) != 0 ? 0 : call.Polling(call.Block());
 }
 
 // A stopped thread would never answer the simulator.
@@ -175,13 +188,16 @@ Result SignalProcess(Call& call) {
   return 0;
 }
 
-// Threads have their real IDs, which the C library gets from the host's kernel.
-Result SignalThread(Call& call) {
-  const int signal = call.Int(2);
+// The threads of a server have their real IDs, which the C library gets from the host's kernel.
+Result SignalThread(Call& call, int tid, int signal) {
   if (signal < 0 || signal >= NSIG) return -EINVAL;
   if (Stops(signal)) return call.Unsupported("with a stop signal");
+  const bool is_application = call.kernel.is_application;
+  // Go preempts a running thread with it, but all other threads are in a call.
+  if (is_application && signal == SIGURG) signal = 0;
   for (Thread& thread : call.kernel.threads) {
-    if (thread.ended() || thread.channel->host_tid != call.Int(1)) continue;
+    if (thread.ended() || (is_application ? thread.channel->tid : thread.channel->host_tid) != tid)
+      continue;
     if (signal != 0) call.kernel.Signal(&thread, signal);
     return 0;
   }
@@ -197,7 +213,6 @@ constexpr SystemCall kProcessCalls[] = {
     {kCloneFailed, "clone", OnCloneFailed},
     {SYS_nanosleep, "nanosleep", SleepFor},
     {SYS_clock_nanosleep, "clock_nanosleep", SleepByClock},
-    {SYS_pselect6, "pselect6", Select},
     {SYS_pause, "pause", [](Call& c) { return c.Block(); }},
     {SYS_sched_yield, "sched_yield",
      [](Call& c) { return c.BlockUntil(c.kernel.now() + Micros(1)); }},
@@ -209,12 +224,13 @@ constexpr SystemCall kProcessCalls[] = {
     {SYS_exit_group, "exit_group", ExitProcess},
     {SYS_wait4, "wait4", AwaitChild},
     {SYS_kill, "kill", SignalProcess},
-    {SYS_tgkill, "tgkill", SignalThread},
+    {SYS_tgkill, "tgkill", [](Call& c) { return SignalThread(c, c.Int(1), c.Int(2)); }},
+    {SYS_tkill, "tkill", [](Call& c) { return SignalThread(c, c.Int(0), c.Int(1)); }},
     {SYS_getppid, "getppid", [](Call& c) -> Result { return std::max(c.process.parent, 1); }},
     // Older kernels lack these, so their callers fall back.
     {SYS_clone3, "clone3", Always<-ENOSYS>},
     {SYS_rseq, "rseq", Always<-ENOSYS>},
-    {SYS_timerfd_create, "timerfd_create", Always<-ENOSYS>},
+    {SYS_timerfd_create, "timerfd_create", Missing},
 };
 
 }  // namespace

@@ -26,7 +26,7 @@ void DescribeReadySockets(const Kernel& kernel, const Thread& thread, Batch* bat
     if (batch->used_bytes + input.size() > kMostInputBytes) continue;
     batch->sockets[batch->socket_count++] = {
         fd, batch->used_bytes, static_cast<uint32_t>(input.size()),
-        static_cast<uint32_t>(socket->writable_bytes()), socket->peer_address()};
+        static_cast<uint32_t>(socket->writable_bytes()), socket->peer().ToStruct()};
     batch->used_bytes +=
         static_cast<uint32_t>(input.copy(batch->bytes + batch->used_bytes, input.size()));
   }

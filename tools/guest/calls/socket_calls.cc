@@ -1,186 +1,175 @@
-// The system calls for sockets. The machine has only TCP over IPv4.
+// The system calls for sockets. A server has TCP over IPv4, and an application also has Unix stream
+// sockets, and UDP for its name server.
 #include <netinet/in.h>
-#include <netinet/tcp.h>
 #include <sys/socket.h>
 #include <sys/syscall.h>
 #include <sys/uio.h>
 
 #include <algorithm>
+#include <cstddef>
 #include <utility>
 
 #include "absl/strings/str_cat.h"
 #include "tools/guest/calls/call.h"
 #include "tools/guest/kernel/tcp_socket.h"
+#include "tools/guest/kernel/udp_socket.h"
+#include "tools/guest/kernel/unix_socket.h"
 
 namespace gossamer::guest {
 namespace {
 
-// Runs `kRun` if the first argument is a socket.
-template <Result (*kRun)(Call&, TcpSocket&)>
-Result OnSocket(Call& call) {
-  const auto socket = call.FileAt<TcpSocket>(0);
-  if (socket != nullptr) return kRun(call, *socket);
-  return call.FileAt(0) == nullptr ? -EBADF : -ENOTSOCK;
-}
+constexpr int kSocketFlags = SOCK_NONBLOCK | SOCK_CLOEXEC;
 
-// Stores as much of the value as the length at the second address allows, and then its full length.
-template <class T>
-Result StoreSized(Call& call, uint64_t address, uint64_t length_address, const T& value) {
-  if (address == 0) return 0;
-  const size_t room = call.Load<socklen_t>(length_address);
-  call.StoreBytes(address, {reinterpret_cast<const char*>(&value), std::min(room, sizeof value)});
-  call.Store(length_address, socklen_t{sizeof value});
-  return 0;
+SocketAddress LoadAddress(Call& call, uint64_t address, uint64_t length) {
+  return call.LoadBytes(address,
+                        std::min<size_t>(static_cast<socklen_t>(length), sizeof(sockaddr_storage)));
 }
 
 Result MakeSocket(Call& call) {
-  const int flags = call.Int(1) & (SOCK_NONBLOCK | SOCK_CLOEXEC);
-  if (call.Int(0) != AF_INET) return -EAFNOSUPPORT;
-  if (call.Int(1) - flags != SOCK_STREAM) return -ESOCKTNOSUPPORT;
-  if (call.Int(2) != 0 && call.Int(2) != IPPROTO_TCP) return -EPROTONOSUPPORT;
-  auto socket = std::make_shared<TcpSocket>(&call.kernel.tcp);
-  socket->flags |= flags & SOCK_NONBLOCK;
+  const int family = call.Int(0);
+  const int type = call.Int(1) & ~kSocketFlags;
+  const bool is_application = call.kernel.is_application;
+  FilePtr socket;
+  if (family == AF_INET && type == SOCK_STREAM) {
+    if (call.Int(2) != 0 && call.Int(2) != IPPROTO_TCP) return -EPROTONOSUPPORT;
+    socket = std::make_shared<TcpSocket>(&call.kernel.tcp);
+  } else if (is_application && family == AF_INET && type == SOCK_DGRAM) {
+    socket = std::make_shared<UdpSocket>(&call.kernel);
+  } else if (is_application && family == AF_UNIX && type == SOCK_STREAM) {
+    socket = std::make_shared<UnixSocket>(&call.kernel);
+  } else {
+    // Resolvers and runtimes always probe for these two.
+    if (family != AF_INET6 && family != AF_NETLINK)
+      call.kernel.ReportIgnored(absl::StrCat("socket of family ", family, " and type ", type));
+    return family == AF_INET ? -ESOCKTNOSUPPORT : -EAFNOSUPPORT;
+  }
+  socket->flags |= call.Int(1) & SOCK_NONBLOCK;
   return call.process.Open(std::move(socket));
 }
 
-Result Bind(Call& call, TcpSocket& socket) {
-  const auto address = call.Load<sockaddr_in>(call.Word(1));
-  return address.sin_family == AF_INET ? socket.Bind(address) : -EAFNOSUPPORT;
+Result MakeSocketPair(Call& call) {
+  if (call.Int(0) != AF_UNIX || (call.Int(1) & ~kSocketFlags) != SOCK_STREAM)
+    return call.Unsupported("other than of Unix stream sockets");
+  const auto first = std::make_shared<UnixSocket>(&call.kernel);
+  const auto second = std::make_shared<UnixSocket>(&call.kernel);
+  first->Join(second.get());
+  first->flags = second->flags |= call.Int(1) & SOCK_NONBLOCK;
+  return OpenPair(call, first, second, call.Word(3));
 }
 
-Result Listen(Call& /*call*/, TcpSocket& socket) { return socket.Listen(); }
+Result Bind(Call& call, SocketFile& socket) {
+  return socket.Bind(LoadAddress(call, call.Word(1), call.Word(2)));
+}
 
-Result Connect(Call& call, TcpSocket& socket) {
-  const auto address = call.Load<sockaddr_in>(call.Word(1));
-  if (address.sin_family != AF_INET) return -EAFNOSUPPORT;
+Result Listen(Call& /*call*/, SocketFile& socket) { return socket.Listen(); }
+
+Result Connect(Call& call, SocketFile& socket) {
   if (call.thread.wait && socket.connected()) return 0;
-  const int64_t result = socket.Connect(address);
-  if (!socket.connecting() || !socket.blocks()) return result;
-  return call.Block(socket.write_timeout, -EINPROGRESS);
+  const int64_t result = socket.Connect(LoadAddress(call, call.Word(1), call.Word(2)));
+  if (!socket.blocks()) return result;
+  if (socket.connecting()) return call.BlockOnFile(socket.write_timeout, -EINPROGRESS);
+  return result == -EINPROGRESS ? -socket.TakeError() : result;
 }
 
-Result Accept(Call& call, TcpSocket& listener) {
+Result Accept(Call& call, SocketFile& listener) {
   // Without a free descriptor, the connection stays in the queue.
   if (!call.process.HasFreeDescriptor()) return -EMFILE;
-  std::shared_ptr<TcpSocket> socket;
+  std::shared_ptr<SocketFile> socket;
   const int64_t result = listener.Accept(&socket);
-  if (result == -EAGAIN && listener.blocks()) return call.Block(listener.read_timeout, -EAGAIN);
+  if (result == -EAGAIN && listener.blocks())
+    return call.BlockOnFile(listener.read_timeout, -EAGAIN);
   if (result != 0) return result;
   if (call.thread.channel->number == SYS_accept4) socket->flags |= call.Int(3) & SOCK_NONBLOCK;
   StoreSized(call, call.Word(1), call.Word(2), socket->peer_address());
   return call.process.Open(std::move(socket));
 }
 
-Result Shutdown(Call& call, TcpSocket& socket) { return socket.Shutdown(call.Int(1)); }
+Result Shutdown(Call& call, SocketFile& socket) { return socket.Shutdown(call.Int(1)); }
 
-Result GetOwnAddress(Call& call, TcpSocket& socket) {
+Result GetOwnAddress(Call& call, SocketFile& socket) {
   return StoreSized(call, call.Word(1), call.Word(2), socket.own_address());
 }
 
-Result GetPeerAddress(Call& call, TcpSocket& socket) {
+Result GetPeerAddress(Call& call, SocketFile& socket) {
   if (!socket.connected()) return -ENOTCONN;
   return StoreSized(call, call.Word(1), call.Word(2), socket.peer_address());
 }
 
 // ---- Data ----
 
-Result Send(Call& call, TcpSocket& socket, std::span<const iovec> parts, int flags) {
+Result Send(Call& call, SocketFile& socket, std::span<const iovec> parts, int flags,
+            const SocketAddress& to) {
   if ((flags & ~(MSG_DONTWAIT | MSG_NOSIGNAL)) != 0)
     return call.Unsupported(absl::StrCat("with flags 0x", absl::Hex(flags)));
+  if (auto* const udp = dynamic_cast<UdpSocket*>(&socket))
+    udp->set_destination(InetAddress::From(to));
   return WriteFrom(call, &socket, parts,
                    {(flags & MSG_DONTWAIT) != 0, (flags & MSG_NOSIGNAL) == 0});
 }
 
-Result SendTo(Call& call, TcpSocket& socket) {
+Result SendTo(Call& call, SocketFile& socket) {
   const iovec part = {reinterpret_cast<void*>(call.Word(1)), call.Word(2)};
-  return Send(call, socket, {&part, 1}, call.Int(3));
+  return Send(call, socket, {&part, 1}, call.Int(3),
+              call.Word(4) == 0 ? "" : LoadAddress(call, call.Word(4), call.Word(5)));
 }
 
-Result SendMessage(Call& call, TcpSocket& socket) {
+Result SendOne(Call& call, SocketFile& socket, int flags) {
   const auto message = call.Load<msghdr>(call.Word(1));
   if (message.msg_controllen != 0) return call.Unsupported("with control data");
   const auto parts =
       LoadParts(call, reinterpret_cast<uint64_t>(message.msg_iov), message.msg_iovlen);
-  return parts ? Send(call, socket, *parts, call.Int(2)) : -EMSGSIZE;
+  if (!parts) return -EMSGSIZE;
+  const auto name = reinterpret_cast<uint64_t>(message.msg_name);
+  return Send(call, socket, *parts, flags,
+              name == 0 ? "" : LoadAddress(call, name, message.msg_namelen));
 }
 
-Result Receive(Call& call, TcpSocket& socket) {
-  const int flags = call.Int(3);
-  const bool dont_wait = (flags & MSG_DONTWAIT) != 0;
-  if ((flags & ~(MSG_DONTWAIT | MSG_PEEK)) != 0)
+Result SendMessage(Call& call, SocketFile& socket) { return SendOne(call, socket, call.Int(2)); }
+
+// It sends the first message only, which a caller has to expect.
+Result SendMessages(Call& call, SocketFile& socket) {
+  if (call.Int(2) == 0) return 0;
+  const Result result = SendOne(call, socket, call.Int(3));
+  if (!result || *result < 0) return result;
+  call.Store(call.Word(1) + offsetof(mmsghdr, msg_len), static_cast<uint32_t>(*result));
+  return 1;
+}
+
+// The last two arguments are those of StoreSized, for the sender.
+Result Receive(Call& call, SocketFile& socket, std::span<const iovec> parts, int flags,
+               uint64_t address, uint64_t length_address) {
+  if ((flags & ~(MSG_DONTWAIT | MSG_PEEK | MSG_NOSIGNAL | MSG_CMSG_CLOEXEC)) != 0)
     return call.Unsupported(absl::StrCat("with flags 0x", absl::Hex(flags)));
-  if ((flags & MSG_PEEK) == 0)
-    return ReadInto(call, &socket, call.Word(1), call.Word(2), {dont_wait});
-  std::string bytes;
-  const int64_t result = socket.Peek(call.Word(2), &bytes);
-  if (result == -EAGAIN && socket.blocks() && !dont_wait)
-    return call.Block(socket.read_timeout, -EAGAIN);
-  call.StoreBytes(call.Word(1), bytes);
+  const Result result =
+      ReadInto(call, &socket, parts,
+               {.dont_wait = (flags & MSG_DONTWAIT) != 0, .peeks = (flags & MSG_PEEK) != 0});
+  if (result >= 0) {
+    StoreSized(call, address, length_address,
+               socket.socket_type() == SOCK_DGRAM ? UdpSocket::source() : "");
+  }
   return result;
 }
 
-// ---- Options ----
-
-constexpr int OptionKey(int level, int name) { return level << 16 | name; }
-
-Result UnsupportedOption(Call& call) {
-  return call.Unsupported(absl::StrCat("with option ", call.Int(2), " of level ", call.Int(1)));
+Result ReceiveFrom(Call& call, SocketFile& socket) {
+  const iovec part = {reinterpret_cast<void*>(call.Word(1)), call.Word(2)};
+  return Receive(call, socket, {&part, 1}, call.Int(3), call.Word(4), call.Word(5));
 }
 
-std::optional<Duration> LoadTimeout(Call& call) {
-  const auto time = call.Load<timeval>(call.Word(3));
-  const Duration timeout = DurationOf({time.tv_sec, time.tv_usec * 1000});
-  return timeout.us == 0 ? std::nullopt : std::optional(timeout);
-}
-
-Result SetOption(Call& call, TcpSocket& socket) {
-  TcpSocket::Options options = socket.options();
-  const int value = call.Load<int>(call.Word(3));
-  switch (OptionKey(call.Int(1), call.Int(2))) {
-    case OptionKey(SOL_SOCKET, SO_REUSEADDR):
-      // A port is free as soon as its listener is closed.
-      return 0;
-    case OptionKey(SOL_SOCKET, SO_RCVTIMEO):
-      socket.read_timeout = LoadTimeout(call);
-      return 0;
-    case OptionKey(SOL_SOCKET, SO_SNDTIMEO):
-      socket.write_timeout = LoadTimeout(call);
-      return 0;
-    case OptionKey(SOL_SOCKET, SO_KEEPALIVE):
-      options.keepalive = value != 0;
-      break;
-    case OptionKey(IPPROTO_TCP, TCP_NODELAY):
-      options.no_delay = value != 0;
-      break;
-    case OptionKey(IPPROTO_TCP, TCP_KEEPIDLE):
-      options.keepalive_idle_s = value;
-      break;
-    case OptionKey(IPPROTO_TCP, TCP_KEEPINTVL):
-      options.keepalive_interval_s = value;
-      break;
-    case OptionKey(IPPROTO_TCP, TCP_KEEPCNT):
-      options.keepalive_probes = value;
-      break;
-    case OptionKey(IPPROTO_TCP, TCP_NOTSENT_LOWAT):
-      if (value > 0) options.most_unsent_bytes = static_cast<size_t>(value);
-      break;
-    default:
-      return UnsupportedOption(call);
-  }
-  if (std::min({options.keepalive_idle_s, options.keepalive_interval_s, options.keepalive_probes}) <
-      1)
-    return -EINVAL;
-  socket.SetOptions(options);
-  return 0;
-}
-
-Result GetOption(Call& call, TcpSocket& socket) {
-  if (call.Int(1) != SOL_SOCKET || call.Int(2) != SO_ERROR) return UnsupportedOption(call);
-  return StoreSized(call, call.Word(3), call.Word(4), socket.TakeError());
+Result ReceiveMessage(Call& call, SocketFile& socket) {
+  const uint64_t address = call.Word(1);
+  const auto message = call.Load<msghdr>(address);
+  const auto parts =
+      LoadParts(call, reinterpret_cast<uint64_t>(message.msg_iov), message.msg_iovlen);
+  if (!parts) return -EMSGSIZE;
+  call.Store(address + offsetof(msghdr, msg_controllen), size_t{0});
+  call.Store(address + offsetof(msghdr, msg_flags), 0);
+  return Receive(call, socket, *parts, call.Int(2), reinterpret_cast<uint64_t>(message.msg_name),
+                 address + offsetof(msghdr, msg_namelen));
 }
 
 constexpr SystemCall kSocketCalls[] = {
     {SYS_socket, "socket", MakeSocket},
+    {SYS_socketpair, "socketpair", MakeSocketPair},
     {SYS_bind, "bind", OnSocket<Bind>},
     {SYS_listen, "listen", OnSocket<Listen>},
     {SYS_connect, "connect", OnSocket<Connect>},
@@ -191,13 +180,20 @@ constexpr SystemCall kSocketCalls[] = {
     {SYS_getpeername, "getpeername", OnSocket<GetPeerAddress>},
     {SYS_sendto, "sendto", OnSocket<SendTo>},
     {SYS_sendmsg, "sendmsg", OnSocket<SendMessage>},
-    {SYS_recvfrom, "recvfrom", OnSocket<Receive>},
-    {SYS_setsockopt, "setsockopt", OnSocket<SetOption>},
-    {SYS_getsockopt, "getsockopt", OnSocket<GetOption>},
+    {SYS_sendmmsg, "sendmmsg", OnSocket<SendMessages>},
+    {SYS_recvfrom, "recvfrom", OnSocket<ReceiveFrom>},
+    {SYS_recvmsg, "recvmsg", OnSocket<ReceiveMessage>},
 };
 
 }  // namespace
 
 std::span<const SystemCall> SocketCalls() { return kSocketCalls; }
+
+Result StoreSized(Call& call, uint64_t address, uint64_t length_address, std::string_view value) {
+  if (address == 0) return 0;
+  call.StoreBytes(address, value.substr(0, call.Load<socklen_t>(length_address)));
+  call.Store(length_address, static_cast<socklen_t>(value.size()));
+  return 0;
+}
 
 }  // namespace gossamer::guest

@@ -12,11 +12,10 @@
 #include "absl/strings/str_cat.h"
 #include "tools/guest/calls/call.h"
 #include "tools/guest/kernel/devices.h"
+#include "tools/guest/kernel/system_files.h"
 
 namespace gossamer::guest {
 namespace {
-
-constexpr int kUser = 1000;
 
 Result GetRandom(Call& call) {
   constexpr size_t kMostBytes = size_t{1} << 20;
@@ -26,7 +25,9 @@ Result GetRandom(Call& call) {
 }
 
 Result GetName(Call& call) {
-  call.Store(call.Word(0), utsname{"Linux", "guest", "6.5.0", "#1", "x86_64", ""});
+  utsname name = {"Linux", "", "6.5.0", "#1", "x86_64", ""};
+  std::ranges::copy(kMachineName, name.nodename);
+  call.Store(call.Word(0), name);
   return 0;
 }
 
@@ -68,7 +69,7 @@ Result ChangeLimit(Call& call, int resource, uint64_t new_address, uint64_t old_
     if (resource == RLIMIT_NOFILE) {
       call.process.open_files = wanted;
     } else if (wanted.rlim_cur != old.rlim_cur) {
-      return call.Unsupported(absl::StrCat("to change limit ", resource));
+      return call.Ignored(absl::StrCat("to change limit ", resource), 0);
     }
   }
   if (old_address != 0) call.Store(old_address, old);
@@ -86,7 +87,7 @@ Result ControlProcess(Call& call) {
     case PR_CAPBSET_READ:
       return -EINVAL;
     default:
-      return call.Unsupported(absl::StrCat("with option ", call.Int(0)));
+      return call.Ignored(absl::StrCat("with option ", call.Int(0)), -EINVAL);
   }
 }
 
@@ -104,6 +105,7 @@ constexpr SystemCall kSystemInfoCalls[] = {
     {SYS_prlimit64, "prlimit64",
      [](Call& c) { return ChangeLimit(c, c.Int(1), c.Word(2), c.Word(3)); }},
     {SYS_getrlimit, "getrlimit", [](Call& c) { return ChangeLimit(c, c.Int(0), 0, c.Word(1)); }},
+    {SYS_setrlimit, "setrlimit", [](Call& c) { return ChangeLimit(c, c.Int(0), c.Word(1), 0); }},
     {SYS_prctl, "prctl", ControlProcess},
     {SYS_umask, "umask", SetFileMask},
     {SYS_getuid, "getuid", Always<kUser>},

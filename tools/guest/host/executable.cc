@@ -34,25 +34,6 @@ bool ReadAt(std::ifstream* file, uint64_t offset, T* to) {
   return file->read(reinterpret_cast<char*>(to), sizeof *to).good();
 }
 
-// Without an interpreter, only the dynamic loader itself loads the shim.
-absl::Status CheckElf(const std::string& path) {
-  std::ifstream file(path, std::ios::binary);
-  Elf64_Ehdr header;
-  if (!ReadAt(&file, 0, &header) || std::memcmp(header.e_ident, ELFMAG, SELFMAG) != 0) {
-    return Refuse(path, "not a program; expected an ELF file or a script");
-  }
-  if (header.e_ident[EI_CLASS] != ELFCLASS64 || header.e_machine != EM_X86_64) {
-    return Refuse(path, "built for another architecture; expected x86-64");
-  }
-  if (std::filesystem::path(path).filename().string().starts_with("ld-")) return absl::OkStatus();
-  Elf64_Phdr segment;
-  for (uint64_t i = 0; i < header.e_phnum; ++i) {
-    if (!ReadAt(&file, header.e_phoff + i * sizeof segment, &segment)) break;
-    if (segment.p_type == PT_INTERP) return absl::OkStatus();
-  }
-  return Refuse(path, "statically linked; expected a dynamically linked program");
-}
-
 // LaunchWithShim sets these.
 constexpr std::string_view kFixedVariables[] = {"LD_PRELOAD", "GLIBC_TUNABLES", "ASAN_OPTIONS",
                                                 "UBSAN_OPTIONS"};
@@ -65,13 +46,10 @@ std::vector<std::string> ReadList(const std::string& path) {
 }
 
 Executable ReadExecutable(pid_t pid) {
-  const std::string folder = absl::StrCat("/proc/", pid, "/");
-  std::error_code error;
-  Executable found = {std::filesystem::read_symlink(folder + "exe", error),
-                      ReadList(folder + "cmdline"), ReadList(folder + "environ")};
+  Executable found = ExecutableOf(pid);
   // The shell's own variables would make a run depend on the caller's directory.
   std::erase_if(found.environment, [](std::string_view variable) {
-    const std::string_view name = variable.substr(0, variable.find('='));
+    const std::string_view name = NameOfVariable(variable);
     return name == "PATH" || name == "PWD" || name == "OLDPWD" || name == "SHLVL" || name == "_";
   });
   return found;
@@ -113,6 +91,32 @@ bool IsScript(const std::string& path) {
 
 }  // namespace
 
+// Without an interpreter, only the dynamic loader itself loads the shim.
+absl::StatusOr<bool> IsStaticallyLinked(const std::string& path) {
+  std::ifstream file(path, std::ios::binary);
+  Elf64_Ehdr header;
+  if (!ReadAt(&file, 0, &header) || std::memcmp(header.e_ident, ELFMAG, SELFMAG) != 0) {
+    return Refuse(path, "not a program; expected an ELF file or a script");
+  }
+  if (header.e_ident[EI_CLASS] != ELFCLASS64 || header.e_machine != EM_X86_64) {
+    return Refuse(path, "built for another architecture; expected x86-64");
+  }
+  if (std::filesystem::path(path).filename().string().starts_with("ld-")) return false;
+  Elf64_Phdr segment;
+  for (uint64_t i = 0; i < header.e_phnum; ++i) {
+    if (!ReadAt(&file, header.e_phoff + i * sizeof segment, &segment)) break;
+    if (segment.p_type == PT_INTERP) return false;
+  }
+  return true;
+}
+
+Executable ExecutableOf(pid_t pid) {
+  const std::string folder = absl::StrCat("/proc/", pid, "/");
+  std::error_code error;
+  return {std::filesystem::read_symlink(folder + "exe", error), ReadList(folder + "cmdline"),
+          ReadList(folder + "environ")};
+}
+
 absl::StatusOr<Executable> FindExecutable(const std::string& path) {
   if (access(path.c_str(), R_OK | X_OK) != 0) return Refuse(path, std::strerror(errno));
   // Servers choose their mode by argv[0], so a symbolic link keeps its name.
@@ -125,7 +129,10 @@ absl::StatusOr<Executable> FindExecutable(const std::string& path) {
     if (std::ranges::count(kFixedVariables, name) > 0)
       return Refuse(path, "the script sets " + name + ", which the simulator needs for itself");
   }
-  if (absl::Status status = CheckElf(found->path); !status.ok()) return status;
+  const absl::StatusOr<bool> is_static = IsStaticallyLinked(found->path);
+  if (!is_static.ok()) return is_static.status();
+  if (*is_static)
+    return Refuse(found->path, "statically linked; expected a dynamically linked program");
   return *std::move(found);
 }
 

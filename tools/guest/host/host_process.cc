@@ -44,7 +44,7 @@ class HostProcess::SharedChannels {
   }
   ~SharedChannels() { munmap(memory_, kChannelsBytes); }
 
-  Batch& batch() const { return memory_->batch; }
+  SharedMemory& memory() const { return *memory_; }
   // Returns null unless this range of the guest's addresses is shared.
   char* Find(uint64_t address, size_t bytes) const {
     const uint64_t offset = address - memory_->address_in_guest;
@@ -94,10 +94,12 @@ absl::StatusOr<std::unique_ptr<HostProcess>> HostProcess::Launch(
   auto shared = std::make_shared<SharedChannels>(memory);
   Channel* const channel = shared->Take();
   channel->simulator_pid = getpid();
+  shared->memory().is_application = executable.is_application;
   const absl::StatusOr<pid_t> pid = LaunchWithShim(executable, arguments, fd, seed);
   if (!pid.ok()) return pid.status();
   std::unique_ptr<HostProcess> process(new HostProcess(std::move(shared), channel));
   process->pid_ = *pid;
+  process->SharePath(executable.path);
   if (process->Await(channel, kLoadCpuLimit) != Stop::kCall) {
     return absl::FailedPreconditionError(absl::StrCat(
         executable.path, " ended before its first instruction; check its libraries with ldd"));
@@ -144,7 +146,12 @@ Channel* HostProcess::NewChannel(Channel* parent) {
   return channel;
 }
 
-Batch& HostProcess::batch() const { return shared_->batch(); }
+Batch& HostProcess::batch() const { return shared_->memory().batch; }
+
+void HostProcess::SharePath(std::string_view path) const {
+  auto& to = shared_->memory().path;
+  to[path.copy(to, sizeof to - 1)] = '\0';
+}
 
 void HostProcess::Resume(Channel* channel) {
   channel->turn = Channel::kGuestRuns;
@@ -158,9 +165,12 @@ bool HostProcess::HasEnded() {
 }
 
 HostProcess::Stop HostProcess::Await(Channel* channel, std::chrono::milliseconds cpu_limit,
-                                     bool others_can_run) {
-  constexpr std::chrono::microseconds kLeastSpin{200};
-  const timespec patience = {.tv_sec = 0, .tv_nsec = others_can_run ? 500'000 : 20'000'000};
+                                     absl::FunctionRef<bool()> others_can_run) {
+  // Runtimes often compute for long, also with an eye on the clock, and hardly ever busy-wait.
+  const bool is_server = !shared_->memory().is_application;
+  const std::chrono::microseconds least_spin{is_server ? 200 : 100'000};
+  const timespec patience = {.tv_sec = 0,
+                             .tv_nsec = is_server && others_can_run() ? 500'000 : 20'000'000};
   constexpr uint32_t kFewClockReads = 100;
   std::optional<std::chrono::nanoseconds> began;
   std::chrono::nanoseconds checked{};  // since `began`
@@ -176,10 +186,11 @@ HostProcess::Stop HostProcess::Await(Channel* channel, std::chrono::milliseconds
       began = used;
       first_reads = channel->clock_reads;
     }
-    if (used - *began > cpu_limit / 6 && channel->clock_reads > first_reads + kFewClockReads)
+    if (is_server && used - *began > cpu_limit / 6 &&
+        channel->clock_reads > first_reads + kFewClockReads)
       return Stop::kWatchesClock;
     if (used - *began > cpu_limit) return Stop::kSpins;
-    if (others_can_run && used - *began > checked * 2 + kLeastSpin) {
+    if (used - *began > checked * 2 + least_spin && others_can_run()) {
       checked = used - *began;
       syscall(SYS_tgkill, pid(), channel->host_tid, kSpinCheckSignal);
     }

@@ -17,6 +17,7 @@
 #include <string_view>
 #include <vector>
 
+#include "absl/functional/function_ref.h"
 #include "absl/status/statusor.h"
 #include "tools/guest/host/executable.h"
 #include "tools/guest/shim/channel.h"
@@ -48,13 +49,17 @@ class HostProcess {
   const std::vector<Channel*>& channels() const { return channels_; }
   Channel* first_channel() const { return channels_.front(); }
   Batch& batch() const;
+  // Sets SharedMemory::path.
+  void SharePath(std::string_view path) const;
   // Returns the channel of a new thread, or null if there are too many. `parent` gets its number.
   Channel* NewChannel(Channel* parent);
 
   static void Resume(Channel* channel);
   // Real time is used only to notice that no request will come. With `others_can_run`, a thread
   // that busy-waits makes a request for it.
-  Stop Await(Channel* channel, std::chrono::milliseconds cpu_limit, bool others_can_run = false);
+  Stop Await(
+      Channel* channel, std::chrono::milliseconds cpu_limit,
+      absl::FunctionRef<bool()> others_can_run = [] { return false; });
   // Lets a thread end that has asked for it. REQUIRES: the process has another one.
   void EndThread(Channel* channel);
   void RequestBacktrace(const Channel& channel) const;

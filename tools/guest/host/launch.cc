@@ -19,6 +19,7 @@
 #include <cstddef>
 #include <cstring>
 #include <iterator>
+#include <map>
 #include <vector>
 
 #include "absl/cleanup/cleanup.h"
@@ -41,6 +42,9 @@ namespace {
 constexpr char kAsanOptions[] =
     "ASAN_OPTIONS=verify_asan_link_order=0:detect_leaks=0:symbolize=0:abort_on_error=1";
 
+// It runs the shim in place of a static program. SOURCE: the x86-64 psABI, "Program Interpreter".
+constexpr char kLoader[] = "/lib64/ld-linux-x86-64.so.2";
+
 constexpr char kPersonalityStep[] =
     "turn off address randomization (personality); in Docker, use --security-opt "
     "seccomp=unconfined";
@@ -48,14 +52,29 @@ constexpr char kPersonalityStep[] =
 constexpr const char* kSteps[] = {"prepare its descriptors",  "set its limits",    kPersonalityStep,
                                   "install a seccomp filter", "trace it (ptrace)", "execute it"};
 
-std::vector<char*> PointersTo(std::vector<std::string>* texts) {
-  std::vector<char*> pointers;
-  for (std::string& text : *texts) pointers.push_back(text.data());
-  pointers.push_back(nullptr);
-  return pointers;
+std::string ShimPath() { return absl::StrCat("/proc/self/fd/", kShimFd); }
+
+std::vector<std::string> VariablesOf(const Executable& executable) {
+  // Restartable sequences would show the guest on which core it runs.
+  constexpr char kTunables[] = "GLIBC_TUNABLES=glibc.pthread.rseq=0";
+  const std::string preload = "LD_PRELOAD=" + ShimPath();
+  std::vector<std::string> variables = executable.environment;
+  if (!executable.is_application) {
+    variables.insert(variables.end(),
+                     {preload, "TZ=UTC0", kTunables, kAsanOptions,
+                      "UBSAN_OPTIONS=halt_on_error=1:abort_on_error=1:symbolize=0"});
+    return variables;
+  }
+  variables.insert(variables.end(), {kTunables, kAsanOptions});
+  if (!executable.is_static) variables.push_back(preload);
+  std::map<std::string_view, std::string> last;
+  for (const std::string& variable : variables) last[NameOfVariable(variable)] = variable;
+  std::vector<std::string> unique;
+  for (const auto& [name, variable] : last) unique.push_back(variable);
+  return unique;
 }
 
-bool PrepareDescriptors(int channels_fd, int shim_fd) {
+bool PrepareDescriptors(int channels_fd, int shim_fd, const std::string& directory) {
   // Either may have the number that the other needs.
   channels_fd = fcntl(channels_fd, F_DUPFD, kShimFd + 1);
   shim_fd = fcntl(shim_fd, F_DUPFD, kShimFd + 1);
@@ -63,7 +82,7 @@ bool PrepareDescriptors(int channels_fd, int shim_fd) {
   for (const int fd : {STDIN_FILENO, STDOUT_FILENO, STDERR_FILENO}) dup2(null, fd);
   if (dup2(channels_fd, kChannelsFd) < 0 || dup2(shim_fd, kShimFd) < 0) return false;
   close_range(kShimFd + 1, ~0U, 0);
-  return chdir("/") == 0;
+  return chdir(directory.empty() ? "/" : directory.c_str()) == 0;
 }
 
 // The stack's limit decides where libraries are mapped.
@@ -119,6 +138,13 @@ absl::Status Refused(const Executable& executable, const char* step) {
 
 }  // namespace
 
+std::vector<char*> PointersTo(std::vector<std::string>* texts) {
+  std::vector<char*> pointers;
+  for (std::string& text : *texts) pointers.push_back(text.data());
+  pointers.push_back(nullptr);
+  return pointers;
+}
+
 int OpenShim() {
   const int fd = memfd_create("gossamer-shim", MFD_CLOEXEC);
   const ssize_t bytes = reinterpret_cast<intptr_t>(gossamer_shim_end) -
@@ -135,11 +161,9 @@ absl::StatusOr<pid_t> LaunchWithShim(const Executable& executable,
   all_arguments.insert(all_arguments.end(), arguments.begin(), arguments.end());
   all_arguments.insert(all_arguments.end(), executable.last_arguments.begin(),
                        executable.last_arguments.end());
-  // Restartable sequences would show the guest on which core it runs.
-  std::vector<std::string> variables = executable.environment;
-  variables.insert(variables.end(), {absl::StrCat("LD_PRELOAD=/proc/self/fd/", kShimFd), "TZ=UTC0",
-                                     "GLIBC_TUNABLES=glibc.pthread.rseq=0", kAsanOptions,
-                                     "UBSAN_OPTIONS=halt_on_error=1:abort_on_error=1:symbolize=0"});
+  if (executable.is_static) all_arguments.insert(all_arguments.begin(), {kLoader, ShimPath()});
+  const char* const path = executable.is_static ? kLoader : executable.path.c_str();
+  std::vector<std::string> variables = VariablesOf(executable);
   const std::vector<char*> argv = PointersTo(&all_arguments);
   const std::vector<char*> envp = PointersTo(&variables);
 
@@ -148,12 +172,12 @@ absl::StatusOr<pid_t> LaunchWithShim(const Executable& executable,
   const absl::Cleanup close_shim = [shim_fd] { close(shim_fd); };
   const pid_t pid = fork();
   if (pid == 0) {
-    if (!PrepareDescriptors(channels_fd, shim_fd)) _exit(0);
+    if (!PrepareDescriptors(channels_fd, shim_fd, executable.directory)) _exit(0);
     if (!SetLimits()) _exit(1);
     if (personality(ADDR_NO_RANDOMIZE) < 0) _exit(2);
     if (!ForbidSockets()) _exit(3);
     if (ptrace(PTRACE_TRACEME, 0, nullptr, nullptr) != 0) _exit(4);
-    execve(executable.path.c_str(), argv.data(), envp.data());
+    execve(path, argv.data(), envp.data());
     _exit(5);
   }
   if (pid < 0) return Refused(executable, "create a process");

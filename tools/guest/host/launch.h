@@ -9,11 +9,15 @@
 #include <cstdint>
 #include <span>
 #include <string>
+#include <vector>
 
 #include "absl/status/statusor.h"
 #include "tools/guest/host/executable.h"
 
 namespace gossamer::guest {
+
+// Returns an array for execve, which ends with null.
+std::vector<char*> PointersTo(std::vector<std::string>* texts);
 
 // Returns a new file in memory with the shim, which the caller has to close, or -1.
 int OpenShim();

@@ -1,5 +1,7 @@
 #include "tools/guest/kernel/devices.h"
 
+#include <sys/sysmacros.h>
+
 #include <algorithm>
 #include <climits>
 #include <cstring>
@@ -31,7 +33,8 @@ class RandomDevice final : public NullDevice {
 
 class Log final : public File {
  public:
-  explicit Log(std::function<void(std::string_view)> on_line) : on_line_(std::move(on_line)) {}
+  Log(std::function<void(std::string_view)> on_line, bool as_console)
+      : on_line_(std::move(on_line)), as_console_(as_console) {}
   ~Log() override {
     if (!line_.empty()) on_line_(line_);
   }
@@ -44,10 +47,15 @@ class Log final : public File {
     return std::ssize(bytes);
   }
 
+  mode_t type() const override { return as_console_ ? S_IFCHR : S_IFIFO; }
+  dev_t device() const override { return as_console_ ? makedev(kPseudoTerminalMajor, 0) : 0; }
+
  private:
+  static constexpr unsigned kPseudoTerminalMajor = 136;
   static constexpr size_t kLongestLineBytes = size_t{1} << 16;
 
   const std::function<void(std::string_view)> on_line_;
+  const bool as_console_;
   std::string line_;
 };
 
@@ -89,6 +97,7 @@ class PipeEnd final : public File {
   }
 
   void Connect(PipeEnd* other) { other_ = other; }
+  size_t unread_bytes() const override { return buffer_.size(); }
 
   uint32_t Ready() const override {
     if (reads()) {
@@ -149,8 +158,8 @@ std::string RandomBytes(size_t bytes, Rng* rng) {
   return random;
 }
 
-FilePtr NewLog(std::function<void(std::string_view line)> on_line) {
-  return std::make_shared<Log>(std::move(on_line));
+FilePtr NewLog(std::function<void(std::string_view line)> on_line, bool as_console) {
+  return std::make_shared<Log>(std::move(on_line), as_console);
 }
 
 FilePtr NewEventCounter(uint64_t value, File::Wake wake) {

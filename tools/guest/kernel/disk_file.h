@@ -2,6 +2,7 @@
 #ifndef GOSSAMER_TOOLS_GUEST_KERNEL_DISK_FILE_H_
 #define GOSSAMER_TOOLS_GUEST_KERNEL_DISK_FILE_H_
 
+#include <algorithm>
 #include <cstddef>
 #include <cstdint>
 #include <memory>
@@ -28,6 +29,7 @@ class DiskFile final : public File {
   Inode& inode() const { return *inode_; }
   bool writable() const { return (flags & O_ACCMODE) != O_RDONLY; }
   mode_t type() const override { return inode_->is_directory() ? S_IFDIR : S_IFREG; }
+  size_t unread_bytes() const override { return inode_->size() - std::min(offset, inode_->size()); }
 
   FilePtr Copy(FileCopies* copies) const override {
     if (copies->disk_owner != nullptr) return CopyTo(copies->disk_owner);
@@ -43,8 +45,7 @@ class DiskFile final : public File {
     if ((flags & O_ACCMODE) == O_WRONLY) return -EBADF;
     if (inode_->is_directory()) return -EISDIR;
     if (kernel_.DiskFails(&sim::ErrorRates::read_ppm, path_)) return -EIO;
-    if (at < inode_->bytes().size()) *to = inode_->bytes().substr(at, bytes);
-    return std::ssize(*to);
+    return inode_->Read(at, bytes, to);
   }
 
   int64_t WriteAt(size_t at, std::string_view bytes) {

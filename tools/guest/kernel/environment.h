@@ -7,6 +7,7 @@
 #include <memory>
 #include <string>
 #include <string_view>
+#include <vector>
 
 #include "core/base/time.h"
 #include "sim/node/byte_streams.h"
@@ -34,12 +35,22 @@ struct CallRecord {
   uint64_t hash = 0;  // of the time, the result, and the bytes that the guest has written
 };
 
-// Sees the bytes that a guest writes to one connection and reads from it.
+// Sees the bytes that a guest writes to one connection and reads from it. It is destroyed when
+// the guest closes the socket, and must not call into the Machine.
 class StreamTap {
  public:
   virtual ~StreamTap() = default;
   virtual void OnWritten(std::string_view bytes) = 0;
   virtual void OnRead(std::string_view bytes) = 0;
+  virtual void OnEstablished(const sim::Socket& /*socket*/) {}
+  // The connection was refused, has timed out, was reset or was closed by the peer, and the guest
+  // has read all that arrived before. It is called at most once.
+  virtual void OnEnded() {}
+};
+
+struct HostName {
+  std::string name;  // is compared without regard to case
+  std::vector<uint32_t> ips;
 };
 
 class Environment {
@@ -48,21 +59,40 @@ class Environment {
 
   virtual sim::Scheduler& scheduler() = 0;
   virtual sim::ByteStreams& streams() = 0;
-  // Only its clocks, disks and latencies are used.
-  virtual const sim::Servers& servers() const = 0;
+  // The monotonic clock must not be more than Kernel::kUptime before zero.
+  virtual Now NowOf(uint32_t node) const = 0;
+  // The default is a disk that is never full, slow or faulty.
+  virtual bool disk_full(uint32_t /*node*/) const { return false; }
+  virtual sim::ErrorRates error_rates(uint32_t /*node*/) const { return {}; }
+  // Returns when an fsync ends that begins now. Any earlier instant means at once.
+  virtual Instant SyncedAt(uint32_t /*node*/) const { return Instant{kLongAgo}; }
   // IPv4 addresses are in host byte order. The first also takes kNoServer, the clients' machine.
   // The second returns what ByteStreams::Connect takes.
   virtual uint32_t IpOf(uint32_t node) const = 0;
   virtual uint32_t Resolve(uint32_t ip, uint16_t port) const = 0;
   // Such a file can always grow, and is synced in no time.
   virtual bool IsOnIdealDisk(const std::string& /*path*/) const { return false; }
+  // The names that an application can resolve, besides localhost and its machine's. It is called
+  // at each lookup. A name without addresses fails as an unknown one does.
+  virtual std::vector<HostName> HostNames() const { return {}; }
 
   // These must not call into the node's Machine.
   virtual void OnCall(uint32_t /*node*/, const CallRecord& /*call*/) {}
-  // A connection is established. Returns null if its bytes are of no interest.
+  // The guest connects over TCP, other than to a port on which an application itself listens.
+  // Returns null if the connection is of no interest.
+  virtual std::unique_ptr<StreamTap> OnConnect(uint32_t /*node*/, uint32_t /*ip*/,
+                                               uint16_t /*port*/) {
+    return nullptr;
+  }
+  // A server has established or accepted a connection that has no tap yet. It may return null too.
   virtual std::unique_ptr<StreamTap> NewTap(uint32_t /*node*/, const sim::Socket& /*socket*/) {
     return nullptr;
   }
+  // An application has looked up a name that HostNames does not list.
+  virtual void OnUnknownName(uint32_t /*node*/, std::string_view /*name*/) {}
+  // A call or an option of an application was refused, or accepted without effect. `what` is a
+  // short phrase such as "io_uring_setup" or "subprocess uname". It is called once for each.
+  virtual void OnIgnoredCall(uint32_t /*node*/, std::string_view /*what*/) {}
   // The guest tries to write to a file.
   virtual void OnFileWrite(uint32_t /*node*/, const std::string& /*path*/,
                            std::string_view /*bytes*/) {}

@@ -72,8 +72,8 @@ FilePtr EventPoll::Copy(FileCopies* copies) const {
 }
 
 void EventPoll::OnChanged(File* file) {
-  if (EventsOf(file) == 0 || std::exchange(interests_.at(file).queued, true)) return;
-  queue_.push_back(file);
+  if (EventsOf(file) == 0) return;
+  if (!std::exchange(interests_.at(file).queued, true)) queue_.push_back(file);
   Changed();
 }
 

@@ -52,11 +52,16 @@ class File {
   // Sets *to to at most so many bytes, and returns their number.
   virtual int64_t Read(size_t /*bytes*/, std::string* /*to*/) { return -EINVAL; }
   virtual int64_t Write(std::string_view /*bytes*/) { return -EINVAL; }
+  // What FIONREAD returns.
+  virtual size_t unread_bytes() const { return 0; }
   virtual mode_t type() const { return S_IFIFO; }
+  virtual dev_t device() const { return 0; }
   // Returns this file for a copy of its process, or null if it leads out of the process.
   virtual std::shared_ptr<File> Copy(FileCopies* /*copies*/) const { return nullptr; }
 
   bool blocks() const { return (flags & O_NONBLOCK) == 0; }
+  // Counts the calls of Changed.
+  uint64_t changes() const { return changes_; }
   void Watch(Watcher* watcher) { watchers_.push_back(watcher); }
   void Unwatch(Watcher* watcher) { std::erase(watchers_, watcher); }
 
@@ -67,6 +72,7 @@ class File {
 
   // To be called when Ready() may have gained a bit.
   void Changed() {
+    ++changes_;
     for (Watcher* watcher : watchers_) watcher->OnChanged(this);
     wake_();
   }
@@ -74,6 +80,7 @@ class File {
  private:
   const Wake wake_;
   std::vector<Watcher*> watchers_;
+  uint64_t changes_ = 0;
 };
 
 using FilePtr = std::shared_ptr<File>;

@@ -14,6 +14,20 @@ void Inode::BeforeChangeAt(size_t offset) {
   if (offset < synced_bytes_ && !on_disk_) on_disk_ = bytes_.substr(0, synced_bytes_);
 }
 
+int64_t Inode::Read(size_t offset, size_t bytes, std::string* to) const {
+  if (origin) return ReadHostFile(*origin, offset, bytes, to);
+  if (offset < bytes_.size()) *to = bytes_.substr(offset, bytes);
+  return std::ssize(*to);
+}
+
+int Inode::CopyFromHost() {
+  if (!origin) return 0;
+  if (const int64_t read = Read(0, size(), &bytes_); read < 0) return static_cast<int>(read);
+  synced_bytes_ = bytes_.size();
+  origin.reset();
+  return 0;
+}
+
 void Inode::Write(size_t offset, std::string_view bytes) {
   BeforeChangeAt(offset);
   if (offset <= synced_bytes_ && offset + bytes.size() >= bytes_.size()) sync_failed_ = false;
@@ -58,6 +72,42 @@ FileSystem::FileSystem() {
   }
 }
 
+void FileSystem::ShowHostFiles() {
+  if (!std::exchange(shows_host_, true) && List(kHome).empty()) names_.erase(kHome);
+}
+
+InodePtr FileSystem::FindOnHost(const std::string& path) const {
+  const auto [entry, is_new] = host_names_.try_emplace(path);
+  if (std::optional<HostFile> file = is_new ? FindHostFile(path) : std::nullopt) {
+    entry->second = std::make_shared<Inode>(++inodes_, S_ISDIR(file->mode));
+    entry->second->link_target = file->link_target;
+    entry->second->origin = std::move(file);
+  }
+  return entry->second;
+}
+
+std::string FileSystem::Canonical(const std::string& path, bool follows_last) const {
+  constexpr int kMostLinks = 40;
+  std::string done;
+  std::string rest = path;
+  for (int links = 0; !rest.empty();) {
+    const size_t slash = rest.find('/');
+    const std::string part = rest.substr(0, slash);
+    const bool is_last = slash == std::string::npos;
+    rest.erase(0, is_last ? slash : slash + 1);
+    if (part == ".." && !done.empty()) done.resize(done.rfind('/'));
+    if (part.empty() || part == "." || part == "..") continue;
+    const size_t parent_size = done.size();
+    done.append("/").append(part);
+    const InodePtr inode = shows_host_ && (follows_last || !is_last) ? Find(done) : nullptr;
+    if (inode == nullptr || !inode->is_link()) continue;
+    if (++links > kMostLinks) break;
+    rest.insert(0, inode->link_target + "/");
+    done.resize(rest.starts_with('/') ? 0 : parent_size);
+  }
+  return done.empty() ? "/" : done;
+}
+
 FileSystem FileSystem::Clone() const {
   FileSystem clone;
   clone.inodes_ = inodes_;
@@ -81,8 +131,8 @@ InodePtr FileSystem::FindInode(uint64_t number) const {
 }
 
 InodePtr FileSystem::Find(const std::string& path) const {
-  const auto found = names_.find(path);
-  return found == names_.end() ? nullptr : found->second;
+  if (const auto found = names_.find(path); found != names_.end()) return found->second;
+  return shows_host_ ? FindOnHost(path) : nullptr;
 }
 
 std::vector<std::string> FileSystem::List(const std::string& directory) const {
@@ -93,6 +143,13 @@ std::vector<std::string> FileSystem::List(const std::string& directory) const {
     if (at->first.find('/', prefix.size()) != std::string::npos) continue;
     list.push_back(at->first.substr(prefix.size()));
   }
+  if (!shows_host_) return list;
+  for (const std::string& name : ListHostDirectory(directory)) {
+    const auto known = host_names_.find(prefix + name);
+    if (known == host_names_.end() || known->second != nullptr) list.push_back(name);
+  }
+  std::ranges::sort(list);
+  list.erase(std::unique(list.begin(), list.end()), list.end());
   return list;
 }
 
@@ -105,6 +162,7 @@ int FileSystem::CheckParent(const std::string& path) const {
 void FileSystem::Apply(const Names& changes) {
   for (const auto& [path, inode] : changes) {
     names_.erase(path);
+    if (shows_host_) host_names_[path] = nullptr;
     if (inode != nullptr) names_[path] = inode;
   }
 }
@@ -116,7 +174,7 @@ void FileSystem::Change(const Names& changes) {
 }
 
 int FileSystem::Add(const std::string& path, InodePtr inode) {
-  if (names_.contains(path)) return -EEXIST;
+  if (Find(path) != nullptr) return -EEXIST;
   if (const int error = CheckParent(path)) return error;
   Change({{path, std::move(inode)}});
   return 0;
@@ -160,6 +218,15 @@ void FileSystem::Install(const std::string& path, std::string_view bytes) {
   inode->Write(0, bytes);
   inode->Sync(bytes.size());
   SyncNames();
+}
+
+void FileSystem::InstallLink(const std::string& path, const std::string& target) {
+  Install(path, "");
+  names_[path]->link_target = target;
+}
+
+void FileSystem::InstallDirectory(const std::string& path) {
+  names_[path] = std::make_shared<Inode>(++inodes_, /*is_directory=*/true);
 }
 
 // ---- The disk ----

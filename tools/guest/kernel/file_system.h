@@ -6,6 +6,9 @@
 // that was overwritten or truncated can be old, new, or new up to some point. Paths are absolute
 // and normalized.
 //
+// That of an application lies over the host's files. They appear where it has no file of its own,
+// and are copied before they change.
+//
 // Thread safety: none. Errors: a negative errno.
 #ifndef GOSSAMER_TOOLS_GUEST_KERNEL_FILE_SYSTEM_H_
 #define GOSSAMER_TOOLS_GUEST_KERNEL_FILE_SYSTEM_H_
@@ -21,6 +24,7 @@
 #include <vector>
 
 #include "core/base/rng.h"
+#include "tools/guest/host/host_files.h"
 
 namespace gossamer::guest {
 
@@ -30,9 +34,16 @@ class Inode {
 
   uint64_t number() const { return number_; }
   bool is_directory() const { return is_directory_; }
+  bool is_link() const { return !link_target.empty(); }
+  size_t size() const { return origin ? origin->bytes : bytes_.size(); }
+  // Is empty while the bytes are on the host.
   const std::string& bytes() const { return bytes_; }
   std::string durable_bytes() const { return on_disk_.value_or(bytes_.substr(0, synced_bytes_)); }
 
+  // Sets *to to at most so many bytes, and returns their number.
+  int64_t Read(size_t offset, size_t bytes, std::string* to) const;
+  // Takes the bytes from the host, if they are there. To be called before they are changed.
+  int CopyFromHost();
   void Write(size_t offset, std::string_view bytes);
   void Resize(size_t size);
   // The first `size` bytes are on the disk.
@@ -42,6 +53,8 @@ class Inode {
   void LosePower(Rng* rng);
 
   std::weak_ptr<const void> lock_holder;  // of flock
+  std::optional<HostFile> origin;
+  std::string link_target;
 
  private:
   void BeforeChangeAt(size_t offset);
@@ -64,6 +77,12 @@ class FileSystem {
 
   FileSystem();
 
+  // From now on, it shows the host's files, and has no kHome of its own.
+  void ShowHostFiles();
+  // Returns the path without symbolic links, "." and "..". It need not be normalized, and the file
+  // need not exist. The result is a link only without `follows_last`, or if links form a loop.
+  std::string Canonical(const std::string& path, bool follows_last) const;
+
   // Returns a file system with the same files and inode numbers, all of them synced.
   FileSystem Clone() const;
 
@@ -82,6 +101,9 @@ class FileSystem {
   int Remove(const std::string& path, bool is_directory);
   // Creates or replaces a file, durably. REQUIRES: its directory exists.
   void Install(const std::string& path, std::string_view bytes);
+  // The same for a symbolic link, and for a directory, which keeps its files.
+  void InstallLink(const std::string& path, const std::string& target);
+  void InstallDirectory(const std::string& path);
 
   void SyncNames() { unsynced_.clear(); }
   void SyncAll();
@@ -93,6 +115,7 @@ class FileSystem {
  private:
   using Names = std::map<std::string, InodePtr>;
 
+  InodePtr FindOnHost(const std::string& path) const;
   int CheckParent(const std::string& path) const;
   int Add(const std::string& path, InodePtr inode);
   // Sets or, with null, removes names in one step.
@@ -101,7 +124,10 @@ class FileSystem {
 
   Names names_;
   std::vector<Names> unsynced_;  // what undoes each change since the last sync
-  uint64_t inodes_ = 0;
+  bool shows_host_ = false;
+  // The host's files that were looked up. Null for one that is missing, or was removed or replaced.
+  mutable Names host_names_;
+  mutable uint64_t inodes_ = 0;
 };
 
 }  // namespace gossamer::guest

@@ -7,6 +7,7 @@
 #include <utility>
 
 #include "tools/guest/kernel/file_copies.h"
+#include "tools/guest/kernel/system_files.h"
 
 namespace gossamer::guest {
 
@@ -23,6 +24,19 @@ int Process::Open(FilePtr file, int lowest) {
   return static_cast<int>(fd);
 }
 
+bool Thread::has_signal() const {
+  return !std::ranges::all_of(signals, [this](int signal) { return Blocks(signal); });
+}
+
+bool Thread::MayProceed(Instant now) const {
+  if (!wait || wait->on_anything || (wait->on_futex && wait->futex == 0)) return true;
+  // After an earlier alarm, the attempt sets the next one.
+  if (wait->deadline != kNever && now >= std::min(alarm, wait->deadline)) return true;
+  return has_signal() || std::ranges::any_of(wait->files, [](const auto& file) {
+           return file.first->changes() != file.second;
+         });
+}
+
 Kernel::Kernel(uint32_t the_node, uint64_t the_seed, Environment* the_environment,
                const File::Wake& the_wake)
     : node(the_node),
@@ -33,6 +47,16 @@ Kernel::Kernel(uint32_t the_node, uint64_t the_seed, Environment* the_environmen
       errors(seed, node),
       tcp{node, &environment, wake} {}
 
+void Kernel::PrepareFor(const Executable& application) {
+  is_application = tcp.of_application = true;
+  disk.ShowHostFiles();
+  InstallSystemFiles(application, last_pid_ + 1, environment.IpOf(node), &disk);
+}
+
+void Kernel::ReportIgnored(const std::string& what) {
+  if (is_application && ignored_.insert(what).second) environment.OnIgnoredCall(node, what);
+}
+
 Process& Kernel::AddProcess(Process process) {
   Process& added = processes.emplace_back(std::move(process));
   added.pid = ++last_pid_;
@@ -41,6 +65,8 @@ Process& Kernel::AddProcess(Process process) {
 }
 
 void Kernel::AddThread(Process* process, Channel* channel, uint64_t exit_futex) {
+  if (is_application)
+    channel->tid = channel == process->host->first_channel() ? process->pid : ++last_pid_;
   threads.push_back({process, channel, exit_futex});
   wake();
 }
@@ -62,7 +88,12 @@ bool Kernel::AddCopyOf(const Kernel& original, bool with_disk) {
         thread.channel->number == SYS_fsync || thread.channel->number == SYS_fdatasync;
     if (syncs) (*channel)->number = SYS_pause;
     threads.push_back({&copy, *channel++, thread.exit_futex, thread.wait});
-    if (thread.wait) threads.back().wait->deadline = thread.yields() ? now() : kNever;
+    std::optional<Thread::Wait>& wait = threads.back().wait;
+    if (!wait) continue;
+    wait->deadline = thread.yields() ? now() : kNever;
+    wait->files.clear();
+    wait->on_first_argument = false;
+    wait->on_anything = true;
   }
   tickets = original.tickets;
   return true;
@@ -71,7 +102,9 @@ bool Kernel::AddCopyOf(const Kernel& original, bool with_disk) {
 void Kernel::End(Process* process, int wait_status) {
   if (process->host == nullptr) return;
   for (Thread& thread : threads) {
-    if (thread.process == process) thread.channel = nullptr;
+    if (thread.process != process) continue;
+    thread.channel = nullptr;
+    thread.wait.reset();
   }
   process->host = nullptr;
   process->wait_status = wait_status;

@@ -13,7 +13,9 @@
 #include <map>
 #include <memory>
 #include <optional>
+#include <set>
 #include <string>
+#include <utility>
 #include <vector>
 
 #include "core/base/rng.h"
@@ -26,6 +28,8 @@
 #include "tools/guest/kernel/tcp_socket.h"
 
 namespace gossamer::guest {
+
+class UnixSocket;
 
 struct Process {
   // Returns null for a descriptor that is not open.
@@ -44,6 +48,8 @@ struct Process {
   mode_t umask = 022;
   uint64_t ignored_signals = 0;
   Instant alarm = kNever;  // of SIGALRM
+  Duration alarm_interval = {};
+  bool has_tried_exec = false;
 };
 
 struct Thread {
@@ -53,6 +59,11 @@ struct Thread {
     size_t bytes = 0;    // that it has written, or is syncing
     uint64_t futex = 0;  // the address, until it is woken
     uint64_t ticket = 0;
+    // The files that it waits for, with their File::changes(). As in Linux, they stay open.
+    std::vector<std::pair<FilePtr, uint64_t>> files = {};
+    bool on_first_argument = false;  // the one file is that of this descriptor
+    bool on_futex = false;
+    bool on_anything = false;  // it is attempted whenever the machine wakes
   };
 
   bool ended() const { return channel == nullptr; }
@@ -62,6 +73,9 @@ struct Thread {
            channel->number == kIdlePoll || channel->number == kClockLoop;
   }
   bool Blocks(int signal) const { return (channel->blocked_signals & BitOf(signal)) != 0; }
+  bool has_signal() const;
+  // Returns false if another attempt of its call would certainly block again.
+  bool MayProceed(Instant now) const;
 
   Process* process = nullptr;
   Channel* channel = nullptr;
@@ -88,9 +102,9 @@ class Kernel {
 
   Instant now() const { return environment.scheduler().now(); }
   bool LacksRoomFor(const std::string& path) const {
-    return environment.servers().disk_full(node) && !environment.IsOnIdealDisk(path);
+    return environment.disk_full(node) && !environment.IsOnIdealDisk(path);
   }
-  sim::ErrorRates error_rates() const { return environment.servers().error_rates(node); }
+  sim::ErrorRates error_rates() const { return environment.error_rates(node); }
   // Says whether the file is on the disk that faults affect.
   bool MayFail(const std::string& path) const {
     return path.starts_with(FileSystem::kHome) && !environment.IsOnIdealDisk(path);
@@ -100,7 +114,7 @@ class Kernel {
     return MayFail(path) && errors.Draw(error_rates().*rate_ppm, now(), /*of_file=*/true);
   }
   Instant SyncedAt(const std::string& path) const {
-    return environment.IsOnIdealDisk(path) ? now() : environment.servers().SyncedAt(node);
+    return environment.IsOnIdealDisk(path) ? now() : std::max(now(), environment.SyncedAt(node));
   }
 
   // Adds a process with its first thread.
@@ -109,6 +123,10 @@ class Kernel {
   // Adds a copy of another kernel's program, whose timers never expire. Returns false if the host
   // has no room for it.
   bool AddCopyOf(const Kernel& original, bool with_disk);
+  // Makes it the machine of that application. REQUIRES: no process runs.
+  void PrepareFor(const Executable& application);
+  // Notifies the environment, once for each text.
+  void ReportIgnored(const std::string& what);
   void End(Process* process, int wait_status);
   void EndAll();
   // Sends it to the first thread that does not block it.
@@ -125,6 +143,9 @@ class Kernel {
   ErrorSource errors;
   FileSystem disk;
   TcpStack tcp;
+  bool is_application = false;
+  std::map<std::string, UnixSocket*> unix_listeners;  // by name
+  std::set<std::string> host_files_read;
   std::map<std::string, InodePtr> libraries;  // of the host, by path
   std::list<Process> processes;               // the first one is the machine's program
   std::list<Thread> threads;
@@ -135,6 +156,7 @@ class Kernel {
 
  private:
   int last_pid_ = 99;
+  std::set<std::string> ignored_;
 };
 
 }  // namespace gossamer::guest

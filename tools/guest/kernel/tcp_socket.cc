@@ -16,67 +16,69 @@ constexpr uint16_t kEphemeralPorts = 28232;
 constexpr Duration kAckDelay = Millis(40);
 constexpr size_t kSegmentBytes = 1448;
 
-sockaddr_in SocketAddress(uint32_t ip, uint16_t port) {
-  return {.sin_family = AF_INET, .sin_port = htons(port), .sin_addr = {htonl(ip)}, .sin_zero = {}};
-}
-
-bool IsLoopback(uint32_t ip) { return ip >> 24 == IN_LOOPBACKNET; }
-
-uint16_t NextEphemeralPort(TcpStack* stack) {
-  stack->ephemeral_ports = static_cast<uint16_t>((stack->ephemeral_ports + 1) % kEphemeralPorts);
-  return static_cast<uint16_t>(kFirstEphemeralPort + stack->ephemeral_ports);
-}
-
 }  // namespace
 
+uint16_t TcpStack::NextEphemeralPort() {
+  ephemeral_ports = static_cast<uint16_t>((ephemeral_ports + 1) % kEphemeralPorts);
+  return static_cast<uint16_t>(kFirstEphemeralPort + ephemeral_ports);
+}
+
 TcpSocket::~TcpSocket() {
-  if (connected()) socket_->WriteAll(unsent_);
+  if (connected()) options_.linger_s == 0 ? socket_->ResetOnClose() : socket_->WriteAll(unsent_);
   if (state_ != State::kListening) return;
   stack_.listening.erase(port_);
-  stack_.environment->streams().Listen(stack_.node, nullptr, port_);
+  if (!stack_.of_application) stack_.environment->streams().Listen(stack_.node, nullptr, port_);
 }
 
 void TcpSocket::At(Instant at, void (TcpSocket::*run)()) {
   stack_.environment->scheduler().At(at, [weak = weak_from_this(), run] {
-    if (const auto self = weak.lock(); self != nullptr && self->connected()) (self.get()->*run)();
+    if (const auto self = weak.lock(); self != nullptr && self->state_ != State::kFailed)
+      (self.get()->*run)();
   });
 }
 
 // ---- Connecting ----
 
-int64_t TcpSocket::Bind(const sockaddr_in& address) {
-  const uint32_t ip = ntohl(address.sin_addr.s_addr);
-  const uint16_t port = ntohs(address.sin_port);
+int64_t TcpSocket::Bind(const SocketAddress& address) {
+  const std::optional<InetAddress> own = InetAddress::From(address);
+  if (!own) return -EAFNOSUPPORT;
   if (port_ != 0) return -EINVAL;
-  if (ip != INADDR_ANY && !IsLoopback(ip) && ip != stack_.environment->IpOf(stack_.node))
+  if (own->ip != INADDR_ANY && !own->is_loopback() &&
+      own->ip != stack_.environment->IpOf(stack_.node))
     return -EADDRNOTAVAIL;
-  if (stack_.listening.contains(port)) return -EADDRINUSE;
-  port_ = port != 0 ? port : NextEphemeralPort(&stack_);
-  only_loopback_ = IsLoopback(ip);
+  if (stack_.listening.contains(own->port)) return -EADDRINUSE;
+  port_ = own->port != 0 ? own->port : stack_.NextEphemeralPort();
+  bound_ip_ = own->ip;
   return 0;
 }
 
 int64_t TcpSocket::Listen() {
   if (state_ != State::kNew) return state_ == State::kListening ? 0 : -EINVAL;
-  if (port_ == 0) port_ = NextEphemeralPort(&stack_);
-  if (!stack_.listening.insert(port_).second) return -EADDRINUSE;
+  if (port_ == 0) port_ = stack_.NextEphemeralPort();
+  if (!stack_.listening.emplace(port_, this).second) return -EADDRINUSE;
   state_ = State::kListening;
+  if (stack_.of_application) return 0;
   const auto accept = [this](sim::SocketPtr socket) {
-    if (only_loopback_ && socket->peer_machine() != stack_.node) return;
-    const auto accepted = backlog_.emplace_back(std::make_shared<TcpSocket>(&stack_));
-    accepted->port_ = port_;
-    accepted->peer_ =
-        SocketAddress(stack_.environment->IpOf(socket->peer_machine()), socket->peer_port());
-    accepted->options_ = options_;
-    accepted->Adopt(std::move(socket));
-    accepted->Open();
-    Changed();
+    if (InetAddress{bound_ip_}.is_loopback() && socket->peer_machine() != stack_.node) return;
+    const InetAddress peer = {stack_.environment->IpOf(socket->peer_machine()),
+                              socket->peer_port()};
+    Enqueue(std::move(socket), peer);
   };
   stack_.environment->streams().Listen(stack_.node, accept, port_);
   return 0;
 }
 
-int64_t TcpSocket::Accept(std::shared_ptr<TcpSocket>* accepted) {
+void TcpSocket::Enqueue(sim::SocketPtr socket, InetAddress peer) {
+  const auto accepted = backlog_.emplace_back(std::make_shared<TcpSocket>(&stack_));
+  accepted->port_ = port_;
+  accepted->peer_ = peer;
+  accepted->options_ = options_;
+  accepted->Adopt(std::move(socket));
+  accepted->Open();
+  Changed();
+}
+
+int64_t TcpSocket::Accept(std::shared_ptr<SocketFile>* accepted) {
   if (state_ != State::kListening) return -EINVAL;
   if (backlog_.empty()) return -EAGAIN;
   *accepted = std::move(backlog_.front());
@@ -84,20 +86,51 @@ int64_t TcpSocket::Accept(std::shared_ptr<TcpSocket>* accepted) {
   return 0;
 }
 
-int64_t TcpSocket::Connect(const sockaddr_in& address) {
+int64_t TcpSocket::Connect(const SocketAddress& address) {
+  const std::optional<InetAddress> peer = InetAddress::From(address);
+  if (!peer) return -EAFNOSUPPORT;
   if (state_ == State::kConnecting) return -EALREADY;
   if (state_ == State::kFailed) return error_ != 0 ? -TakeError() : -ECONNABORTED;
   if (state_ != State::kNew) return -EISCONN;
   Environment& environment = *stack_.environment;
-  const uint32_t ip = ntohl(address.sin_addr.s_addr);
-  const uint32_t to = environment.Resolve(IsLoopback(ip) ? environment.IpOf(stack_.node) : ip,
-                                          ntohs(address.sin_port));
-  if (port_ == 0) port_ = NextEphemeralPort(&stack_);
-  peer_ = address;
+  const uint32_t own_ip = environment.IpOf(stack_.node);
+  if (port_ == 0) port_ = stack_.NextEphemeralPort();
+  peer_ = *peer;
+  if (stack_.of_application && peer_.ip == INADDR_ANY) peer_.ip = INADDR_LOOPBACK;
   state_ = State::kConnecting;
   connect_began_ = now();
-  Adopt(environment.streams().Connect(stack_.node, to, {port_, ntohs(address.sin_port)}));
+  const uint32_t ip = peer_.is_loopback() ? own_ip : peer_.ip;
+  const bool is_local = stack_.of_application && ip == own_ip;
+  if (is_local && stack_.listening.contains(peer_.port)) {
+    ConnectInternally(stack_.listening.at(peer_.port));
+    return -EINPROGRESS;
+  }
+  tap_ = environment.OnConnect(stack_.node, peer_.ip, peer_.port);
+  const uint32_t to = environment.Resolve(ip, peer_.port);
+  sim::ByteStreams& streams = environment.streams();
+  if (is_local && (to == sim::kNoServer || streams.servers().HolderOf(to) == sim::kNoServer)) {
+    Fail(ECONNREFUSED);
+    return -EINPROGRESS;
+  }
+  Adopt(streams.Connect(stack_.node, to, {port_, peer_.port, stack_.of_application}));
+  SetOptions(options_);
   return -EINPROGRESS;
+}
+
+void TcpSocket::ConnectInternally(TcpSocket* listener) {
+  auto [own, other] = stack_.environment->streams().ConnectInternally();
+  Adopt(std::move(own));
+  listener->Enqueue(std::move(other), {peer_.ip, port_});
+  Open();
+  Changed();
+}
+
+// SOURCE: Linux 6.5, tcp_write_timeout, which applies the user timeout to SYN too.
+void TcpSocket::OnConnectTimeout() {
+  const Duration timeout = Millis(options_.user_timeout_ms);
+  if (!connecting() || timeout.us == 0 || now() < connect_began_ + timeout) return;
+  socket_->Abort();
+  Fail(ETIMEDOUT);
 }
 
 void TcpSocket::Adopt(sim::SocketPtr socket) {
@@ -108,7 +141,9 @@ void TcpSocket::Adopt(sim::SocketPtr socket) {
 void TcpSocket::Open() {
   state_ = State::kOpen;
   heard_at_ = partial_arrives_at_ = partial_acknowledged_at_ = now();
-  tap_ = stack_.environment->NewTap(stack_.node, *socket_);
+  if (tap_ == nullptr && !stack_.of_application)
+    tap_ = stack_.environment->NewTap(stack_.node, *socket_);
+  if (tap_ != nullptr) tap_->OnEstablished(*socket_);
   SetOptions(options_);
 }
 
@@ -120,15 +155,24 @@ FilePtr TcpSocket::Copy(FileCopies* copies) const {
   return copy;
 }
 
-sockaddr_in TcpSocket::own_address() const {
-  return SocketAddress(socket_ == nullptr ? INADDR_ANY : stack_.environment->IpOf(stack_.node),
-                       port_);
+SocketAddress TcpSocket::own_address() const {
+  InetAddress own = {socket_ == nullptr ? INADDR_ANY : stack_.environment->IpOf(stack_.node),
+                     port_};
+  if (stack_.of_application && socket_ == nullptr) own.ip = bound_ip_;
+  if (stack_.of_application && peer_.is_loopback()) own.ip = peer_.ip;
+  return own.ToBytes();
+}
+
+void TcpSocket::ReportEnd() {
+  if (tap_ == nullptr || unread_bytes() != 0) return;
+  const bool has_ended = state_ == State::kFailed || socket_->ended();
+  if (has_ended && !std::exchange(end_reported_, true)) tap_->OnEnded();
 }
 
 void TcpSocket::OnSocketEvent() {
   if (state_ == State::kFailed) return;
   if (socket_->state() == sim::Socket::State::kFailed) {
-    if (!connecting()) return Fail(ECONNRESET);
+    if (!connecting()) return Fail(socket_->timed_out() ? ETIMEDOUT : ECONNRESET);
     return Fail(now() - connect_began_ < sim::kTcpConnectLimit ? ECONNREFUSED : ETIMEDOUT);
   }
   if (connecting()) Open();
@@ -138,12 +182,14 @@ void TcpSocket::OnSocketEvent() {
     if (now() > partial_arrives_at_) partial_acknowledged_at_ = now();
   }
   Flush();
+  ReportEnd();
   Changed();
 }
 
 void TcpSocket::Fail(int error) {
   state_ = State::kFailed;
   error_ = error;
+  ReportEnd();
   Changed();
 }
 
@@ -173,7 +219,7 @@ uint32_t TcpSocket::Ready() const {
 }
 
 int64_t TcpSocket::Peek(size_t bytes, std::string* to) {
-  if (socket_ == nullptr) return -ENOTCONN;
+  if (socket_ == nullptr) return error_ != 0 ? -TakeError() : -ENOTCONN;
   if (!socket_->input().empty()) return std::ssize(*to = socket_->input().substr(0, bytes));
   if (state_ == State::kFailed) return -TakeError();
   return input_ended_ || socket_->ended() ? 0 : -EAGAIN;
@@ -185,6 +231,7 @@ int64_t TcpSocket::Read(size_t bytes, std::string* to) {
   if (tap_ != nullptr) tap_->OnRead(*to);
   socket_->Consume(to->size());
   unread_bytes_ = socket_->input().size();
+  ReportEnd();
   return result;
 }
 
@@ -220,7 +267,9 @@ void TcpSocket::Flush() {
 
 void TcpSocket::OnAckDue() {
   ack_timer_set_ = false;
+  const bool was_full = writable_bytes() == 0;
   Flush();
+  if (was_full) Changed();
 }
 
 int64_t TcpSocket::Shutdown(int how) {
@@ -238,7 +287,11 @@ int64_t TcpSocket::Shutdown(int how) {
 
 void TcpSocket::SetOptions(const Options& options) {
   options_ = options;
+  const Duration user_timeout = Millis(options_.user_timeout_ms);
+  if (connecting() && user_timeout.us != 0)
+    At(std::max(now(), connect_began_ + user_timeout), &TcpSocket::OnConnectTimeout);
   if (!connected()) return;
+  socket_->set_user_timeout(user_timeout);
   Flush();
   if (options_.keepalive) ArmKeepalive(heard_at_ + Seconds(options_.keepalive_idle_s));
 }
@@ -255,7 +308,12 @@ void TcpSocket::OnKeepaliveDue() {
   if (!options_.keepalive) return;
   const Duration idle = Seconds(options_.keepalive_idle_s);
   const bool due = now() >= heard_at_ + idle;
-  if (due && unanswered_probes_ >= options_.keepalive_probes) {
+  // The user timeout replaces the number of probes. SOURCE: Linux 6.5, tcp_keepalive_timer.
+  const bool gives_up =
+      options_.user_timeout_ms == 0
+          ? unanswered_probes_ >= options_.keepalive_probes
+          : unanswered_probes_ > 0 && now() >= heard_at_ + Millis(options_.user_timeout_ms);
+  if (due && gives_up) {
     socket_->Abort();
     return Fail(ETIMEDOUT);
   }

@@ -1,5 +1,6 @@
 // A TcpSocket is an IPv4 socket of a guest, on ByteStreams. It adds what ByteStreams leaves to the
-// kernel: addresses, the queue of a listener, Nagle's algorithm and keepalive. Thread safety: none.
+// kernel: addresses, the queue of a listener, Nagle's algorithm and keepalive. Only the
+// application itself can connect to an application's listener. Thread safety: none.
 #ifndef GOSSAMER_TOOLS_GUEST_KERNEL_TCP_SOCKET_H_
 #define GOSSAMER_TOOLS_GUEST_KERNEL_TCP_SOCKET_H_
 
@@ -9,28 +10,34 @@
 #include <cstddef>
 #include <cstdint>
 #include <deque>
+#include <map>
 #include <memory>
-#include <set>
+#include <optional>
 #include <string>
 #include <string_view>
 
 #include "core/base/time.h"
 #include "sim/node/byte_streams.h"
 #include "tools/guest/kernel/environment.h"
-#include "tools/guest/kernel/file.h"
+#include "tools/guest/kernel/socket_file.h"
 
 namespace gossamer::guest {
 
+class TcpSocket;
+
 // What the sockets of one machine share. It outlives them.
 struct TcpStack {
+  uint16_t NextEphemeralPort();
+
   uint32_t node = 0;
   Environment* environment = nullptr;
   File::Wake wake;
-  std::set<uint16_t> listening = {};
+  bool of_application = false;
+  std::map<uint16_t, TcpSocket*> listening = {};
   uint16_t ephemeral_ports = 0;  // used so far
 };
 
-class TcpSocket final : public File,
+class TcpSocket final : public SocketFile,
                         public std::enable_shared_from_this<TcpSocket>,
                         private sim::Socket::Owner {
  public:
@@ -41,30 +48,33 @@ class TcpSocket final : public File,
     int keepalive_idle_s = 7200;
     int keepalive_interval_s = 75;
     int keepalive_probes = 9;
+    int user_timeout_ms = 0;
+    std::optional<int> linger_s;
     // Beside the buffer of ByteStreams. It also hides that ByteStreams cuts some writes short.
     size_t most_unsent_bytes = size_t{1} << 16;
   };
 
-  explicit TcpSocket(TcpStack* stack) : File(stack->wake), stack_(*stack) {}
+  explicit TcpSocket(TcpStack* stack) : SocketFile(stack->wake), stack_(*stack) {}
   ~TcpSocket() override;
 
-  // Each does what the system call of its name does when it does not block.
-  int64_t Bind(const sockaddr_in& address);
-  int64_t Listen();
-  int64_t Connect(const sockaddr_in& address);
-  int64_t Accept(std::shared_ptr<TcpSocket>* accepted);
-  int64_t Shutdown(int how);
-  int64_t Peek(size_t bytes, std::string* to);
+  int64_t Bind(const SocketAddress& address) override;
+  int64_t Listen() override;
+  int64_t Connect(const SocketAddress& address) override;
+  int64_t Accept(std::shared_ptr<SocketFile>* accepted) override;
+  int64_t Shutdown(int how) override;
+  int64_t Peek(size_t bytes, std::string* to) override;
   int64_t Read(size_t bytes, std::string* to) override;
   int64_t Write(std::string_view bytes) override;
   uint32_t Ready() const override;
-  mode_t type() const override { return S_IFSOCK; }
+  size_t unread_bytes() const override { return socket_ == nullptr ? 0 : input().size(); }
   FilePtr Copy(FileCopies* copies) const override;
 
-  // Returns the pending error, once, or 0.
-  int TakeError();
-  bool connecting() const { return state() == State::kConnecting; }
-  bool connected() const { return state() == State::kOpen; }
+  int TakeError() override;
+  bool connecting() const override { return state() == State::kConnecting; }
+  bool connected() const override { return state() == State::kOpen; }
+  bool has_unacknowledged_output() const {
+    return connected() && (!unsent_.empty() || socket_->has_unacknowledged_output());
+  }
   // Says whether it is connected, and open in both directions. REQUIRES for the next two: it is.
   bool duplex() const {
     return connected() && !input_ended_ && !output_ended_ && !socket_->ended();
@@ -74,8 +84,9 @@ class TcpSocket final : public File,
   size_t writable_bytes() const {
     return options_.most_unsent_bytes - std::min(unsent_.size(), options_.most_unsent_bytes);
   }
-  sockaddr_in own_address() const;
-  sockaddr_in peer_address() const { return peer_; }
+  SocketAddress own_address() const override;
+  SocketAddress peer_address() const override { return peer_.ToBytes(); }
+  InetAddress peer() const { return peer_; }
   const Options& options() const { return options_; }
   void SetOptions(const Options& options);
 
@@ -87,7 +98,12 @@ class TcpSocket final : public File,
   // Calls the function then, unless the socket is closed before.
   void At(Instant at, void (TcpSocket::*run)());
   void Adopt(sim::SocketPtr socket);
+  // Adds a connection to the queue of this listener.
+  void Enqueue(sim::SocketPtr socket, InetAddress peer);
+  void ConnectInternally(TcpSocket* listener);
+  void OnConnectTimeout();
   void Open();
+  void ReportEnd();
   void OnSocketEvent() override;
   void Fail(int error);
   void Flush();
@@ -99,11 +115,12 @@ class TcpSocket final : public File,
   State state_ = State::kNew;
   Options options_;
   uint16_t port_ = 0;
-  bool only_loopback_ = false;
-  sockaddr_in peer_ = {};
+  uint32_t bound_ip_ = INADDR_ANY;
+  InetAddress peer_;
   std::deque<std::shared_ptr<TcpSocket>> backlog_;
   sim::SocketPtr socket_;
   std::unique_ptr<StreamTap> tap_;  // may be null
+  bool end_reported_ = false;
   int error_ = 0;
   bool input_ended_ = false;  // by Shutdown
   bool output_ended_ = false;

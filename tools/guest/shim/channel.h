@@ -16,7 +16,7 @@ namespace gossamer::guest {
 inline constexpr int kChannelsFd = 3;
 inline constexpr int kShimFd = 4;
 // For all threads of a guest and of its child processes. The first thread has the first one.
-inline constexpr size_t kChannels = 512;
+inline constexpr size_t kChannels = 4096;
 // Makes a thread write its backtrace to standard error and block forever.
 inline constexpr int kBacktraceSignal = 64;
 // Makes a thread check whether it is in a loop that only another thread can end.
@@ -29,6 +29,8 @@ inline constexpr int64_t kCloneFailed = 1002;  // the host has no room for a thr
 inline constexpr int64_t kSignalsUnblocked = 1003;
 inline constexpr int64_t kBusyWait = 1004;  // the thread polls memory that another one writes
 inline constexpr int64_t kIdlePoll = 1005;  // a worker polls for work, and has found none
+// Returns 0, with the path in SharedMemory::path, if the descriptor is of a file of the host.
+inline constexpr int64_t kHostPathOf = 1006;
 
 constexpr uint64_t BitOf(int signal) { return uint64_t{1} << (signal - 1); }
 
@@ -51,6 +53,7 @@ struct alignas(64) Channel {
   int64_t wall_ns;
   std::atomic<uint32_t> clock_reads;  // since its time last changed
   int32_t pid;
+  int32_t tid;            // virtual, or 0 in a server, which sees `host_tid`
   int32_t signal;         // to be raised before the call returns, unless 0
   int32_t child_channel;  // of clone
   int32_t simulator_pid;
@@ -101,6 +104,8 @@ struct Batch {
 // One thread of a program and its child processes runs at a time, so they share one batch.
 struct SharedMemory {
   uint64_t address_in_guest;
+  bool is_application;
+  char path[4096];  // at the start, that of the program
   Channel channels[kChannels];
   Batch batch;
 };

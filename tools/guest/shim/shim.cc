@@ -7,10 +7,8 @@
 
 #include <asm/prctl.h>
 #include <execinfo.h>
-#include <linux/audit.h>
-#include <linux/filter.h>
+#include <fcntl.h>
 #include <linux/futex.h>
-#include <linux/seccomp.h>
 #include <sched.h>
 #include <sys/mman.h>
 #include <sys/prctl.h>
@@ -33,9 +31,7 @@
 
 #pragma GCC visibility push(hidden)
 extern "C" {
-// Makes a real system call. Its instruction, which ends at AfterHostCall, passes the filter.
-int64_t HostCall(int64_t number, int64_t = 0, int64_t = 0, int64_t = 0, int64_t = 0, int64_t = 0,
-                 int64_t = 0);
+// The instruction of HostCall ends here.
 void AfterHostCall();
 // A new thread returns from HostCall to here, and from here into the C library's clone().
 void ThreadEntry();
@@ -44,12 +40,16 @@ void Attach(int64_t channel);
 // A thread of a copy returns from HostCall to here.
 void CopyEntry();
 void ContinueCopy(int64_t channel);
+// ProgramEntry, the entry point of the shim as a program, calls this.
+void StartStaticProgram(int64_t* stack);
 }
 #pragma GCC visibility pop
 
 // Debuggers and unwinders recognize a signal frame by the name and the bytes of __restore_rt.
 asm(R"(
   .text
+  .globl HostCall, ProgramEntry
+  .hidden HostCall, ProgramEntry
 HostCall:
   .cfi_startproc
   mov %rdi, %rax
@@ -67,10 +67,18 @@ CopyEntry:
   mov (%rsp), %rdi
   call ContinueCopy
 
+ProgramEntry:
+  mov %rsp, %rdi
+  and $-16, %rsp
+  call StartStaticProgram
+
 ThreadEntry:
   mov (%rsp), %rdi
   call Attach
   pop %rdi
+  .irp name, r8, r9, r10, r11, r12, r13, r14, r15, rdi, rsi, rbp, rbx, rdx, rax
+  pop %\name
+  .endr
   xor %eax, %eax
   ret
   nop
@@ -110,15 +118,30 @@ struct Action {
   uint64_t mask;
 };
 
+struct ThreadState {
+  ThreadState* self;
+  Channel* channel;
+  SpinCheck spin_check;
+  uint32_t reads_since_request;
+};
+
+SharedMemory* shared;
 Channel* channels;
 Batch* batch;
 int32_t simulator_pid;
 int32_t polling_pid = -1;  // of this process once its threads poll; a child process has another
 Action guest_crash_actions[SIGSEGV + 1];  // by signal
 uint64_t ignored_signals = kIgnoredByDefault;
-[[gnu::tls_model("initial-exec")]] thread_local Channel* own;
-[[gnu::tls_model("initial-exec")]] thread_local SpinCheck spin_check;
-[[gnu::tls_model("initial-exec")]] thread_local uint32_t reads_since_request;
+ThreadState thread_states[kChannels];  // by channel
+
+// Go and static programs set FS themselves, so the shim cannot use thread-local variables.
+ThreadState& State() {
+  ThreadState* state = nullptr;
+  asm volatile("mov %%gs:0, %0" : "=r"(state) : : "memory");
+  return *state;
+}
+
+Channel* Own() { return State().channel; }
 
 // ---- The simulator ----
 
@@ -129,10 +152,12 @@ void AwaitTurn(Channel* channel, uint32_t turn) {
 }
 
 void Bind(int64_t channel) {
-  own = &channels[channel];
-  own->host_pid = static_cast<int32_t>(HostCall(SYS_getpid));
-  own->host_tid = static_cast<int32_t>(HostCall(SYS_gettid));
-  HostCall(SYS_arch_prctl, ARCH_GET_FS, AddressOf(&own->tls));
+  ThreadState& state = thread_states[channel];
+  state = {&state, &channels[channel], {}, 0};
+  HostCall(SYS_arch_prctl, ARCH_SET_GS, AddressOf(&state));
+  Own()->host_pid = static_cast<int32_t>(HostCall(SYS_getpid));
+  Own()->host_tid = static_cast<int32_t>(HostCall(SYS_gettid));
+  HostCall(SYS_arch_prctl, ARCH_GET_FS, AddressOf(&Own()->tls));
   HostCall(SYS_prctl, PR_SET_PDEATHSIG, SIGKILL);
   if (HostCall(SYS_getppid) != simulator_pid) HostCall(SYS_exit_group, 1);
 }
@@ -143,14 +168,14 @@ void ForkCopy() {
   constexpr int64_t kThreadFlags = CLONE_VM | CLONE_FS | CLONE_FILES | CLONE_SIGHAND |
                                    CLONE_THREAD | CLONE_SYSVSEM | CLONE_SETTLS;
   constexpr int64_t kRedZoneBytes = 128;
-  const int32_t first = own->copy_channel;
-  own->copy_channel = 0;
+  const int32_t first = Own()->copy_channel;
+  Own()->copy_channel = 0;
   if (const int64_t pid = HostCall(SYS_clone, CLONE_PARENT | SIGCHLD); pid != 0) {
-    own->result = pid;
+    Own()->result = pid;
     return;
   }
   Bind(first);
-  for (int32_t i = own->next_copy_channel; i != 0; i = channels[i].next_copy_channel) {
+  for (int32_t i = Own()->next_copy_channel; i != 0; i = channels[i].next_copy_channel) {
     auto* const frame = PointerTo<int64_t>((channels[i].stack - kRedZoneBytes) & -16) - 3;
     frame[0] = AddressOf(&CopyEntry);
     frame[1] = i;
@@ -161,13 +186,13 @@ void ForkCopy() {
 }
 
 [[gnu::noinline]] void AwaitReply() {
-  asm("mov %%rsp, %0" : "=m"(own->stack));
-  __builtin_setjmp(own->context);
+  asm("mov %%rsp, %0" : "=m"(Own()->stack));
+  __builtin_setjmp(Own()->context);
   for (;;) {
-    own->turn = Channel::kSimulatorRuns;
-    HostCall(SYS_futex, AddressOf(&own->turn), FUTEX_WAKE, INT32_MAX);
-    AwaitTurn(own, Channel::kGuestRuns);
-    if (own->copy_channel == 0) return;
+    Own()->turn = Channel::kSimulatorRuns;
+    HostCall(SYS_futex, AddressOf(&Own()->turn), FUTEX_WAKE, INT32_MAX);
+    AwaitTurn(Own(), Channel::kGuestRuns);
+    if (Own()->copy_channel == 0) return;
     ForkCopy();
   }
 }
@@ -176,8 +201,8 @@ void ForkCopy() {
 void Raise(int signal) {
   siginfo_t info = {};
   info.si_code = SI_TKILL;
-  info.si_pid = own->pid;
-  HostCall(SYS_rt_tgsigqueueinfo, own->host_pid, own->host_tid, signal, AddressOf(&info));
+  info.si_pid = Own()->pid;
+  HostCall(SYS_rt_tgsigqueueinfo, Own()->host_pid, Own()->host_tid, signal, AddressOf(&info));
 }
 
 // Says whether Linux would repeat a call that the signal has interrupted.
@@ -188,21 +213,22 @@ bool Restarts(const Request& request, int signal) {
   const int64_t number = request.number;
   const bool sleeps = number == SYS_poll || number == SYS_epoll_wait || number == SYS_epoll_pwait ||
                       number == SYS_select || number == SYS_pselect6 || number == SYS_nanosleep ||
-                      number == SYS_clock_nanosleep || number == SYS_pause;
+                      number == SYS_clock_nanosleep || number == SYS_pause || number == SYS_ppoll;
   return (action.flags & SA_RESTART) != 0 && !sleeps;
 }
 
 int64_t Ask(const Request& request) {
   for (;;) {
-    const int64_t before_ns = own->monotonic_ns;
-    reads_since_request = 0;
-    own->number = request.number;
-    own->ignored_signals = ignored_signals;
-    for (size_t i = 0; i < std::size(own->arguments); ++i) own->arguments[i] = request.arguments[i];
+    const int64_t before_ns = Own()->monotonic_ns;
+    State().reads_since_request = 0;
+    Own()->number = request.number;
+    Own()->ignored_signals = ignored_signals;
+    for (size_t i = 0; i < std::size(Own()->arguments); ++i)
+      Own()->arguments[i] = request.arguments[i];
     AwaitReply();
-    if (own->monotonic_ns != before_ns) own->clock_reads = 0;
-    const int64_t result = own->result;
-    const int signal = own->signal;
+    if (Own()->monotonic_ns != before_ns) Own()->clock_reads = 0;
+    const int64_t result = Own()->result;
+    const int signal = Own()->signal;
     if (signal == 0) return result;
     const bool again = result == -EINTR && Restarts(request, signal);
     Raise(signal);
@@ -213,22 +239,22 @@ int64_t Ask(const Request& request) {
 // ---- Clocks ----
 
 void PauseClockLoop() {
-  const bool is_worker = own->host_tid != own->host_pid;
-  ++reads_since_request;
-  if (polling_pid == own->pid) {
+  const bool is_worker = !shared->is_application && Own()->host_tid != Own()->host_pid;
+  const uint32_t reads_since_request = ++State().reads_since_request;
+  if (polling_pid == Own()->pid) {
     if (reads_since_request > kClockReadsPerPoll) Ask({is_worker ? kIdlePoll : kBusyWait});
-  } else if (++own->clock_reads > kClockReadsPerInstant) {
-    if (is_worker && reads_since_request >= kClockReadsPerInstant / 2) polling_pid = own->pid;
+  } else if (++Own()->clock_reads > kClockReadsPerInstant) {
+    if (is_worker && reads_since_request >= kClockReadsPerInstant / 2) polling_pid = Own()->pid;
     Ask({kClockLoop});
   }
 }
 
 int64_t ReadClockNs(clockid_t clock) {
   PauseClockLoop();
-  if (clock == CLOCK_REALTIME || clock == CLOCK_REALTIME_COARSE) return own->wall_ns;
+  if (clock == CLOCK_REALTIME || clock == CLOCK_REALTIME_COARSE) return Own()->wall_ns;
   const bool cpu_time =
       clock < 0 || clock == CLOCK_PROCESS_CPUTIME_ID || clock == CLOCK_THREAD_CPUTIME_ID;
-  return cpu_time ? 0 : own->monotonic_ns;
+  return cpu_time ? 0 : Own()->monotonic_ns;
 }
 
 int GetTime(clockid_t clock, timespec* to) {
@@ -258,6 +284,14 @@ void Handle(int signal, Handler handler) {
   HostCall(SYS_rt_sigaction, signal, AddressOf(&action), 0, sizeof action.mask);
 }
 
+// A runtime with small stacks, such as Go, wants all handlers on the alternate stack.
+void SetHandlerStack(int signal, uint64_t flags) {
+  Action action = {};
+  HostCall(SYS_rt_sigaction, signal, 0, AddressOf(&action), sizeof action.mask);
+  action.flags = (action.flags & ~uint64_t{SA_ONSTACK}) | (flags & SA_ONSTACK);
+  HostCall(SYS_rt_sigaction, signal, AddressOf(&action), 0, sizeof action.mask);
+}
+
 int64_t SetAction(int signal, const Action* wanted, Action* old) {
   Action action = wanted == nullptr ? Action{} : *wanted;
   action.mask &= ~kOwnSignals;
@@ -276,6 +310,7 @@ int64_t SetAction(int signal, const Action* wanted, Action* old) {
   const bool crash = (bit & kCrashSignals) != 0;
   if (old != nullptr) *old = crash ? guest_crash_actions[signal] : Action{};
   if (wanted != nullptr && crash) guest_crash_actions[signal] = action;
+  if (wanted != nullptr && shared->is_application) SetHandlerStack(signal, action.flags);
   return 0;
 }
 
@@ -287,7 +322,7 @@ int64_t SetMask(int how, const uint64_t* wanted, uint64_t* old, ucontext_t* cont
     if (how != SIG_BLOCK && how != SIG_UNBLOCK && how != SIG_SETMASK) return -EINVAL;
     mask = how == SIG_BLOCK ? before | *wanted : how == SIG_UNBLOCK ? before & ~*wanted : *wanted;
     mask &= ~kOwnSignals;
-    own->blocked_signals = mask;
+    Own()->blocked_signals = mask;
   }
   if (old != nullptr) *old = before;
   // The simulator holds a signal back while it is blocked.
@@ -310,30 +345,35 @@ void OnCrash(int signal, siginfo_t* info, void* context) {
   if ((action.flags & SA_RESETHAND) != 0) guest_crash_actions[signal] = {};
   // The stack may be too damaged to unwind, and a guest's handler ends with another signal.
   static bool has_crashed = false;
-  if (!std::exchange(has_crashed, true)) WriteBacktrace();
+  // Virtual machines use SIGSEGV routinely, and write their own backtraces.
+  if (!shared->is_application && !std::exchange(has_crashed, true)) WriteBacktrace();
   if (action.handler > 1) return reinterpret_cast<Handler>(action.handler)(signal, info, context);
   Handle(signal, nullptr);
   Raise(signal);
 }
 
 void OnSpinCheckSignal(int /*signal*/, siginfo_t* /*info*/, void* context) {
-  if (own->turn == Channel::kGuestRuns) spin_check.Begin(static_cast<ucontext_t*>(context));
+  if (Own()->turn == Channel::kGuestRuns)
+    State().spin_check.Begin(static_cast<ucontext_t*>(context));
 }
 
 void OnStep(int signal, siginfo_t* info, void* context) {
   if (!SpinCheck::IsStep(*static_cast<ucontext_t*>(context))) return OnCrash(signal, info, context);
-  if (spin_check.Step(static_cast<ucontext_t*>(context))) Ask({kBusyWait});
+  if (State().spin_check.Step(static_cast<ucontext_t*>(context))) Ask({kBusyWait});
 }
 
 void OnSegv(int signal, siginfo_t* info, void* context) {
   greg_t* const registers = static_cast<ucontext_t*>(context)->uc_mcontext.gregs;
   const auto* const code = PointerTo<const uint8_t>(registers[REG_RIP]);
-  if (info->si_code == SI_KERNEL && code[0] == 0x0f && code[1] == 0x31) {
+  const bool is_privileged = info->si_code == SI_KERNEL && code[0] == 0x0f;
+  const bool is_rdtscp = is_privileged && code[1] == 0x01 && code[2] == 0xf9;
+  if (is_rdtscp || (is_privileged && code[1] == 0x31)) {
     // RDTSC counts nanoseconds.
     const int64_t ns = ReadClockNs(CLOCK_MONOTONIC);
     registers[REG_RAX] = ns & UINT32_MAX;
     registers[REG_RDX] = ns >> 32;
-    registers[REG_RIP] += 2;
+    if (is_rdtscp) registers[REG_RCX] = 0;
+    registers[REG_RIP] += is_rdtscp ? 3 : 2;
     return;
   }
   OnCrash(signal, info, context);
@@ -341,35 +381,60 @@ void OnSegv(int signal, siginfo_t* info, void* context) {
 
 // ---- System calls ----
 
+// Returns the stack with which HostCall returns to ThreadEntry, and that to the caller of clone.
+int64_t* NewThreadFrame(int64_t stack, int32_t channel, const greg_t* registers) {
+  constexpr int kRegisters = REG_RAX + 1;
+  int64_t* const frame = PointerTo<int64_t>(stack) - kRegisters - 3;
+  frame[0] = AddressOf(&ThreadEntry);
+  frame[1] = channel;
+  CopyBytes(AddressOf(frame + 2), AddressOf(registers), kRegisters * sizeof(greg_t));
+  frame[kRegisters + 2] = registers[REG_RIP];
+  return frame;
+}
+
 // The simulator never runs the new thread before it has said hello, so the order is fixed.
-int64_t Clone(const Request& request, int64_t return_address) {
+int64_t Clone(const Request& request, greg_t* registers) {
   const auto [flags, stack, parent_tid, child_tid, tls, unused] = request.arguments;
   const int64_t pid = Ask(request);
   if (pid < 0) return pid;
-  const int32_t child = own->child_channel;
-  channels[child].blocked_signals = own->blocked_signals;
+  const int32_t child = Own()->child_channel;
+  const int32_t tid = channels[child].tid;
+  channels[child].blocked_signals = Own()->blocked_signals;
   const bool thread = (flags & CLONE_THREAD) != 0;
-  int64_t* const frame = thread ? PointerTo<int64_t>(stack) - 3 : nullptr;
-  if (thread) {
-    frame[0] = AddressOf(&ThreadEntry);
-    frame[1] = child;
-    frame[2] = return_address;
-  }
+  int64_t* const frame = thread ? NewThreadFrame(stack, child, registers) : nullptr;
   // Every process is the simulator's child, so that it can be reaped and dies with the simulator.
-  const int64_t id = HostCall(SYS_clone, thread ? flags : flags | CLONE_PARENT, AddressOf(frame),
-                              parent_tid, child_tid, tls);
+  // A vfork becomes a fork, since the parent has to go on answering.
+  const int64_t host_flags = thread ? flags : (flags & ~(CLONE_VM | CLONE_VFORK)) | CLONE_PARENT;
+  const int64_t id = HostCall(SYS_clone, host_flags, AddressOf(frame), parent_tid, child_tid, tls);
   if (id == 0) {
+    if (stack != 0) registers[REG_RSP] = stack;
+    if (tid != 0 && (flags & CLONE_CHILD_SETTID) != 0) *PointerTo<int32_t>(child_tid) = tid;
     Attach(child);
     return 0;
   }
   if (id < 0) return Ask({kCloneFailed, {-id}});
   AwaitTurn(&channels[child], Channel::kSimulatorRuns);
-  return thread ? id : pid;
+  if (tid == 0) return thread ? id : pid;
+  if ((flags & CLONE_PARENT_SETTID) != 0) *PointerTo<int32_t>(parent_tid) = tid;
+  return tid;
 }
 
-// All files are the simulator's, which copies this one into anonymous memory.
+// The mapping is private, so the file cannot change.
+int64_t MapHostFile(const Request& request) {
+  const auto [address, bytes, protection, flags, fd, offset] = request.arguments;
+  const int64_t host_fd = HostCall(SYS_open, AddressOf(shared->path), O_RDONLY);
+  if (host_fd < 0) return host_fd;
+  const int64_t mapped = HostCall(SYS_mmap, address, bytes, protection,
+                                  (flags & ~MAP_TYPE) | MAP_PRIVATE, host_fd, offset);
+  HostCall(SYS_close, host_fd);
+  return mapped;
+}
+
+// The simulator copies any other file into anonymous memory.
 int64_t MapFile(Request request) {
   const auto [address, bytes, protection, flags, fd, offset] = request.arguments;
+  if (shared->is_application && Ask({kHostPathOf, {fd, protection, flags}}) == 0)
+    return MapHostFile(request);
   const int64_t mapped = HostCall(SYS_mmap, address, bytes, PROT_READ | PROT_WRITE,
                                   (flags & MAP_FIXED) | MAP_PRIVATE | MAP_ANONYMOUS, -1);
   if (mapped < 0) return mapped;
@@ -400,18 +465,29 @@ int64_t Execute(const Request& request, ucontext_t* context) {
     case SYS_time:
       return GetSeconds(PointerTo<time_t>(a[0]));
     case SYS_getpid:
-      return own->pid;
+      return Own()->pid;
     case SYS_rt_sigaction:
       return SetAction(first, PointerTo<Action>(a[1]), PointerTo<Action>(a[2]));
     case SYS_rt_sigprocmask:
       return SetMask(first, PointerTo<uint64_t>(a[1]), PointerTo<uint64_t>(a[2]), context);
     case SYS_clone:
-      return Clone(request, context->uc_mcontext.gregs[REG_RIP]);
+      return Clone(request, context->uc_mcontext.gregs);
+    case SYS_fork:
+    case SYS_vfork:
+      return Clone({SYS_clone, {SIGCHLD}}, context->uc_mcontext.gregs);
+    case SYS_gettid:
+      return Own()->tid;
+    case SYS_set_tid_address:
+      HostCall(SYS_set_tid_address, a[0]);
+      return Own()->tid;
+    case SYS_arch_prctl:
+      if (first != ARCH_SET_FS && first != ARCH_GET_FS) return -EINVAL;
+      return HostCall(SYS_arch_prctl, first, a[1]);
     case SYS_mmap:
       return MapFile(request);
     case SYS_openat:
       // Valkey looks for its RSS in every cron. This saves a round trip to the simulator.
-      return IsPath(a[1], "/proc/self/stat") ? -ENOENT : Ask(request);
+      return !shared->is_application && IsPath(a[1], "/proc/self/stat") ? -ENOENT : Ask(request);
     case SYS_exit:
       Ask(request);
       return HostCall(SYS_exit, first);
@@ -428,43 +504,15 @@ void OnTrap(int /*signal*/, siginfo_t* info, void* pointer) {
       context);
 }
 
-bool InstallFilter() {
-  constexpr int kAllowed[] = {SYS_rt_sigreturn, SYS_munmap,  SYS_mremap,
-                              SYS_mprotect,     SYS_madvise, SYS_brk,
-                              SYS_sigaltstack,  SYS_gettid,  SYS_set_robust_list};
-  constexpr uint32_t kPointer = offsetof(seccomp_data, instruction_pointer);
-  const auto host_call = static_cast<uint64_t>(AddressOf(&AfterHostCall));
-  sock_filter filter[16 + 2 * std::size(kAllowed)];
-  uint16_t size = 0;
-  const auto load = [&](uint32_t offset) {
-    filter[size++] = {BPF_LD | BPF_W | BPF_ABS, 0, 0, offset};
-  };
-  const auto skip_unless = [&](uint16_t test, uint64_t value, uint8_t instructions) {
-    filter[size++] = {static_cast<uint16_t>(BPF_JMP | test), 0, instructions,
-                      static_cast<uint32_t>(value)};
-  };
-  const auto end_with = [&](uint32_t action) { filter[size++] = {BPF_RET, 0, 0, action}; };
-  load(kPointer + 4);
-  skip_unless(BPF_JEQ, host_call >> 32, 3);
-  load(kPointer);
-  skip_unless(BPF_JEQ, host_call, 1);
-  end_with(SECCOMP_RET_ALLOW);
-  load(offsetof(seccomp_data, nr));
-  for (const int number : kAllowed) {
-    skip_unless(BPF_JEQ, static_cast<uint64_t>(number), 1);
-    end_with(SECCOMP_RET_ALLOW);
-  }
-  skip_unless(BPF_JEQ, SYS_mmap, 3);
-  load(offsetof(seccomp_data, args[3]));
-  skip_unless(BPF_JSET, MAP_ANONYMOUS, 1);
-  end_with(SECCOMP_RET_ALLOW);
-  end_with(SECCOMP_RET_TRAP);
-  const sock_fprog program = {size, filter};
-  return HostCall(SYS_seccomp, SECCOMP_SET_MODE_FILTER, 0, AddressOf(&program)) == 0;
+// The C library has got the first thread's ID from the host, before the shim was loaded.
+void HideFirstThreadId() {
+  constexpr int64_t kTidOffset = 0x2d0;  // in glibc's struct pthread
+  auto* const tid = PointerTo<int32_t>(AddressOf(Own()->tls) + kTidOffset);
+  if (*tid == Own()->host_tid) *tid = Own()->tid;
 }
 
 [[gnu::constructor]] void Start() {
-  auto* const shared = PointerTo<SharedMemory>(
+  shared = PointerTo<SharedMemory>(
       HostCall(SYS_mmap, 0, sizeof(SharedMemory), PROT_READ | PROT_WRITE, MAP_SHARED, kChannelsFd));
   shared->address_in_guest = static_cast<uint64_t>(AddressOf(shared));
   channels = shared->channels;
@@ -478,10 +526,12 @@ bool InstallFilter() {
   Handle(SIGTRAP, OnStep);
   Handle(kSpinCheckSignal, OnSpinCheckSignal);
   Handle(kBacktraceSignal, OnBacktraceSignal);
-  if (HostCall(SYS_prctl, PR_SET_TSC, PR_TSC_SIGSEGV) != 0 || !InstallFilter()) {
+  if (HostCall(SYS_prctl, PR_SET_TSC, PR_TSC_SIGSEGV) != 0 ||
+      !InstallFilter(AddressOf(&AfterHostCall), shared->is_application)) {
     HostCall(SYS_exit_group, 1);
   }
   Attach(0);
+  if (shared->is_application) HideFirstThreadId();
 }
 
 }  // namespace
@@ -493,11 +543,11 @@ int64_t SimulatedCall(Request request) {
   // The simulator reaches shared memory without a system call.
   int64_t* const a = request.arguments;
   if (request.number == SYS_epoll_ctl && a[3] != 0 && static_cast<int>(a[1]) != EPOLL_CTL_DEL)
-    CopyBytes(AddressOf(own->events), std::exchange(a[3], AddressOf(own->events)),
+    CopyBytes(AddressOf(Own()->events), std::exchange(a[3], AddressOf(Own()->events)),
               sizeof(epoll_event));
   if (request.number != SYS_epoll_wait || a[1] == 0) return Ask(request);
-  const int64_t events = std::exchange(a[1], AddressOf(own->events));
-  a[2] = std::min<int64_t>(static_cast<int>(a[2]), std::ssize(own->events));
+  const int64_t events = std::exchange(a[1], AddressOf(Own()->events));
+  a[2] = std::min<int64_t>(static_cast<int>(a[2]), std::ssize(Own()->events));
   const int64_t count = Ask(request);
   if (count > 0) CopyBytes(events, a[1], static_cast<size_t>(count) * sizeof(epoll_event));
   return count;
@@ -508,9 +558,15 @@ extern "C" void Attach(int64_t channel) {
   Ask({kHello});
 }
 
+// The dynamic loader leaves the constructors of a program to the program.
+extern "C" void StartStaticProgram(int64_t* stack) {
+  Start();
+  RunStaticProgram(shared->path, stack);
+}
+
 extern "C" void ContinueCopy(int64_t channel) {
   Bind(channel);
-  __builtin_longjmp(own->context, 1);
+  __builtin_longjmp(Own()->context, 1);
 }
 
 // These replace functions of the C library. The first three only save a trap.

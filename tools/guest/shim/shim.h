@@ -8,6 +8,11 @@
 
 #include "tools/guest/shim/channel.h"
 
+// Makes a real system call. It is the only one that passes the filter.
+extern "C" [[gnu::visibility("hidden")]] int64_t HostCall(int64_t number, int64_t = 0, int64_t = 0,
+                                                          int64_t = 0, int64_t = 0, int64_t = 0,
+                                                          int64_t = 0);
+
 namespace gossamer::guest {
 
 template <class T>
@@ -24,6 +29,14 @@ T* PointerTo(int64_t address) {
 inline void CopyBytes(int64_t to, int64_t from, size_t bytes) {
   asm volatile("rep movsb" : "+D"(to), "+S"(from), "+c"(bytes) : : "memory");
 }
+
+// Traps the calls of this process and its children. `host_call` is the address that follows the
+// instruction of HostCall. Returns false if the host refuses.
+bool InstallFilter(int64_t host_call, bool traps_gettid);
+
+// Maps a statically linked program and runs it. `stack` is the one with which the shim was started
+// as a program, with its own name as the first argument.
+[[noreturn]] void RunStaticProgram(const char* path, int64_t* stack);
 
 // Both return a negative errno for an error. The first returns nothing, and has no effect, if the
 // call needs the simulator now.

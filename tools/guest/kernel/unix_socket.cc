@@ -1,0 +1,134 @@
+#include "tools/guest/kernel/unix_socket.h"
+
+#include <filesystem>
+#include <utility>
+
+#include "core/base/words.h"
+
+namespace gossamer::guest {
+namespace {
+
+// SOURCE: Linux's default for net.core.wmem_default.
+constexpr size_t kUnixBufferBytes = 212'992;
+
+}  // namespace
+
+UnixSocket::~UnixSocket() {
+  if (listening_) kernel_.unix_listeners.erase(name_);
+  if (peer_ == nullptr) return;
+  peer_->peer_ = nullptr;
+  peer_->End(/*input=*/true, /*output=*/true);
+}
+
+SocketAddress UnixSocket::AddressOf(const std::string& name) {
+  const sa_family_t family = AF_UNIX;
+  SocketAddress address(reinterpret_cast<const char*>(&family), sizeof family);
+  return address.append(name).append(name.starts_with('/') ? 1 : 0, '\0');
+}
+
+std::string UnixSocket::NameIn(const SocketAddress& address) const {
+  if (!address.starts_with(AddressOf(""))) return "";
+  std::string name = address.substr(sizeof(sa_family_t));
+  if (name.empty() || name.front() == '\0') return name;
+  const std::filesystem::path directory = kernel_.processes.front().directory;
+  return kernel_.disk.Canonical(directory / name.substr(0, name.find('\0')), /*follows_last=*/true);
+}
+
+void UnixSocket::Join(UnixSocket* peer) {
+  peer_ = peer;
+  peer_name_ = peer->name_;
+  peer->peer_ = this;
+  peer->peer_name_ = name_;
+  connected_ = peer->connected_ = true;
+}
+
+int64_t UnixSocket::Bind(const SocketAddress& address) {
+  const std::string name = NameIn(address);
+  if (name.empty() || !name_.empty()) return -EINVAL;
+  const int error = name.starts_with('/') ? kernel_.disk.Create(name, /*is_directory=*/false) : 0;
+  if (error != 0) return error == -EEXIST ? -EADDRINUSE : error;
+  name_ = name;
+  return 0;
+}
+
+int64_t UnixSocket::Listen() {
+  if (name_.empty() || connected_) return -EINVAL;
+  listening_ = kernel_.unix_listeners.emplace(name_, this).first->second == this;
+  return listening_ ? 0 : -EADDRINUSE;
+}
+
+int64_t UnixSocket::Connect(const SocketAddress& address) {
+  const std::string name = NameIn(address);
+  if (connected_) return -EISCONN;
+  if (name.empty() || listening_) return -EINVAL;
+  const auto found = kernel_.unix_listeners.find(name);
+  if (found == kernel_.unix_listeners.end()) {
+    // The C library always tries the name service cache first.
+    if (!name.ends_with("/nscd/socket"))
+      kernel_.ReportIgnored("connect to the Unix socket " + Quoted(name));
+    return name.starts_with('/') && kernel_.disk.Find(name) == nullptr ? -ENOENT : -ECONNREFUSED;
+  }
+  UnixSocket& listener = *found->second;
+  UnixSocket& accepted = *listener.backlog_.emplace_back(std::make_shared<UnixSocket>(&kernel_));
+  accepted.name_ = name;
+  Join(&accepted);
+  listener.Changed();
+  Changed();
+  return 0;
+}
+
+int64_t UnixSocket::Accept(std::shared_ptr<SocketFile>* accepted) {
+  if (!listening_) return -EINVAL;
+  if (backlog_.empty()) return -EAGAIN;
+  *accepted = std::move(backlog_.front());
+  backlog_.pop_front();
+  return 0;
+}
+
+void UnixSocket::End(bool input, bool output) {
+  input_ended_ = input_ended_ || input;
+  output_ended_ = output_ended_ || output;
+  Changed();
+}
+
+int64_t UnixSocket::Shutdown(int how) {
+  End(how != SHUT_WR, how != SHUT_RD);
+  if (peer_ != nullptr) peer_->End(how != SHUT_RD, how != SHUT_WR);
+  return 0;
+}
+
+int64_t UnixSocket::Peek(size_t bytes, std::string* to) {
+  if (!connected_) return -EINVAL;
+  if (input_.empty()) return input_ended_ ? 0 : -EAGAIN;
+  return std::ssize(*to = input_.substr(0, bytes));
+}
+
+int64_t UnixSocket::Read(size_t bytes, std::string* to) {
+  const int64_t result = Peek(bytes, to);
+  const bool was_full = input_.size() == kUnixBufferBytes;
+  input_.erase(0, to->size());
+  if (was_full && peer_ != nullptr) peer_->Changed();
+  return result;
+}
+
+int64_t UnixSocket::Write(std::string_view bytes) {
+  if (!connected_) return -ENOTCONN;
+  if (output_ended_) return -EPIPE;
+  bytes = bytes.substr(0, kUnixBufferBytes - peer_->input_.size());
+  if (bytes.empty()) return -EAGAIN;
+  peer_->input_ += bytes;
+  peer_->Changed();
+  return std::ssize(bytes);
+}
+
+uint32_t UnixSocket::Ready() const {
+  if (listening_) return backlog_.empty() ? 0 : uint32_t{EPOLLIN};
+  if (!connected_) return EPOLLOUT | EPOLLHUP;
+  uint32_t ready = input_ended_ ? EPOLLIN | EPOLLRDHUP : 0;
+  if (input_ended_ && output_ended_) ready |= EPOLLHUP;
+  if (!input_.empty()) ready |= EPOLLIN;
+  if (peer_ == nullptr || peer_->input_.size() < kUnixBufferBytes) ready |= EPOLLOUT;
+  return ready;
+}
+
+}  // namespace gossamer::guest
