@@ -6,6 +6,7 @@ gossamer_subdirectories(
   scenario
   node
   clients
+  app
   judge
   history
   model
@@ -24,6 +25,7 @@ gossamer_umbrella(sim
   sim_scenario
   sim_node
   sim_clients
+  sim_app
   sim_judge
   sim_history
   sim_model

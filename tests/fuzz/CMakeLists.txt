@@ -85,6 +85,10 @@ if(TARGET gossamer_guest)
     DEPS gossamer_guest_cluster)
 endif()
 
+gossamer_fuzz(app_traffic
+  SOURCES app_traffic_fuzz.cc
+  DEPS gossamer::sim_app)
+
 gossamer_fuzz(snapshot
   SOURCES snapshot_fuzz.cc "${cluster_tests}/twin_cluster.cc"
   DEPS gossamer::cluster gossamer_input_log)

@@ -1,0 +1,18 @@
+gossamer_layer(sim_app
+  SOURCES
+    application_log.h
+    connection_recorder.cc
+    connection_recorder.h
+    evidence.cc
+    evidence.h
+    judge_application.cc
+    judge_application.h
+    recovery.cc
+    recovery.h
+    reply_scanner.cc
+    reply_scanner.h
+    service_times.h
+  HEADERS
+    application_report.h
+  DEPS gossamer::sim_clients gossamer::commands gossamer::resp gossamer::base
+  PRIVATE_DEPS gossamer::sim_text absl::strings)

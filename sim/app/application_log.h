@@ -1,0 +1,92 @@
+// An ApplicationLog is what the user's own program (--app) has done in one run, as seen from
+// outside: its connections, its commands, its output and its end. Thread safety: values.
+#ifndef GOSSAMER_SIM_APP_APPLICATION_LOG_H_
+#define GOSSAMER_SIM_APP_APPLICATION_LOG_H_
+
+#include <cstddef>
+#include <cstdint>
+#include <deque>
+#include <map>
+#include <optional>
+#include <set>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "core/base/time.h"
+#include "core/slots/slot_set.h"
+#include "sim/app/application_report.h"
+
+namespace gossamer::sim::app {
+
+struct Connection {
+  std::string address;  // "10.0.0.1:6379"
+  Instant began;
+  std::optional<uint32_t> node = std::nullopt;  // once it is established
+  Instant ended = kNever;
+  bool ended_by_peer = false;  // which includes a refusal and a timeout of the kernel
+
+  bool failed() const { return !node && ended != kNever; }
+};
+
+// A command with a key. The commands of a transaction are one, its EXEC.
+struct SentCommand {
+  enum class Result : uint8_t {
+    kUnanswered,
+    kOk,
+    kRedirected,  // MOVED or ASK
+    kError,
+    kDropped,  // its connection ended first
+  };
+
+  bool failed() const { return result == Result::kError || result == Result::kDropped; }
+
+  Instant sent;
+  Instant ended = kNever;
+  std::string_view name;  // a constant
+  uint32_t connection = 0;
+  Slot slot = 0;
+  uint16_t error = 0;  // of kError: an index into CopyLog::errors
+  Result result = Result::kUnanswered;
+  bool blocks = false;   // such as BLPOP
+  bool retried = false;  // it failed, and the same command succeeded later
+};
+
+struct ErrorKind {
+  std::string code;       // "CLUSTERDOWN"
+  std::string last_text;  // of the whole reply
+  uint64_t count = 0;     // including replies to commands without a key
+};
+
+struct ProgramEnd {
+  Instant at;
+  std::string failure;  // "exits with code 1"; empty for code 0
+};
+
+// One process of the application.
+struct CopyLog {
+  static constexpr size_t kOutputLines = 10;
+
+  Instant started = kNever;
+  std::vector<Connection> connections;
+  std::vector<SentCommand> commands;  // by `sent`
+  std::vector<ErrorKind> errors;
+  std::deque<OutputLine> last_output;
+  // The last moment at which a fault kept its machine from a running node.
+  Instant cut_off_at;
+  std::optional<ProgramEnd> end;
+};
+
+struct ApplicationLog {
+  // Every command is kept until the end of the run.
+  static constexpr size_t kMaxCommands = 10'000'000;
+
+  std::vector<CopyLog> copies;
+  std::map<std::string, OutputMatches> matches;  // by the text of an `output` expectation
+  std::set<std::string> ignored_calls;
+  HostFiles files;
+};
+
+}  // namespace gossamer::sim::app
+
+#endif  // GOSSAMER_SIM_APP_APPLICATION_LOG_H_
