@@ -30,6 +30,7 @@ gossamer_subdirectories(
   sim/engine
   sim/node
   sim/clients
+  sim/app
   sim/history
   sim/model
   sim/audit
@@ -47,6 +48,7 @@ gossamer_subdirectories(
   tools/gossamer_server
   tools/fidelity
   tools/guest
+  tools/guest_app
   tools/input_log
   tools/many_machines
   tools/sweep

@@ -7,6 +7,7 @@ gossamer_subdirectories(
   input_log
   real_server
   real_cluster
+  guest_app
   guest_cluster
   sweep
   # Programs

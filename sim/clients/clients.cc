@@ -48,7 +48,7 @@ Clients::Clients(const WorkloadSpec& spec, uint64_t seed, std::vector<uint32_t> 
     const auto spread = static_cast<uint64_t>(spec_.policy.refresh_every.us);
     Add(Instant{} + Micros(static_cast<int64_t>(rng_.Below(spread))), kind::kRefresh, i);
   }
-  Arrive(0);
+  if (!clients_.empty()) Arrive(0);
 }
 
 void Clients::Add(Instant at, uint8_t kind, uint32_t index, uint64_t data) {

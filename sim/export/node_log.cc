@@ -75,8 +75,10 @@ char RoleOf(const ClusterNode* node, char otherwise) {
 
 }  // namespace
 
-NodeLog::NodeLog(OutputFilter filter, Append append)
-    : filter_(std::move(filter)), append_(std::move(append)) {}
+NodeLog::NodeLog(OutputFilter filter, Append append, AppendOutput append_output)
+    : filter_(std::move(filter)),
+      append_(std::move(append)),
+      append_output_(std::move(append_output)) {}
 
 // ---- Lines ----
 
@@ -173,7 +175,17 @@ void NodeLog::OnServerLog(Instant at, NodeIndex node, bool warning, std::string_
   if (WatchesServerLog()) Say(at, node, warning ? '#' : '*', line);
 }
 
+void NodeLog::OnApplicationOutput(Instant at, uint32_t copy, std::string_view line) {
+  if (!append_output_ || !filter_.Shows(at)) return;
+  output_.resize(std::max<size_t>(output_.size(), copy + 1));
+  std::string& text = output_[copy];
+  absl::StrAppendFormat(&text, "%d.%03d %s\n", at.us / 1'000'000, at.us / 1000 % 1000,
+                        ToAbsl(line));
+  if (text.size() >= kMaxText) append_output_(copy, std::exchange(text, {}));
+}
+
 void NodeLog::OnEnd(Instant /*at*/) {
+  for (uint32_t i = 0; i < output_.size(); ++i) append_output_(i, std::exchange(output_[i], {}));
   for (uint32_t i = 0; i < nodes_.size(); ++i) HandOver(NodeIndex{i});
 }
 

@@ -26,7 +26,10 @@ class NodeLog : public Observer {
   // start, with an empty text.
   using Append = std::function<void(NodeIndex node, std::string_view text)>;
 
-  NodeLog(OutputFilter filter, Append append);
+  // The same for a copy of the application, without a call at its start.
+  using AppendOutput = std::function<void(uint32_t copy, std::string_view text)>;
+
+  NodeLog(OutputFilter filter, Append append, AppendOutput append_output = nullptr);
 
   void OnStart(const World& world) override;
   void OnEvent(Instant at, NodeIndex node, const Event& event) override;
@@ -34,6 +37,7 @@ class NodeLog : public Observer {
   void OnRestart(Instant at, NodeIndex node, bool with_disk) override;
   bool WatchesServerLog() const override { return !filter_.some_events(); }
   void OnServerLog(Instant at, NodeIndex node, bool warning, std::string_view line) override;
+  void OnApplicationOutput(Instant at, uint32_t copy, std::string_view line) override;
   void OnEnd(Instant at) override;
 
  private:
@@ -53,6 +57,8 @@ class NodeLog : public Observer {
 
   OutputFilter filter_;
   Append append_;
+  AppendOutput append_output_;
+  std::vector<std::string> output_;  // by copy; not handed over yet
   const World* world_ = nullptr;
   std::vector<Node> nodes_;
 };

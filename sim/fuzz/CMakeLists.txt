@@ -2,6 +2,8 @@ gossamer_layer(sim_fuzz
   SOURCES
     classes.cc
     coverage.cc
+    draw_application.cc
+    draw_application.h
     draw_cluster.cc
     draw_scenario.cc
     draw_timeline.cc

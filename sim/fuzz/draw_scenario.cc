@@ -9,6 +9,7 @@
 #include "sim/check/liveness/progress.h"
 #include "sim/check/liveness/sync_progress.h"
 #include "sim/fuzz/classes.h"
+#include "sim/fuzz/draw_application.h"
 #include "sim/fuzz/draw_cluster.h"
 #include "sim/fuzz/draw_timeline.h"
 #include "sim/fuzz/draw_workload.h"
@@ -199,6 +200,7 @@ Scenario Completed(Scenario s, const FuzzWishes& wishes) {
 Duration TailOf(const Scenario& s) {
   const Duration timeout = LongestTimeout(s);
   const Duration margin = Seconds(4);
+  if (s.app) return timeout * 3 + margin + s.app->grace;
   if (Expects(s, "sync_progress")) return SyncProgressBound(timeout) + margin;
   // A step that is stuck has to reach its timeout.
   if (HasProcedure(s)) return timeout * 6 + Seconds(14);
@@ -233,6 +235,12 @@ void SetDuration(Scenario* s) {
 }
 
 Scenario DrawScenario(uint64_t seed, const FuzzWishes& wishes) {
+  if (wishes.for_application) {
+    Scenario s = DrawApplicationRun(seed, wishes);
+    ExpectApplicationToRecover(&s);
+    SetDuration(&s);
+    return s;
+  }
   const ClassSet on = DrawClasses(seed, wishes);
   Scenario s = DrawCluster(seed, on, wishes);
   TimelineDraw(seed, on, wishes.beyond, &s, wishes.for_programs).Fill();

@@ -38,6 +38,7 @@ struct FuzzWishes {
   std::map<std::string, std::vector<std::string>> settings = {};
   std::map<std::string, std::string> fixed_options = {};
   bool atomic_migration = true;
+  bool for_application = false;  // see draw_application.h; such runs are never varied
 };
 
 // Changes when seeds get other scenarios. Campaigns store it.

@@ -14,6 +14,7 @@
 #include "sim/fuzz/timeline_builder.h"
 #include "sim/model/start/start.h"
 #include "sim/scenario/expect/durable_promise.h"
+#include "sim/scenario/expect/expectations.h"
 #include "sim/scenario/load/loader.h"
 #include "sim/scenario/schema/describe.h"
 #include "sim/scenario/schema/schema_table.h"
@@ -284,7 +285,8 @@ class Shrinker {
       return std::exchange(w->persistence, kUsual.persistence) != kUsual.persistence;
     });
     for (const auto field : {&WorkloadSpec::clients, &WorkloadSpec::rate, &WorkloadSpec::keys}) {
-      AddWorkloadChange([field](WorkloadSpec* w) { return std::exchange(w->*field, 1) != 1; });
+      AddWorkloadChange(
+          [field](WorkloadSpec* w) { return w->*field > 1 && std::exchange(w->*field, 1) > 1; });
     }
     if (!s_.workload->mixed) return;
     FewerFamilies();
@@ -333,10 +335,11 @@ class Shrinker {
     if (s_.replication.write_bytes_per_s > 0) Reset(&Scenario::replication);
     if (s_.dns_delay.us > 0) {
       Reset(&Scenario::dns_delay);
-    } else if (s_.workload && std::ranges::none_of(s_.timeline, NeedsWorkload)) {
+    } else if (s_.workload && !s_.app && std::ranges::none_of(s_.timeline, NeedsWorkload)) {
       Reset(&Scenario::workload);
     }
     if (s_.data && std::ranges::none_of(s_.timeline, NeedsWorkload)) Reset(&Scenario::data);
+    if (s_.app) Add([](Scenario* s) { return std::exchange(s->app->copies, 1) > 1; });
     if (s_.refuses_vanished) Reset(&Scenario::refuses_vanished);
     if (s_.fsync != usual.fsync) Reset(&Scenario::fsync);
     if (s_.loss.value > 0) Reset(&Scenario::loss);
@@ -370,7 +373,9 @@ class Shrinker {
                                 std::any_of(item.between.begin(), item.between.end(), uses);
                        }) ||
            std::any_of(s.overrides.begin(), s.overrides.end(),
-                       [&](const NodeOverride& over) { return uses(over.target); });
+                       [&](const NodeOverride& over) { return uses(over.target); }) ||
+           (s.workload && s.workload->beside && uses(*s.workload->beside)) ||
+           (s.app && s.app->beside && uses(*s.app->beside));
   }
 
   void PlainerItems() {
@@ -492,6 +497,7 @@ std::optional<Scenario> WithSize(const Scenario& scenario, int64_t shards, int64
   out.replicas_per_shard = replicas;
   std::erase_if(out.timeline, [&](TimelineItem& item) { return !resizer.Move(&item); });
   std::erase_if(out.overrides, [&](NodeOverride& over) { return !resizer.Move(&over.target); });
+  if (out.app && out.app->beside && !resizer.Move(&*out.app->beside)) return std::nullopt;
   if (out.timeline.empty() && !scenario.timeline.empty()) return std::nullopt;
   for (TimelineItem& item : out.timeline) item.text = Describe(item);
   return out;
@@ -499,6 +505,8 @@ std::optional<Scenario> WithSize(const Scenario& scenario, int64_t shards, int64
 
 bool HasLivenessTest(const Scenario& scenario) {
   return std::ranges::any_of(scenario.expect, [](const Expectation& e) {
+    // An application is judged only on the time in which the cluster serves.
+    if (ConcernsApplication(e)) return false;
     return e.kind == ExpectKind::kEvent || e.kind == ExpectKind::kMetric || e.within.has_value();
   });
 }

@@ -351,10 +351,12 @@ ClientOutcome ClientsOf(const RunReport& run, const Outcome& service) {
 
 // REQUIRES: `outcome` has everything about slots and clients.
 std::optional<Duration> RecoveryTime(const RunReport& run, const Outcome& outcome) {
-  if (!IsRecovered(outcome.service())) return std::nullopt;
+  if (!IsRecovered(std::max(outcome.service(), outcome.all_clients()))) return std::nullopt;
   std::vector<Interruption> all = outcome.details.interruptions;
+  if (run.app) {
+    for (const ApplicationReport::Gap& gap : run.app->gaps) all.push_back({gap.from, gap.until});
+  }
   if (outcome.clients) {
-    if (!IsRecovered(outcome.clients->recovery())) return std::nullopt;
     for (const ErrorTime& time : run.result.clients->error_times) {
       all.push_back({time.from, time.to});
     }
@@ -414,6 +416,16 @@ Recovery Outcome::service() const {
   return affected ? Recovery::kRecovered : Recovery::kUnaffected;
 }
 
+Recovery Outcome::all_clients() const {
+  const Recovery of_workload = clients ? clients->recovery() : Recovery::kUnaffected;
+  if (!application || application->state == ApplicationState::kUnaffected) return of_workload;
+  if (application->state > ApplicationState::kUndecided) return Recovery::kNever;
+  if (!application->passes()) return std::max(of_workload, Recovery::kUndecided);
+  // A program that has finished may have noticed nothing.
+  const bool affected = application->failed > 0 || application->recovery > Duration{};
+  return std::max(of_workload, affected ? Recovery::kRecovered : Recovery::kUnaffected);
+}
+
 Outcome OutcomeOf(const RunReport& run) {
   Outcome out;
   AddPrimaries(run, &out);
@@ -426,6 +438,7 @@ Outcome OutcomeOf(const RunReport& run) {
     ++(failover.paused ? out.failovers_of_paused : out.failovers_of_slow);
   }
   if (run.result.clients != nullptr) out.clients = ClientsOf(run, out);
+  if (run.app) out.application = run.app->outcome;
   out.recovery_time = RecoveryTime(run, out);
   out.emptied_shards = run.result.emptied_shards;
   out.copies = run.copies;
@@ -458,7 +471,8 @@ Damage DamageOf(const Outcome& outcome) {
   using enum DamageKind;
   const ClientOutcome clients = outcome.clients.value_or(ClientOutcome());
   const Recovery service = outcome.service();
-  const bool interrupted = std::max(service, clients.recovery()) != Recovery::kUnaffected;
+  const Recovery all_clients = outcome.all_clients();
+  const bool interrupted = std::max(service, all_clients) != Recovery::kUnaffected;
   Damage damage;
   damage[kErasedShards] = std::ssize(outcome.emptied_shards);
   damage[kLostWrites] = HasExcessLoss(outcome, interrupted) ? 1 : 0;
@@ -468,9 +482,9 @@ Damage DamageOf(const Outcome& outcome) {
     damage[kDeadShards] = std::ssize(outcome.lost_shards);
   }
   damage[kUnstable] = service == Recovery::kUnstable ? 1 : 0;
-  damage[kClientsStuck] = clients.recovery() == Recovery::kNever ? 1 : 0;
+  damage[kClientsStuck] = all_clients == Recovery::kNever ? 1 : 0;
   damage[kUndecided] =
-      service == Recovery::kUndecided || clients.recovery() == Recovery::kUndecided ? 1 : 0;
+      service == Recovery::kUndecided || all_clients == Recovery::kUndecided ? 1 : 0;
   damage[kUnknownWrites] = static_cast<int64_t>(clients.unknown);
   damage[kSingleCopies] = std::ssize(outcome.copies.single);
   damage[kUnsyncedShards] = std::ssize(outcome.copies.unsynced);

@@ -139,6 +139,7 @@ struct Outcome {
   ShardCopies copies = {};
   // A clause for each operation that was refused, gave up or had not finished at the end.
   std::vector<std::string> failed_operations = {};
+  std::optional<ApplicationOutcome> application = std::nullopt;
 
   bool down_at_end() const { return slots_unserved > 0 || slots_out_at_end > 0 || refused_at_end; }
   // Says whether slots were down at different times, so that slots_out overstates the outage.
@@ -151,6 +152,8 @@ struct Outcome {
   bool refused_within_outage() const { return slots_out_peak == kSlots && refused <= out_worst; }
   uint32_t needless_failovers() const { return failovers_of_paused + failovers_of_slow; }
   Recovery service() const;
+  // Returns the worse of the workload's clients and the application.
+  Recovery all_clients() const;
 };
 
 Outcome OutcomeOf(const RunReport& run);

@@ -120,6 +120,10 @@ std::string ClientProblem(const Outcome& outcome) {
                       " for an answer at the end, for up to ", LengthText(c.longest_wait));
 }
 
+std::string ApplicationProblem(const Outcome& outcome) {
+  return outcome.application ? outcome.application->problem : "";
+}
+
 std::string UnknownWritesText(uint64_t writes) {
   return absl::StrCat("it is unknown whether ", Plural(writes, "acknowledged write"),
                       writes == 1 ? " is lost" : " are lost");
@@ -148,6 +152,7 @@ std::vector<std::string> ProblemsOf(const Outcome& outcome) {
   }
   problems.push_back(ServiceProblem(outcome));
   problems.push_back(ClientProblem(outcome));
+  problems.push_back(ApplicationProblem(outcome));
   if (damage.Has(kUnknownWrites)) {
     problems.push_back(UnknownWritesText(static_cast<uint64_t>(damage[kUnknownWrites])));
   }

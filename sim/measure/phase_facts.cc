@@ -12,10 +12,12 @@
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_join.h"
 #include "core/base/strings.h"
+#include "core/base/utf8.h"
 #include "sim/measure/outcome_text.h"
 #include "sim/measure/phases.h"
 #include "sim/measure/processor_load.h"
 #include "sim/scenario/types/moment_names.h"
+#include "sim/text/text_format.h"
 
 namespace gossamer::sim {
 namespace {
@@ -336,6 +338,27 @@ void AddLostWrites(const std::vector<LostWrites>& losses, RunFacts* facts) {
   facts->metrics["lost-writes"] = longest.us;
 }
 
+void AddApplicationFacts(const ApplicationReport& report, RunFacts* facts) {
+  const ApplicationOutcome& app = report.outcome;
+  auto& metrics = facts->metrics;
+  metrics["app-failures"] = app.failed_copies;
+  metrics["app-unrecovered"] = app.stuck_copies;
+  metrics["app-errors"] = static_cast<int64_t>(app.failed);
+  metrics["app-waiting"] = static_cast<int64_t>(app.hanging);
+  if (app.recovery) metrics["app-recovery"] = app.recovery->us;
+  if (app.state == ApplicationState::kUndecided) facts->unjudged["app-unrecovered"] = app.problem;
+  if (app.state == ApplicationState::kStuck) facts->metric_notes["app-unrecovered"] = {app.problem};
+  if (app.state == ApplicationState::kFailed)
+    facts->metric_notes["app-failures"] = {.text = app.problem, .only_grows = true};
+  for (const auto& [text, matches] : report.matches) {
+    EventCounts& counts = facts->output[text];
+    counts.any = matches.count;
+    if (matches.count == 0) continue;
+    counts.first_any = absl::StrCat(SecondsText(matches.first.at - Instant{}),
+                                    " s: ", EscapeBytes(matches.first.text));
+  }
+}
+
 }  // namespace
 
 void AddRunValues(const RunReport& run, const Outcome& outcome, RunFacts* facts) {
@@ -370,8 +393,10 @@ void AddRunValues(const RunReport& run, const Outcome& outcome, RunFacts* facts)
   if (outcome.clients) {
     AddClientMetrics(*run.result.clients, facts);
     set("client-latency-p99", run.result.clients->latency.QuantileUs(99));
-    set("clients-never-recover", outcome.clients->recovery() == Recovery::kNever);
   }
+  if (outcome.clients || run.app)
+    set("clients-never-recover", outcome.all_clients() == Recovery::kNever);
+  if (run.app) AddApplicationFacts(*run.app, facts);
   if (!run.rolling_restarts.empty()) {
     const RollingRestart& first = run.rolling_restarts.front();
     if (first.took && first.nodes > 0) {

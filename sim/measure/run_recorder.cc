@@ -8,6 +8,7 @@
 #include "absl/strings/str_cat.h"
 #include "core/base/strings.h"
 #include "core/cluster/cluster_node.h"
+#include "sim/app/judge_application.h"
 #include "sim/check/liveness/progress.h"
 #include "sim/judge/loss_rules.h"
 #include "sim/measure/outcome_text.h"
@@ -88,6 +89,7 @@ class RunRecorder::Frame : public Observer {
     world_ = &world;
     probe_ = ProbeOf(world);
     node_timeout = probe_->node_timeout();
+    gone_at.assign(world.node_count(), Instant{kLongAgo});
     std::vector<NodeInfo> nodes;
     nodes.reserve(world.node_count());
     for (uint32_t i = 0; i < world.node_count(); ++i) nodes.push_back(world.info(NodeIndex{i}));
@@ -102,7 +104,11 @@ class RunRecorder::Frame : public Observer {
     incidents_.push_back(&incident);
   }
   void OnIncidentEnd(Instant at, const Incident&) override { disturbances.push_back(at); }
-  void OnProcess(Instant at, NodeIndex, ProcessChange) override { process_changes.push_back(at); }
+  void OnProcess(Instant at, NodeIndex node, ProcessChange change) override {
+    process_changes.push_back(at);
+    if (change == ProcessChange::kKilled || change == ProcessChange::kHostLost)
+      gone_at[node.value] = at;
+  }
   // A manual failover counts as failed until its replica is promoted. The primary reports its start
   // too, and names the replica as `other`.
   void OnEvent(Instant at, NodeIndex node, const Event& event) override {
@@ -135,7 +141,11 @@ class RunRecorder::Frame : public Observer {
       steps[i].progress = incidents_[i]->progress;
     }
     for (uint32_t i = 0; i < world_->node_count(); ++i) {
-      if (world_->live(NodeIndex{i})) ++live_nodes;
+      if (world_->live(NodeIndex{i})) {
+        ++live_nodes;
+      } else {
+        gone_at[i] = kNever;
+      }
     }
   }
 
@@ -160,6 +170,7 @@ class RunRecorder::Frame : public Observer {
   std::vector<TimelineStep> steps;
   std::vector<Instant> disturbances;  // steps, and ends of faults
   std::vector<Instant> process_changes;
+  std::vector<Instant> gone_at;  // see app::ServiceTimes
   std::vector<LostWrites> lost_writes;
   std::vector<FailedFailover> failed_failovers;
   Instant last_loss_at = kNever;
@@ -192,7 +203,7 @@ std::vector<Observer*> RunRecorder::observers() {
 }
 
 bool RunRecorder::Settled(const Scenario& scenario, Instant now) const {
-  if (frame_->ActionInProgress() || rolling_.running()) return false;
+  if (scenario.app || frame_->ActionInProgress() || rolling_.running()) return false;
   const bool agree = checkers_.convergence->history().back().agree;
   if (FaultsAreOver(scenario, timeline_, now) && checkers_.progress->AwaitsNothing(now))
     return agree || std::ranges::count(scenario.expect, "convergence", &Expectation::name) == 0;
@@ -222,6 +233,30 @@ void RunRecorder::AddService(RunReport* report) const {
   std::merge(frame_->disturbances.begin(), frame_->disturbances.end(),
              frame_->process_changes.begin(), frame_->process_changes.end(),
              std::back_inserter(report->disturbances));
+}
+
+void RunRecorder::AddApplication(RunReport* report) const {
+  const auto log = std::exchange(report->result.application, nullptr);
+  if (log == nullptr) return;
+  app::ServiceTimes service;
+  service.end = report->result.ended_at;
+  service.disturbances = report->disturbances;
+  service.shard_of_slot = timeline_.service().shard_of_slot();
+  service.gone_at = frame_->gone_at;
+  service.grace = report->scenario.app->grace;
+  const Outcome outcome = OutcomeOf(*report);
+  for (const Interruption& one : outcome.details.interruptions)
+    service.down.push_back({one.from, one.until.value_or(kNever)});
+  // Slots without an owner are in no outage.
+  if (outcome.slots_unassigned > 0) service.down = {{Instant{}, kNever}};
+  service.down_shards.insert(-1);
+  for (const SlotOutage& outage : report->outages) service.hit_shards.insert(outage.shard);
+  for (const auto* outages : {&report->outages, &report->refused_slots}) {
+    for (const SlotOutage& outage : *outages) {
+      if (!outage.until) service.down_shards.insert(outage.shard);
+    }
+  }
+  report->app = app::JudgeApplication(*log, service);
 }
 
 RunFacts RunRecorder::Facts(const RunReport& report) const {
@@ -284,6 +319,7 @@ RunReport ReportHead(const Scenario& scenario, const RunOptions& options) {
   report.cpu = options.cpu.value_or(scenario.cpu);
   report.transport = options.transport;
   report.programs = options.programs;
+  report.application = options.application;
   if (options.programs != nullptr) report.rules = options.programs->NearestRules();
   return report;
 }
@@ -316,6 +352,7 @@ RunReport RunRecorder::Finish(const Scenario& scenario, const RunOptions& option
   report.views = views_.history();
   report.history = history_.history();
   report.invariants = CasesOf(checkers_, scenario);
+  AddApplication(&report);
   const RunFacts facts = Facts(report);
   report.expectations = Evaluate(report.scenario, facts);
   if (settled) ReopenEarlyFailures(scenario, facts, &report.expectations);

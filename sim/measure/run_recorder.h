@@ -44,6 +44,7 @@ class RunRecorder {
   // Says whether nothing is left to wait for: the cluster has dealt with all faults (HasSettled),
   // no action is in progress, the nodes' views agree, and with `data` all replicas are in sync.
   // Real programs under `progress` have also settled when the rest of the damage is beyond repair.
+  // A run with an application never has, since that may fail long after the cluster is back.
   // To be called by an observer's OnSecond, after those of the recorder.
   bool Settled(const Scenario& scenario, Instant now) const;
 
@@ -60,6 +61,7 @@ class RunRecorder {
   class Frame;  // what no other observer keeps: the first incident, who lives at the end
 
   void AddService(RunReport* report) const;
+  void AddApplication(RunReport* report) const;
   RunFacts Facts(const RunReport& report) const;
   void AddStates(RunFacts* facts) const;
 

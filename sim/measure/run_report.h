@@ -29,6 +29,7 @@
 #include <string>
 #include <vector>
 
+#include "sim/app/application_report.h"
 #include "sim/check/common/checker.h"
 #include "sim/measure/cluster_history.h"
 #include "sim/measure/failover_timeline.h"
@@ -137,7 +138,9 @@ struct RunReport {
   std::vector<InvariantCases> invariants = {};              // in the order of `list invariants`
   std::shared_ptr<const GuestPrograms> programs = nullptr;  // see RunOptions
   ShardCopies copies = {};
-  std::vector<FailedFailover> failed_failovers = {};  // by time
+  std::vector<FailedFailover> failed_failovers = {};         // by time
+  std::shared_ptr<const Application> application = nullptr;  // see RunOptions
+  std::optional<ApplicationReport> app = std::nullopt;       // of that program
 
   uint64_t virtual_us() const { return static_cast<uint64_t>(result.ended_at.us); }
 };

@@ -76,6 +76,8 @@ class SlotService {
   std::vector<SlotOutage> Uncovered() const;
   // Says whether every slot that ever had an owner is served, as of the last call.
   bool all_served() const { return answered_ == owned_; }
+  // Returns the shard of each slot, or -1 for one that was never served.
+  const std::vector<int32_t>& shard_of_slot() const { return shard_; }
   // Counts the slots that never had an owner.
   uint32_t unassigned() const { return kSlots - owned_.count(); }
   // Says whether `node` was a live primary with slots as of the last call.

@@ -35,6 +35,7 @@ gossamer_layer(sim_model
     host/full_sync.cc
     host/hosts.cc
     host/guests.h
+    common/application.h
     common/guest_programs.h
     host/loop_timers.cc
     host/modelled_data.cc
@@ -151,6 +152,7 @@ gossamer_layer(sim_model
     workload.h
     world.h
   DEPS
+    gossamer::sim_app
     gossamer::sim_engine gossamer::sim_scenario gossamer::sim_clients gossamer::sim_history gossamer::cluster gossamer::bus gossamer::slots gossamer::base
     absl::flat_hash_map absl::function_ref absl::inlined_vector absl::status absl::statusor
   PRIVATE_DEPS gossamer::reconcile)

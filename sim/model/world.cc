@@ -9,6 +9,7 @@
 #include "sim/engine/event_queue.h"
 #include "sim/engine/trace.h"
 #include "sim/model/checksum.h"
+#include "sim/model/common/application.h"
 #include "sim/model/common/guest_programs.h"
 #include "sim/model/common/kinds.h"
 #include "sim/model/cpu/cpu.h"
@@ -78,7 +79,9 @@ struct World::Impl {
 
   void Handle(const TimedEvent& event);
   void MakeLanes();
+  std::vector<uint32_t> NodesOf(const std::optional<Target>& beside) const;
   std::vector<uint32_t> NodesBesideClients() const;
+  void StartApplication(ByteStreams* streams);
   void BeginWorkload();
   void StartGuests();
   void EndMeasurement();
@@ -117,8 +120,9 @@ struct World::Impl {
   std::unique_ptr<DataServers> servers;  // null unless one of the next two is set
   std::unique_ptr<Workload> workload;
   std::unique_ptr<Guests> guests;
-  std::unique_ptr<Windows> windows;            // null on one thread
-  std::optional<DataExamination> examination;  // with a workload
+  std::unique_ptr<RunningApplication> application;  // uses the streams of either
+  std::unique_ptr<Windows> windows;                 // null on one thread
+  std::optional<DataExamination> examination;       // with a workload
   uint64_t rounds = 0;
   bool ends_early = false;
   bool ended = false;
@@ -197,14 +201,33 @@ void World::Impl::MakeLanes() {
   windows = std::make_unique<Windows>(Context(), &hosts, &network, options.crew);
 }
 
+std::vector<uint32_t> World::Impl::NodesOf(const std::optional<Target>& beside) const {
+  std::vector<uint32_t> found;
+  if (!beside) return found;
+  for (const NodeIndex node : NodesAtStart(*beside, options.seed, "beside", 0, nodes))
+    found.push_back(node.value);
+  return found;
+}
+
 std::vector<uint32_t> World::Impl::NodesBesideClients() const {
-  std::vector<uint32_t> beside;
-  if (!scenario.workload || !scenario.workload->beside) return beside;
-  for (const NodeIndex node :
-       NodesAtStart(*scenario.workload->beside, options.seed, "beside", 0, nodes)) {
-    beside.push_back(node.value);
-  }
-  return beside;
+  return scenario.workload ? NodesOf(scenario.workload->beside) : std::vector<uint32_t>();
+}
+
+void World::Impl::StartApplication(ByteStreams* streams) {
+  GOSSAMER_CHECK(scenario.app.has_value());
+  const auto log = std::make_shared<app::ApplicationLog>();
+  result.application = log;
+  const auto hostname_of = [this](uint32_t i) { return hosts.host(i).options.announce_hostname; };
+  const auto on_output = [this](uint32_t copy, std::string_view line) {
+    for (Observer* o : observers) o->OnApplicationOutput(queue.now(), copy, line);
+  };
+  const auto abort = [this](const absl::Status& error) {
+    result.error.Update(error);
+    ends_early = true;
+  };
+  application =
+      options.application->Start({&scenario, options.seed, &nodes, NodesOf(scenario.app->beside),
+                                  streams, &trace, log.get(), hostname_of, on_output, abort});
 }
 
 void World::Impl::StartGuests() {
@@ -335,6 +358,7 @@ void World::Impl::MeasureMemory() {
 }
 
 void World::Impl::EndMeasurement() {
+  if (application) application->Stop();
   hosts.DeliverRefusals();
   AddChecksum();
   MeasureMemory();
@@ -403,6 +427,7 @@ RunResult World::Run() {
   if (w.guests) w.guests->Begin(w.NodesBesideClients());
   if (w.scenario.workload) {
     ClientSide side = w.guests ? w.guests->client_side() : w.workload->client_side();
+    if (w.options.application) w.StartApplication(side.streams);
     w.examination.emplace(w.scenario, w.nodes, w.hosts, std::move(side), hazards());
     w.observers.push_back(w.examination->observer());
   }
@@ -429,6 +454,7 @@ RunResult World::Run() {
                        w.result.end != RunEnd::kMaxEvents;
     reads ? w.ReadAndJudge() : w.examination->FinishWithoutReading(&w.result);
     w.NotifyOfClients(*w.result.clients, /*final_read=*/true);
+    if (w.scenario.workload->clients == 0) w.result.clients = nullptr;
   }
   return w.result;
 }

@@ -42,6 +42,8 @@ gossamer_layer(sim_report
     audit/notes_text.h
     audit/summary_text.cc
     audit/summary_text.h
+    common/application_text.cc
+    common/application_text.h
     common/brief.cc
     common/brief.h
     common/client_report.cc
@@ -63,6 +65,8 @@ gossamer_layer(sim_report
     json/json_fields.cc
     json/json_fields.h
     json/json_report.cc
+    json/program_fields.cc
+    json/program_fields.h
     json/schema_fields.cc
     text/explain.cc
     text/sections.cc

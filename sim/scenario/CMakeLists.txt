@@ -40,6 +40,7 @@ gossamer_layer(sim_scenario
     layout/terminal_text.cc
     layout/terminal_text.h
     layout/zones.cc
+    load/load_app.cc
     load/load_cluster.cc
     load/load_data.cc
     load/load_expect.cc
@@ -48,6 +49,7 @@ gossamer_layer(sim_scenario
     load/load_timeline.cc
     load/load_directives.cc
     load/load_directives.h
+    schema/schema_app.h
     load/load_workload.cc
     load/loader.cc
     load/matrix.cc

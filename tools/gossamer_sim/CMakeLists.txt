@@ -16,6 +16,7 @@ add_library(gossamer_sim_tool STATIC
   run/contention.h
   run/huge_pages.cc
   run/huge_pages.h
+  run/programs.h
   run/progress.cc
   run/progress.h
   run/repeat_check.cc
@@ -36,6 +37,8 @@ gossamer_reuse_pch(gossamer_sim_tool)
 add_library(gossamer_sim_arguments STATIC
   cli/arguments.cc cli/arguments.h
   cli/audit_arguments.cc cli/audit_arguments.h
+  cli/app_arguments.cc
+  cli/app_arguments.h
   cli/binary_arguments.cc
   cli/binary_arguments.h
   cli/cluster_arguments.cc cli/cluster_arguments.h
@@ -48,7 +51,7 @@ add_library(gossamer_sim_arguments STATIC
   cli/real_arguments.cc cli/real_arguments.h
   cli/study_arguments.cc cli/study_arguments.h)
 target_link_libraries(gossamer_sim_arguments
-  PUBLIC gossamer_sim_tool gossamer_sweep gossamer_real_cluster gossamer_guest_cluster PRIVATE gossamer_flags CLI11::CLI11)
+  PUBLIC gossamer_sim_tool gossamer_sweep gossamer_real_cluster gossamer_guest_app gossamer_guest_cluster PRIVATE gossamer_flags CLI11::CLI11)
 gossamer_reuse_pch(gossamer_sim_arguments)
 gossamer_cold(gossamer_sim_arguments ONCE)
 

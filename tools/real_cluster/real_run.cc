@@ -40,6 +40,7 @@ bool CanJudge(const Expectation& e, const sim::RunFacts& facts) {
     case ExpectKind::kMetric:
       return facts.metrics.contains(e.name);
     case ExpectKind::kInvariant:
+    case ExpectKind::kOutput:
       break;
   }
   return false;

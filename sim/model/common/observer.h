@@ -181,6 +181,8 @@ class Observer {
   // Reports a step of a node's data plane, in a run with a workload. Of real programs, only the
   // events that triggers can wait for are reported.
   virtual void OnDataEvent(Instant, NodeIndex, const DataEvent&) {}
+  // Reports a line that a copy of the application (RunOptions::application) has printed.
+  virtual void OnApplicationOutput(Instant, uint32_t /*copy*/, std::string_view /*line*/) {}
 };
 
 }  // namespace gossamer::sim

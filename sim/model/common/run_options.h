@@ -25,8 +25,12 @@ namespace gossamer::sim {
 
 class ThreadPool;
 using Crew = ThreadPool;  // the name in 0.2.0
+class Application;
 class GuestPrograms;
 class NetworkTap;
+namespace app {
+struct ApplicationLog;
+}  // namespace app
 
 enum class Transport : uint8_t { kTyped, kWire, kShadow };
 
@@ -56,6 +60,8 @@ struct RunOptions {
   // changes no time and no digest, but the nodes run on. Without it, the keys are taken from the
   // nodes' memory and files, and an unreadable one is no violation.
   bool final_read = false;
+  // The user's own client program. REQUIRES: the scenario has `app`.
+  std::shared_ptr<const Application> application = nullptr;
 };
 
 // RunEnd says why a run ended. A program that interrupts a run because the cluster has settled
@@ -108,7 +114,7 @@ struct RunResult {
   TrafficTotals traffic;
   MemoryByKind memory;
   SharedWork work;
-  std::shared_ptr<const ClientResult> clients;  // null without a workload
+  std::shared_ptr<const ClientResult> clients;  // null without a workload that has clients
   uint64_t codec_mismatches = 0;                // shadow or wire transport found a difference
   // The sorted shards that went on without any of their data after a restart or a failover.
   std::vector<int64_t> emptied_shards;
@@ -117,6 +123,8 @@ struct RunResult {
   std::vector<ProgramFailure> program_failures = {};
   // Why the run could not go on. It is kUnavailable if the real machine is the cause.
   absl::Status error = {};
+  // Null without RunOptions::application. A RunReport has the judgment in its place.
+  std::shared_ptr<const app::ApplicationLog> application = nullptr;
 };
 
 }  // namespace gossamer::sim

@@ -8,6 +8,7 @@
 #include "absl/strings/str_cat.h"
 #include "core/base/strings.h"
 #include "sim/measure/outcome_text.h"
+#include "sim/report/common/application_text.h"
 #include "sim/report/common/rounded_text.h"
 #include "sim/report/common/step_text.h"
 #include "sim/text/text_format.h"
@@ -26,8 +27,8 @@ const Outcome& OutcomeIn(const SeedsReport& seeds, const RunReport& run) {
   return std::ranges::find(seeds.impacts, run.seed, &SeedImpact::seed)->impact;
 }
 
-Recovery ClientRecovery(const Outcome& o) {
-  return o.clients ? o.clients->recovery() : Recovery::kUnaffected;
+bool ApplicationIs(const Outcome& o, ApplicationState state) {
+  return o.application && o.application->state == state;
 }
 
 bool HasUnknownWrites(const Outcome& o) { return o.clients && o.clients->unknown > 0; }
@@ -103,6 +104,10 @@ void AddClientEffects(const Outcome& o, std::vector<std::string>* effects) {
       effects->push_back("delays requests by up to " + RoundedLength(c.slowest));
     }
   }
+  if (ApplicationIs(o, ApplicationState::kStuck))
+    effects->emplace_back("leaves the application stuck");
+  if (ApplicationIs(o, ApplicationState::kFailed))
+    effects->emplace_back("ends with a failed application");
   if (!HasLostWrites(o) || !o.emptied_shards.empty()) return;
   effects->push_back("loses " + (o.clients ? RoundedPlural(o.clients->lost, "write")
                                            : BytesText(*o.lost_bytes) + " of writes"));
@@ -204,8 +209,23 @@ Tile SlotsTile(const RunReport& run, const Outcome& o) {
   return {title, "0 %", "", "Every slot has a server throughout"};
 }
 
+Tile ApplicationTile(const ApplicationOutcome& app) {
+  const std::string title = "What the application saw";
+  const std::string note = Capitalized(ApplicationClause(app));
+  if (app.state == ApplicationState::kStuck && app.hanging > 0) {
+    return {title, RoundedCount(app.hanging), app.hanging == 1 ? "command hangs" : "commands hang",
+            "Of " + RoundedPlural(app.commands, "command"), true};
+  }
+  return {title, RoundedCount(app.failed),
+          absl::StrCat("of ", RoundedPlural(app.commands, "command"), " failed"),
+          note.substr(0, note.find(';')), app.state > ApplicationState::kUndecided};
+}
+
 Tile ClientsTile(const Outcome& o) {
   const std::string title = "What clients saw";
+  // The details have both.
+  if (o.application && (!o.clients || o.clients->recovery() < Recovery::kUndecided))
+    return ApplicationTile(*o.application);
   if (!o.clients) return {title, "", "Not measured", "The scenario has no workload"};
   const ClientOutcome& c = *o.clients;
   const std::string errors = c.errors == 1 ? "error" : "errors";
@@ -249,7 +269,9 @@ Tile WritesTile(const RunReport& run, const Outcome& o) {
   }
   if (!o.lost_bytes) {
     return {title, "", "Not measured",
-            o.lost_shards.empty() ? "Needs a workload or a write_rate" : shards};
+            !o.lost_shards.empty() ? shards
+            : o.application        ? "Needs a workload with clients"
+                                   : "Needs a workload or a write_rate"};
   }
   Tile tile = {title, BytesText(*o.lost_bytes), "", "At the scenario's write_rate"};
   if (*o.lost_bytes > 0)
@@ -271,12 +293,18 @@ Tile RecoveryTile(const RunReport& run, const Outcome& o) {
     return {title, "None", "that lasts", Plural(o.relapses, "relapse") + " without a new fault",
             true};
   }
+  if (o.application && o.application->state > ApplicationState::kUndecided) {
+    return {title, "None", "for the application",
+            o.down_at_end() ? "Slots are still down, too" : "Although every slot is served", true};
+  }
   if (damage.Has(DamageKind::kClientsStuck)) {
     return {
         title, "None",
         absl::StrCat("for ", o.clients->unrecovered, " of ", Plural(o.clients->count, "client")),
         o.down_at_end() ? "Slots are still down, too" : "Although every slot is served", true};
   }
+  if (ApplicationIs(o, ApplicationState::kUndecided) && !o.down_at_end())
+    return {title, "Unknown", "for the application", "Every slot is served at the end", true};
   if (damage.Has(DamageKind::kUndecided)) {
     return {title, "Not yet", "", "The run ends too soon to tell", true};
   }
@@ -286,9 +314,9 @@ Tile RecoveryTile(const RunReport& run, const Outcome& o) {
   if (damage.Has(DamageKind::kOutageExtent)) {
     return {title, RoundedLength(o.recovery_time.value_or(Duration{})),
             CausesOf(run).size() > 1 ? "at most" : "after the fault",
-            ClientRecovery(o) == Recovery::kRecovered ? "Until no request fails or hangs"
-            : o.slots_unassigned > 0                  ? "Until every assigned slot is served"
-                                                      : "Until every slot is served"};
+            o.all_clients() == Recovery::kRecovered ? "Until no request fails or hangs"
+            : o.slots_unassigned > 0                ? "Until every assigned slot is served"
+                                                    : "Until every slot is served"};
   }
   if (o.slots_unassigned > 0)
     return {title, "None", "by the end of the run", "Slots are unassigned", true};
@@ -321,11 +349,16 @@ constexpr SeedMeasure kSeedMeasures[] = {
        return IsRecovered(o.service()) ? Measured(worst.us) : Measured();
      },
      MicrosText},
-    {"Client errors", 1, [](const Outcome& o) { return o.clients.has_value(); },
+    {"Client errors", 1, [](const Outcome& o) { return o.clients && !o.application; },
      [](const Outcome& o) {
        return IsRecovered(o.clients->recovery()) ? Measured(o.clients->errors) : Measured();
      },
      [](int64_t count) { return RoundedPlural(static_cast<uint64_t>(count), "error"); }},
+    {"Failed commands", 1, [](const Outcome& o) { return o.application.has_value(); },
+     [](const Outcome& o) {
+       return o.application->passes() ? Measured(o.application->failed) : Measured();
+     },
+     [](int64_t count) { return RoundedPlural(static_cast<uint64_t>(count), "failed command"); }},
     {"Acknowledged writes lost", 2, [](const Outcome& o) { return o.clients.has_value(); },
      [](const Outcome& o) { return HasUnknownWrites(o) ? Measured() : Measured(o.clients->lost); },
      AmountText, "unknown"},

@@ -13,6 +13,7 @@
 #include "core/base/check.h"
 #include "core/base/strings.h"
 #include "sim/measure/outcome_text.h"
+#include "sim/report/common/application_text.h"
 #include "sim/text/text_format.h"
 
 namespace gossamer::sim {
@@ -267,6 +268,18 @@ std::string LostBytesOfSeeds(const Seeds& s) {
                       }));
 }
 
+template <ApplicationState kState>
+bool ApplicationIs(const Outcome& o) {
+  return o.application && o.application->state == kState;
+}
+
+std::string ApplicationText(const Outcome& o) { return ApplicationClause(*o.application); }
+
+std::string ApplicationOfSeeds(const Seeds& s) {
+  const std::string text = ApplicationText(s.first().impact);
+  return text.substr(0, text.find(';')) + s.In();
+}
+
 using O = const Outcome&;
 using S = const Seeds&;
 
@@ -407,6 +420,22 @@ constexpr Statement kStatements[] = {
                            "the slowest answer takes ",
                            s.Lengths([](O o) { return o.clients->slowest; }));
      }},
+
+    {ApplicationIs<ApplicationState::kFailed>, ApplicationText, ApplicationOfSeeds},
+    {ApplicationIs<ApplicationState::kStuck>, ApplicationText,
+     [](S s) { return "the application never recovers" + s.In(); }},
+    {ApplicationIs<ApplicationState::kUndecided>, ApplicationText,
+     [](S s) { return "the application cannot be judged" + s.In(); }},
+    {ApplicationIs<ApplicationState::kWorksInPart>, ApplicationText, ApplicationOfSeeds},
+    {ApplicationIs<ApplicationState::kFinished>, ApplicationText,
+     [](S s) { return "the application exits with code 0" + s.In(); }},
+    {ApplicationIs<ApplicationState::kRecovered>, ApplicationText,
+     [](S s) {
+       return absl::StrCat(
+           s.InSome(), "the application recovers after the cluster, by ",
+           s.Lengths([](O o) { return o.application->recovery.value_or(Duration{}); }));
+     }},
+    {ApplicationIs<ApplicationState::kUnaffected>, ApplicationText},
 
     // What becomes of their writes.
     {LosesBytes,

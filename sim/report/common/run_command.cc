@@ -3,10 +3,17 @@
 #include "core/base/words.h"
 #include "core/cluster/settings/bugs.h"
 #include "sim/measure/run_report.h"
+#include "sim/model/common/application.h"
 #include "sim/model/common/guest_programs.h"
 #include "sim/text/escape.h"
 
 namespace gossamer::sim {
+
+std::string ApplicationOptionsText(const Application& application) {
+  std::string text = " --app " + ShellWord(application.command());
+  for (const std::string& one : application.variables()) text += " --app-env " + ShellWord(one);
+  return text;
+}
 
 std::string RunCommand(std::string_view word, std::string_view file, std::string_view cell,
                        const RunOptions& options) {
@@ -20,6 +27,7 @@ std::string RunCommand(std::string_view word, std::string_view file, std::string
   if (options.programs) add("--binary", options.programs->Argument());
   if (options.programs && !options.programs->ConfigPath().empty())
     add("--config-file", options.programs->ConfigPath());
+  if (options.application) command += ApplicationOptionsText(*options.application);
   if (options.rules) add("--rules", *options.rules);
   if (!options.bugs.empty()) {
     add("--bugs", JoinedOf(

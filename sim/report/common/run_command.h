@@ -14,6 +14,9 @@ namespace gossamer::sim {
 std::string RunCommand(std::string_view word, std::string_view file, std::string_view cell,
                        const RunOptions& options);
 
+// Returns " --app 'python3 worker.py' --app-env A=1".
+std::string ApplicationOptionsText(const Application& application);
+
 }  // namespace gossamer::sim
 
 #endif  // GOSSAMER_SIM_REPORT_COMMON_RUN_COMMAND_H_

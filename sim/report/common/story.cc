@@ -245,6 +245,14 @@ void AddClientPeriods(const ClientResult& seen, const ClientOutcome& outcome, St
   AddPeriods(errors, {"Clients get errors.", "Client errors end."}, story);
 }
 
+void AddApplicationPeriods(const ApplicationReport& app, Story* story) {
+  std::vector<Interruption> gaps;
+  gaps.reserve(app.gaps.size());
+  for (const ApplicationReport::Gap& gap : app.gaps) gaps.push_back({gap.from, gap.until});
+  AddPeriods(gaps, {nullptr, "The application's commands succeed again."}, story);
+  if (app.ended_at) story->push_back({*app.ended_at, "The application ends."});
+}
+
 // The whole text of a violation can be very long; the details have it.
 void AddViolations(const RunReport& run, Story* story) {
   std::set<std::pair<Duration, std::string>> told;
@@ -259,8 +267,9 @@ void AddViolations(const RunReport& run, Story* story) {
 }
 
 std::string EndText(const Outcome& outcome) {
-  const std::string service = ServiceProblem(outcome);
-  const std::string problem = service.empty() ? ClientProblem(outcome) : service;
+  std::string problem = ServiceProblem(outcome);
+  if (problem.empty()) problem = ApplicationProblem(outcome);
+  if (problem.empty()) problem = ClientProblem(outcome);
   return problem.empty() ? "The run ends with every slot served."
                          : "The run ends. " + Capitalized(problem) + ".";
 }
@@ -301,6 +310,7 @@ std::vector<StoryEntry> StoryOf(const RunReport& run, const Outcome& outcome) {
   }
   AddServicePeriods(run, outcome, &story);
   if (outcome.clients) AddClientPeriods(*run.result.clients, *outcome.clients, &story);
+  if (run.app) AddApplicationPeriods(*run.app, &story);
   AddViolations(run, &story);
   story.push_back({run.result.ended_at, EndText(outcome)});
   return JoinedByMillisecond(std::move(story), ClockZero(run));

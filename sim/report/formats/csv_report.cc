@@ -85,8 +85,9 @@ std::string CsvLine(std::string CsvCell::*part, const RunReport& run,
   add_values_up_to(15);
   row.push_back({"service", std::string(RecoveryName(outcome.service()))});
   add_values_up_to(17);
-  row.push_back(
-      {"clients", std::string(outcome.clients ? RecoveryName(outcome.clients->recovery()) : "")});
+  row.push_back({"clients", std::string(outcome.clients || outcome.application
+                                            ? RecoveryName(outcome.all_clients())
+                                            : "")});
   add_values_up_to(values.size());
   std::string line;
   for (const CsvCell& cell : row) line += "," + CsvField(cell.*part);

@@ -7,6 +7,7 @@
 
 #include "absl/strings/str_cat.h"
 #include "core/base/strings.h"
+#include "sim/report/common/application_text.h"
 #include "sim/report/common/client_report.h"
 #include "sim/report/common/impact_text.h"
 #include "sim/report/common/processor_text.h"
@@ -92,6 +93,14 @@ std::string ClientsTable(const RunReport& run) {
   return Table(table, Document::kAllText);
 }
 
+std::string ApplicationTables(const RunReport& run) {
+  Document::Rows facts = {{"what", "of this run"}};
+  for (const ClientLine& line : ApplicationLines(run)) facts.push_back({line.name, line.text});
+  Document::Rows output = {{"its last output, with the time since the start"}};
+  for (const std::string& line : ApplicationOutput(run)) output.push_back({line});
+  return Table(facts, Document::kAllText) + Table(output, Document::kAllText);
+}
+
 std::string CpuSection(const std::string& id, const RunReport& run) {
   const std::string figure = CpuFigure(id, run);
   if (!figure.empty()) {
@@ -139,6 +148,7 @@ std::string Details(const std::string& id, const SeedsReport& seeds, const RunRe
       Folded("Checks", VerdictName(seeds.verdict), Rendered(WriteExpectations, seeds)),
       Folded("Baseline", seeds.baseline, Rendered(WriteBaseline, seeds)),
       Folded("Violations", "of invariants", ViolationsTable(seeds)),
+      Folded("Application", "its commands, connections and output", ApplicationTables(run)),
       Folded("Clients", "requests, errors and latency", ClientsTable(run)),
       Folded("Faults and actions", "as the scenario has them",
              StepsTable(run) + Rendered(WriteIncidents, run)),

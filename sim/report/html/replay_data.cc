@@ -324,7 +324,9 @@ std::string ReplayData(const RunReport& run, const Outcome& outcome,
   data["refusals"] = RefusalsData(run, clock);
   data["outages"] = OutagesData(run, clock);
   data["faults"] = FaultsData(run, clock);
-  if (outcome.clients) {
+  if (run.app) {
+    data["requests"] = RequestsData(run.app->series, run.result.ended_at);
+  } else if (outcome.clients) {
     data["requests"] = RequestsData(run.result.clients->series, run.result.ended_at);
   }
   data["violations"] = Json::array();

@@ -15,6 +15,7 @@
 #include "sim/report/common/impact_text.h"
 #include "sim/report/common/processor_text.h"
 #include "sim/report/json/json_fields.h"
+#include "sim/report/json/program_fields.h"
 #include "sim/report/json/report_schema.h"
 #include "sim/scenario/expect/run_values.h"
 #include "sim/scenario/schema/schema_table.h"
@@ -404,14 +405,6 @@ void InvariantFields(const InvariantCases& invariant, JsonFields& out) {
            });
 }
 
-void ProgramFailureFields(const ProgramFailure& failure, JsonFields& out) {
-  out.Add("node", failure.node, "index of the node");
-  out.Add("at_us", failure.at, "time from the start of the run");
-  out.Add("text", failure.text, "description of the failure");
-  out.Add("exemption", failure.exemption, "why it does not count as a violation, or empty");
-  out.Add("backtrace", failure.backtrace, "stack frames, innermost first");
-}
-
 // A run and a summary of seeds share these.
 void IdentityFields(const RunReport& run, const Digest& digest, Verdict verdict, JsonFields& out) {
   out.Add("cpu", CpuText(run.cpu), "CPU cost model");
@@ -450,12 +443,7 @@ void DetailFields(const RunReport& run, JsonFields& out) {
       "processors", LoadOf(run.load, run.result.ended_at),
       "CPU load of the nodes; null without a CPU cost model",
       [&](const ProcessorLoad& load, JsonFields& one) { ProcessorFields(load, run, one); });
-  if (!out.Optional(run.programs != nullptr)) return;
-  out.Object("binary", "only with --binary", [&](JsonFields& binary) {
-    binary.Add("programs", RulesText(run), "versions and hashes of the binaries");
-    binary.List("failures", run.result.program_failures, "crashes, error exits and hangs",
-                ProgramFailureFields);
-  });
+  ProgramFields(run, out);
 }
 
 void RunFields(const RunReport& run, JsonFields& out) {
@@ -526,7 +514,8 @@ void SeedsFields(const SeedsReport& summary, JsonFields& out) {
   std::vector<Recovery> clients;
   for (const SeedImpact& seed : summary.impacts) {
     service.push_back(seed.impact.service());
-    if (seed.impact.clients) clients.push_back(seed.impact.clients->recovery());
+    if (seed.impact.clients || seed.impact.application)
+      clients.push_back(seed.impact.all_clients());
   }
   out.Define("seeds");
   out.Add("schema_version", kReportSchemaVersion, "format version",

@@ -9,6 +9,7 @@
 #include "core/base/strings.h"
 #include "sim/measure/phases.h"
 #include "sim/measure/stages.h"
+#include "sim/report/common/application_text.h"
 #include "sim/report/common/brief.h"
 #include "sim/report/common/rounded_text.h"
 #include "sim/report/text/text_report.h"
@@ -95,7 +96,7 @@ std::string TerminalReport(const SeedsReport& seeds, const Paint& paint) {
   out += paint.First(brief.tone, brief.status, Wrap(brief.status + ": " + brief.verdict, 0)) + "\n";
   for (const Tile& tile : brief.tiles) out += TileLines(tile, paint);
   return absl::StrCat(
-      out, "\n", PhaseLines(run, paint),
+      out, "\n", PhaseLines(run, paint), ApplicationSection(run, paint),
       paint(Tone::kNote, "--verbose prints all tables; --html FILE writes a replay."), "\n",
       ClosingLines(seeds, paint));
 }

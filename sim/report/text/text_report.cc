@@ -10,6 +10,7 @@
 #include "absl/strings/str_format.h"
 #include "core/base/strings.h"
 #include "sim/measure/impact.h"
+#include "sim/report/common/application_text.h"
 #include "sim/report/common/client_report.h"
 #include "sim/report/common/impact_text.h"
 #include "sim/report/common/processor_text.h"
@@ -215,6 +216,7 @@ RunOptions OptionsOf(const RunReport& report) {
   RunOptions options;
   options.seed = report.seed;
   options.programs = report.programs;
+  options.application = report.application;
   if (report.programs == nullptr && report.rules != report.scenario.rules)
     options.rules = report.rules;
   // The scenario's own bugs come first.
@@ -333,7 +335,7 @@ std::string TextReport(const RunReport& report, const Paint& paint) {
       out += VictimTable(report.incidents[i], report.names, paint) + "\n";
     }
   }
-  out += ClientSection(report, paint);
+  out += ClientSection(report, paint) + ApplicationSection(report, paint);
   Document totals(paint);
   WriteTotals(report, &totals);
   Document traffic(paint);

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "core/base/words.h"
 #include "sim/scenario/expect/run_length.h"
 #include "sim/scenario/expect/run_values.h"
 #include "sim/scenario/types/units.h"
@@ -114,8 +115,9 @@ struct Count {
 };
 
 Count CountOf(const Expectation& e, const RunFacts& facts) {
-  const auto counts = facts.events.find(e.name);
-  if (counts == facts.events.end()) return {};
+  const auto& all = e.kind == ExpectKind::kOutput ? facts.output : facts.events;
+  const auto counts = all.find(e.name);
+  if (counts == all.end()) return {};
   const EventCounts& c = counts->second;
   if (e.about == "live") return {c.live, c.first_live};
   if (e.about == "victims") return {c.victims, c.first_victims};
@@ -141,6 +143,9 @@ std::string AsExpected(const Expectation& e) {
 // Returns "fail-set happened to live nodes 2 times (first at 12.5 s: node 7 about node 3)".
 std::string EventText(const Expectation& e, const Count& count) {
   std::string text = e.name + (count.value == 0 ? " never happened" : " happened");
+  if (e.kind == ExpectKind::kOutput)
+    text = (count.value == 0 ? "the application never printed " : "the application printed ") +
+           Quoted(e.name);
   if (e.about != "any") text += e.about == "live" ? " to live nodes" : " to victims";
   if (count.value == 0) return text;
   text += count.value == 1 ? " once" : " " + std::to_string(count.value) + " times";
@@ -171,7 +176,10 @@ Judgement JudgeMetric(const Expectation& e, const RunFacts& facts) {
     return {Verdict::kInconclusive, "metric " + e.name + " was not measured"};
   }
   const std::string demand = ", but must be " + RangeText(e.name, e.min, e.max);
-  if (!facts.complete) {
+  const auto note = facts.metric_notes.find(e.name);
+  const bool is_final = note != facts.metric_notes.end() && note->second.only_grows && e.max &&
+                        metric->second > e.max;
+  if (!facts.complete && !is_final) {
     return {Verdict::kInconclusive, "metric " + e.name + ": " + EndedEarly(facts)};
   }
   if (!metric->second) return {Verdict::kFail, e.name + " has no sample" + demand};
@@ -183,7 +191,6 @@ Judgement JudgeMetric(const Expectation& e, const RunFacts& facts) {
   if (const auto unjudged = facts.unjudged.find(e.name);
       holds && e.max && unjudged != facts.unjudged.end())
     return {Verdict::kInconclusive, e.name + ": " + unjudged->second};
-  const auto note = facts.metric_notes.find(e.name);
   if (const auto open = facts.uncertainty.find(e.name); open != facts.uncertainty.end()) {
     const int64_t most = value + open->second;
     const bool always = holds && most <= e.max.value_or(most);
@@ -225,6 +232,9 @@ Judgement Judge(const Expectation& e, const Scenario& scenario, const RunFacts& 
       return JudgeEvent(e, facts);
     case ExpectKind::kMetric:
       return JudgeMetric(e, facts);
+    case ExpectKind::kOutput:
+      if (facts.output.contains(e.name)) return JudgeEvent(e, facts);
+      return {Verdict::kInconclusive, "output " + Quoted(e.name) + " needs an application"};
     case ExpectKind::kInvariant:
       break;
   }
@@ -261,6 +271,25 @@ Verdict Combined(const std::vector<ExpectationResult>& results) {
   };
   if (has(Verdict::kFail)) return Verdict::kFail;
   return has(Verdict::kInconclusive) ? Verdict::kInconclusive : Verdict::kPass;
+}
+
+bool ConcernsApplication(const Expectation& expectation) {
+  return expectation.kind == ExpectKind::kOutput ||
+         (expectation.kind == ExpectKind::kMetric && expectation.name.starts_with("app-"));
+}
+
+void ExpectApplicationToRecover(Scenario* scenario) {
+  for (const std::string name : {"app-failures", "app-unrecovered"}) {
+    const auto bounds = [&](const Expectation& e) {
+      return e.kind == ExpectKind::kMetric && e.name == name;
+    };
+    if (std::ranges::any_of(scenario->expect, bounds)) continue;
+    Expectation& e = scenario->expect.emplace_back();
+    e.kind = ExpectKind::kMetric;
+    e.name = name;
+    e.max = 0;
+    e.text = name + " at most 0";
+  }
 }
 
 const std::vector<NameInfo>& StateNames() {

@@ -69,7 +69,8 @@ struct Violation {
 // A MetricNote explains the value of a metric.
 struct MetricNote {
   std::string text;
-  bool undecided = false;  // the run ends too soon for this value to count as a failure
+  bool undecided = false;   // the run ends too soon for this value to count as a failure
+  bool only_grows = false;  // so a value above the limit also fails a run that ended early
 };
 
 struct RunFacts {
@@ -95,6 +96,9 @@ struct RunFacts {
   std::map<std::string, std::string> unjudged = {};
   // The metrics that may be higher than measured, and by how much.
   std::map<std::string, int64_t> uncertainty = {};
+  // The application's lines, by the text of an `output` expectation. Only `any` counts. A text that
+  // is absent was not looked for.
+  std::map<std::string, EventCounts> output = {};
 };
 
 enum class Verdict : uint8_t { kPass, kFail, kInconclusive };
@@ -112,6 +116,11 @@ std::vector<ExpectationResult> Evaluate(const Scenario& scenario, const RunFacts
 
 // Returns fail if any failed, else inconclusive if any is, else pass.
 Verdict Combined(const std::vector<ExpectationResult>& results);
+
+// Says whether the expectation needs an application (--app).
+bool ConcernsApplication(const Expectation& expectation);
+// Adds `app-failures` and `app-unrecovered` with a maximum of 0, unless the scenario bounds them.
+void ExpectApplicationToRecover(Scenario* scenario);
 
 // NameInfo is a word of the language and what it stands for.
 struct NameInfo {

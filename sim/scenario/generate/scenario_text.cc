@@ -223,7 +223,8 @@ std::string ItemText(const TimelineItem& item) {
 
 std::string ExpectationText(const Expectation& e, Duration end) {
   Map map;
-  map.Add(ExpectKinds()[static_cast<size_t>(e.kind)].word, e.name);
+  map.Add(ExpectKinds()[static_cast<size_t>(e.kind)].word,
+          e.kind == ExpectKind::kOutput ? InFlow(e.name) : e.name);
   map.AddIf(e.about != "any", "about", e.about);
   map.AddIf(e.never, "never", "true");
   const auto bound = [&](int64_t value) {
@@ -366,8 +367,11 @@ std::string WorkloadText(const WorkloadSpec& w) {
     map.AddIf(value != unsaid, key, FormatDuration(value));
   };
   map.AddIf(w.library != standard.library, "library", w.library);
-  map.Add("clients", std::to_string(w.clients)).Add("rate", std::to_string(w.rate));
-  number("keys", w.keys, standard.keys);
+  map.Add("clients", std::to_string(w.clients));
+  if (w.clients > 0) {
+    map.Add("rate", std::to_string(w.rate));
+    number("keys", w.keys, standard.keys);
+  }
   map.AddIf(w.reads != standard.reads, "reads", FormatShare(w.reads));
   number("value_size", w.value_bytes, standard.value_bytes);
   AddPolicy(w.policy, FindLibrary(w.library).policy, &map);
@@ -383,6 +387,16 @@ std::string WorkloadText(const WorkloadSpec& w) {
   map.AddIf(!w.server.empty(), "server", DirectivesText(w.server));
   number("socket_buffer", w.socket_buffer_bytes, standard.socket_buffer_bytes);
   if (w.mixed) map.Add("mixed", MixedText(*w.mixed));
+  return map.Braces();
+}
+
+std::string AppText(const AppSpec& app) {
+  const AppSpec usual;
+  Map map;
+  map.Add("copies", std::to_string(app.copies));
+  if (app.beside) map.Add("beside", TargetText(*app.beside));
+  if (!app.names.empty()) map.Add("names", Names(app.names));
+  map.AddIf(app.grace != usual.grace, "grace", FormatDuration(app.grace));
   return map.Braces();
 }
 
@@ -423,6 +437,7 @@ std::string ScenarioText(const Scenario& s) {
   out += ClusterText(s) + WorldText(s);
   if (s.data) out += "data: " + DataText(*s.data) + "\n";
   if (s.workload) out += "workload: " + WorkloadText(*s.workload) + "\n";
+  if (s.app) out += "app: " + AppText(*s.app) + "\n";
   out += "duration: " + FormatDuration(s.duration) + "\n";
   if (!s.timeline.empty()) out += "timeline:\n";
   for (const TimelineItem& item : s.timeline) out += "  - " + ItemText(item) + "\n";

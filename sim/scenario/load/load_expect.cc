@@ -15,8 +15,8 @@ namespace {
 
 constexpr size_t kMaxExpectations = 200;
 
-// Finds which of state, event, metric and invariant the entry has. Returns null unless it is
-// exactly one.
+// Finds which of state, event, metric, invariant and output the entry has. Returns null unless it
+// is exactly one.
 const KindInfo* ReadKind(const MapReader& reader, Expectation* e) {
   const KindInfo* found = nullptr;
   for (const KindInfo& kind : ExpectKinds()) {
@@ -24,7 +24,7 @@ const KindInfo* ReadKind(const MapReader& reader, Expectation* e) {
     if (found != nullptr) {
       ErrorAt(reader.sink(), reader.KeyNode(kind.word),
               "'" + std::string(kind.word) + "' beside '" + std::string(found->word) + "'",
-              "an expectation is one of state, event, metric, invariant");
+              "an expectation is one of state, event, metric, invariant, output");
       return nullptr;
     }
     found = &kind;
@@ -32,14 +32,19 @@ const KindInfo* ReadKind(const MapReader& reader, Expectation* e) {
   }
   if (found == nullptr) {
     ErrorAt(reader.sink(), reader.node(),
-            "an expectation without state, event, metric or invariant");
+            "an expectation without state, event, metric, invariant or output");
   }
   return found;
 }
 
-// Reads the name after state, event, metric or invariant.
+// Reads the name after the key that gives the kind.
 bool ReadName(const MapReader& reader, const KindInfo& kind, Expectation* e) {
   if (!reader.Read(kind.word, &e->name)) return false;
+  if (e->kind == ExpectKind::kOutput &&
+      (e->name.empty() || e->name.find('\n') != std::string::npos)) {
+    ErrorAt(reader.sink(), *reader.Value("output"), "output must be a part of one line");
+    return false;
+  }
   if (e->kind != ExpectKind::kMetric) return true;
   const std::string typed = std::exchange(e->name, MetricNamed(e->name));
   if (MetricUnitOf(e->name)) return true;
@@ -209,15 +214,14 @@ void AddDefaults(Scenario* scenario) {
   add(ExpectKind::kState, "served").by = scenario->duration;
   if (scenario->data) add(ExpectKind::kMetric, "aborted-syncs").max = 0;
   if (MayEmptyShards(*scenario)) add(ExpectKind::kMetric, "emptied-shards").max = 0;
-  if (scenario->workload) add(ExpectKind::kMetric, "client-unrecovered").max = 0;
+  if (scenario->workload && scenario->workload->clients > 0)
+    add(ExpectKind::kMetric, "client-unrecovered").max = 0;
   if (scenario->workload && !MayEmptyShards(*scenario))
     add(ExpectKind::kMetric, "emptied-shards").max = 0;
   for (Expectation& e : scenario->expect) e.text = Describe(e);
 }
 
-}  // namespace
-
-void LoadExpect(const MapReader& root, LoadContext* context) {
+void ReadList(const MapReader& root, LoadContext* context) {
   if (!root.Has("expect")) {
     AddDefaults(context->scenario);
     return;
@@ -239,6 +243,13 @@ void LoadExpect(const MapReader& root, LoadContext* context) {
     Expectation e;
     if (LoadEntry(*node, context, &e)) context->scenario->expect.push_back(std::move(e));
   }
+}
+
+}  // namespace
+
+void LoadExpect(const MapReader& root, LoadContext* context) {
+  ReadList(root, context);
+  if (context->scenario->app) ExpectApplicationToRecover(context->scenario);
 }
 
 }  // namespace gossamer::sim

@@ -31,6 +31,7 @@ struct LoadContext {
   int64_t added_shards = 0;
   bool has_trigger = false;  // while the target of an item with `when` is read
   SettingsOf settings = SettingsOf::kModel;
+  bool has_application = false;
 };
 
 // Reads the options of a `config:` map and translates them into Valkey's notation. With `running`,
@@ -70,13 +71,14 @@ bool LoadTarget(const TreeNode& node, LoadContext* context, Target* target);
 
 // Reads a whole scenario: the root map without what belongs to a study.
 void LoadTree(const TreeNode& tree, const TextReader& read, DiagnosticSink* sink,
-              Scenario* scenario, SettingsOf settings = SettingsOf::kModel);
+              Scenario* scenario, const LoadOptions& options = {});
 
 // These read sections of the root map. LoadCluster comes before the others.
 void LoadCluster(const MapReader& root, LoadContext* context);
 void LoadNetwork(const MapReader& root, LoadContext* context);
 void LoadData(const MapReader& root, LoadContext* context);
 void LoadWorkload(const MapReader& root, LoadContext* context);
+void LoadApp(const MapReader& root, LoadContext* context);
 void LoadRulesAndCpu(const MapReader& root, LoadContext* context);
 void LoadTimeline(const MapReader& root, LoadContext* context);
 // Fills in the defaults when the file has no `expect`.

@@ -72,6 +72,19 @@ void CheckLength(const MapReader& workload, const WorkloadSpec& spec, const Load
               " a second for " + FormatDuration(duration));
 }
 
+// Without clients, only the keys that configure the nodes have an effect.
+void RemoveClients(const MapReader& workload, WorkloadSpec* spec) {
+  constexpr std::string_view kOfNodes[] = {
+      "clients",       "persistence",           "server",
+      "socket_buffer", "min_replicas_to_write", "min_replicas_max_lag"};
+  for (const KeyInfo& info : SchemaSection(Section::kWorkload).keys) {
+    if (!workload.Has(info.key) || std::ranges::count(kOfNodes, info.key) > 0) continue;
+    ErrorAt(workload.sink(), workload.KeyNode(info.key),
+            std::string(info.key) + " has no effect with clients: 0");
+  }
+  spec->keys = 0;
+}
+
 void LoadMixed(const TreeNode& node, const LoadContext& context, MixedSpec* spec) {
   // Each command stays in the history, with its reply and the values that it has left.
   constexpr int64_t kMaxPipelines = 200'000;
@@ -129,7 +142,7 @@ void LoadWorkload(const MapReader& root, LoadContext* context) {
     ErrorAt(context->sink, root.KeyNode("workload"),
             "replication.write_rate models writes in scenarios without a workload: remove it");
   }
-  CheckLength(workload, spec, *context);
+  spec.clients == 0 ? RemoveClients(workload, &spec) : CheckLength(workload, spec, *context);
   context->scenario->workload = std::move(spec);
 }
 

@@ -68,14 +68,15 @@ void WarnIgnoredPercent(const TreeNode& root, const Scenario& scenario, Diagnost
 }  // namespace
 
 void LoadTree(const TreeNode& tree, const TextReader& read, DiagnosticSink* sink,
-              Scenario* scenario, SettingsOf settings) {
+              Scenario* scenario, const LoadOptions& options) {
   const MapReader root(tree, Section::kScenario, sink);
   if (!root.ok()) return;
   LoadContext context;
   context.sink = sink;
   context.scenario = scenario;
   context.read = &read;
-  context.settings = settings;
+  context.settings = options.settings;
+  context.has_application = options.has_application;
   int64_t version = 0;
   root.Read("version", &version);
   LoadName(root, scenario);
@@ -87,6 +88,7 @@ void LoadTree(const TreeNode& tree, const TextReader& read, DiagnosticSink* sink
   LoadNetwork(root, &context);
   LoadData(root, &context);
   LoadWorkload(root, &context);
+  LoadApp(root, &context);
   LoadTimeline(root, &context);
   LoadExpect(root, &context);
   WarnEarlyFault(*scenario, sink);

@@ -29,6 +29,16 @@ enum class SettingsOf : uint8_t {
   kBinary,  // any directive is accepted, so the scenario can run only on real programs
 };
 
+// What will run a scenario.
+struct LoadOptions {
+  // NOLINTNEXTLINE(google-explicit-constructor): callers of earlier releases pass only this
+  LoadOptions(SettingsOf the_settings = SettingsOf::kModel, bool application = false)
+      : settings(the_settings), has_application(application) {}
+
+  SettingsOf settings;
+  bool has_application;  // as if the file had the section `app`
+};
+
 // Returns the scenario in `text`, or nothing if it has errors. *diagnostics gets all errors (see
 // kMaxDiagnostics), and warnings also with a scenario. `file` is the path for messages. `read` gets
 // the paths of other files that the scenario names, relative to where `file` is; without it such a
@@ -36,8 +46,7 @@ enum class SettingsOf : uint8_t {
 // "victims=100,knob=ping_2s"; axes may be missing as long as one cell is left.
 std::optional<Scenario> LoadScenario(std::string_view text, std::string_view file,
                                      std::vector<Diagnostic>* diagnostics, const TextReader& read,
-                                     std::string_view cell,
-                                     SettingsOf settings = SettingsOf::kModel);
+                                     std::string_view cell, const LoadOptions& options = {});
 std::optional<Scenario> LoadScenario(std::string_view text, std::string_view file,
                                      std::vector<Diagnostic>* diagnostics,
                                      const TextReader& read = {});

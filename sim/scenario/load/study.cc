@@ -75,7 +75,7 @@ struct LoadedCell {
 };
 
 LoadedCell LoadCell(const Plan& plan, const std::vector<size_t>& cell, std::string_view file,
-                    const TextReader& read, SettingsOf settings, DiagnosticSink* sink) {
+                    const TextReader& read, const LoadOptions& options, DiagnosticSink* sink) {
   LoadedCell loaded;
   const TreeNode tree = ExpandCell(plan.tree, plan.matrix, cell, sink);
   loaded.scenario.file = file;
@@ -86,7 +86,7 @@ LoadedCell LoadCell(const Plan& plan, const std::vector<size_t>& cell, std::stri
     if (text) loaded.hash = HashText(*text, loaded.hash);
     return text;
   };
-  LoadTree(tree, read ? reader : read, sink, &loaded.scenario, settings);
+  LoadTree(tree, read ? reader : read, sink, &loaded.scenario, options);
   return loaded;
 }
 
@@ -174,13 +174,13 @@ std::optional<std::vector<size_t>> ChooseCell(const Plan& plan, std::string_view
 
 std::optional<Scenario> LoadScenario(std::string_view bytes, std::string_view file,
                                      std::vector<Diagnostic>* diagnostics, const TextReader& read,
-                                     std::string_view cell, SettingsOf settings) {
+                                     std::string_view cell, const LoadOptions& options) {
   const std::string text = TextOfFile(bytes);
   DiagnosticSink sink(text, file);
   std::optional<Scenario> scenario;
   if (const std::optional<Plan> plan = ReadPlan(text, &sink)) {
     if (const auto chosen = ChooseCell(*plan, cell, &sink)) {
-      scenario = LoadCell(*plan, *chosen, file, read, settings, &sink).scenario;
+      scenario = LoadCell(*plan, *chosen, file, read, options, &sink).scenario;
     }
   }
   const bool failed = sink.has_errors();
@@ -196,7 +196,7 @@ std::optional<Scenario> LoadScenario(std::string_view text, std::string_view fil
 
 std::optional<Study> LoadStudy(std::string_view bytes, std::string_view file,
                                std::vector<Diagnostic>* diagnostics, const TextReader& read,
-                               SettingsOf settings) {
+                               const LoadOptions& options) {
   const std::string text = TextOfFile(bytes);
   DiagnosticSink sink(text, file);
   const std::optional<Plan> plan = ReadPlan(text, &sink);
@@ -211,7 +211,7 @@ std::optional<Study> LoadStudy(std::string_view bytes, std::string_view file,
   Merged merged(plan->cells.size());
   for (const std::vector<size_t>& cell : plan->cells) {
     DiagnosticSink of_cell(text, file);
-    LoadedCell loaded = LoadCell(*plan, cell, file, read, settings, &of_cell);
+    LoadedCell loaded = LoadCell(*plan, cell, file, read, options, &of_cell);
     failed = failed || of_cell.has_errors();
     std::vector<Diagnostic> found;
     of_cell.Finish(&found);

@@ -49,8 +49,7 @@ struct Study {
 // error that only some cells have names the first of them. The arguments are those of LoadScenario.
 std::optional<Study> LoadStudy(std::string_view text, std::string_view file,
                                std::vector<Diagnostic>* diagnostics,
-                               const TextReader& read = nullptr,
-                               SettingsOf settings = SettingsOf::kModel);
+                               const TextReader& read = nullptr, const LoadOptions& options = {});
 
 // Returns "victims=100,knob=ping_2s", or nothing without axes.
 std::string CellText(const std::vector<StudyAxis>& axes, const std::vector<std::string>& labels);

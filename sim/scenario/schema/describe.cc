@@ -189,6 +189,8 @@ std::string Describe(const TimelineItem& item) {
 
 std::string Describe(const Expectation& e) {
   std::string out = e.kind == ExpectKind::kInvariant ? "invariant " + e.name : e.name;
+  if (e.kind == ExpectKind::kOutput) out = "output " + Quoted(e.name);
+  const bool counts = e.kind == ExpectKind::kEvent || e.kind == ExpectKind::kOutput;
   if (e.about != "any") out += " about " + e.about;
   if (e.never) out += ": never";
   if (e.within) out += " within " + FormatDuration(*e.within);
@@ -203,12 +205,13 @@ std::string Describe(const Expectation& e) {
     if (e.min) out += " at least " + text(*e.min);
     if (e.max) out += (e.min ? " and at most " : " at most ") + text(*e.max);
   }
-  if (e.kind == ExpectKind::kEvent && !e.min && !e.max) out += e.never ? "" : " at least once";
+  if (counts && !e.min && !e.max) out += e.never ? "" : " at least once";
   return out;
 }
 
 std::string DescribeResult(const Expectation& e, const std::string& reason) {
   // Once an event or a metric has been measured, its reason is a whole sentence.
+  if (e.kind == ExpectKind::kOutput) return reason;
   const bool has_value = e.kind == ExpectKind::kEvent || e.kind == ExpectKind::kMetric;
   return has_value && reason.starts_with(e.name + " ") ? reason : e.text + ": " + reason;
 }

@@ -202,8 +202,12 @@ constexpr KindInfo kExpects[] = {
      .modes = "any live victims"},
     {.word = "metric", .about = "the quantity is within its bounds", .optional = "min max"},
     {.word = "invariant", .about = "no checker found a violation"},
+    {.word = "output",
+     .about = "the application prints the text never, or in min to max lines; by default in at "
+              "least one",
+     .optional = "never min max"},
 };
-static_assert(std::size(kExpects) == static_cast<size_t>(ExpectKind::kInvariant) + 1);
+static_assert(std::size(kExpects) == static_cast<size_t>(ExpectKind::kOutput) + 1);
 
 }  // namespace
 

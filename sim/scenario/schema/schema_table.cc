@@ -7,6 +7,7 @@
 #include "core/cluster/settings/bugs.h"
 #include "core/cluster/settings/rules.h"
 #include "sim/scenario/expect/expectations.h"
+#include "sim/scenario/schema/schema_app.h"
 #include "sim/scenario/schema/schema_data.h"
 #include "sim/scenario/schema/schema_timeline.h"
 #include "sim/scenario/schema/schema_workload.h"
@@ -87,6 +88,10 @@ constexpr KeyInfo kScenarioKeys[] = {
      .type = kSection,
      .about = "the application's clients and their requests",
      .child = Section::kWorkload},
+    {.key = "app",
+     .type = kSection,
+     .about = "how the program of --app runs",
+     .child = Section::kApp},
     {.key = "duration",
      .type = kDuration,
      .about = "virtual time at which the run ends",
@@ -329,6 +334,7 @@ constexpr KeyInfo kExpectationKeys[] = {
      .type = kWord,
      .about = "an invariant that must hold throughout, or all",
      .words = InvariantWords},
+    {.key = "output", .type = kText, .about = "a text in a line that the program of --app prints"},
     {.key = "within",
      .type = kDuration,
      .about = "the state must hold within this time after `after`",
@@ -347,10 +353,13 @@ constexpr KeyInfo kExpectationKeys[] = {
               "ignores lost shards",
      .default_text = "any",
      .words = AboutWords},
-    {.key = "never", .type = kBoolean, .about = "the event never happens", .default_text = "false"},
+    {.key = "never",
+     .type = kBoolean,
+     .about = "the event or output never occurs",
+     .default_text = "false"},
     {.key = "min",
      .type = kBound,
-     .about = "minimum value, in the metric's unit; for an event, the minimum count"},
+     .about = "minimum value, in the metric's unit; for an event or output, the minimum count"},
     {.key = "max", .type = kBound, .about = "maximum value"},
 };
 
@@ -372,6 +381,7 @@ constexpr SectionInfo kSectionTable[] = {
     {"timeline item", "a fault or an action", timeline_schema::kKeys},
     {"target", "selects nodes; all conditions must hold", kTargetKeys},
     {"expectation", "one condition for a pass", kExpectationKeys},
+    {"app", "your own client program", kAppKeys},
 };
 static_assert(std::size(kSectionTable) == kSectionCount);
 

@@ -75,8 +75,9 @@ enum class Section : uint8_t {
   kTimelineItem,
   kTarget,
   kExpectation,
+  kApp,
 };
-inline constexpr size_t kSectionCount = static_cast<size_t>(Section::kExpectation) + 1;
+inline constexpr size_t kSectionCount = static_cast<size_t>(Section::kApp) + 1;
 
 using WordList = std::vector<std::string_view> (*)();
 

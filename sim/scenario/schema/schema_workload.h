@@ -70,9 +70,10 @@ inline constexpr KeyInfo kWorkloadKeys[] = {
      .words = LibraryWords},
     {.key = "clients",
      .type = ValueType::kInteger,
-     .about = "application processes, each with its own slot map",
+     .about =
+         "application processes, each with its own slot map; 0: only the nodes' settings apply",
      .default_text = "10",
-     .min = 1,
+     .min = 0,
      .max = 10'000},
     {.key = "rate",
      .type = ValueType::kInteger,

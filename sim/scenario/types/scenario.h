@@ -227,7 +227,7 @@ struct TimelineItem {
   friend bool operator==(const TimelineItem&, const TimelineItem&) = default;
 };
 
-enum class ExpectKind : uint8_t { kState, kEvent, kMetric, kInvariant };
+enum class ExpectKind : uint8_t { kState, kEvent, kMetric, kInvariant, kOutput };
 
 // An expectation is one thing that must hold. Its kind decides which fields count:
 //
@@ -237,6 +237,7 @@ enum class ExpectKind : uint8_t { kState, kEvent, kMetric, kInvariant };
 //   `min` to `max` times, or, with none of these, at least once.
 // - kMetric: `name` is a metric's name; `min` and `max` are in its own unit, durations in µs.
 // - kInvariant: `name` is all or a checker's name.
+// - kOutput: `name` is a text. The application's lines that contain it are counted like an event.
 struct Expectation {
   ExpectKind kind = ExpectKind::kState;
   std::string name;
@@ -394,7 +395,24 @@ struct WorkloadSpec {
   int64_t socket_buffer_bytes = 4'194'304;    // of a connection, in each direction
   std::optional<MixedSpec> mixed;             // further clients
 
+  // Returns `clients: 0`: the nodes hold keys, but only an application or an operator writes any.
+  static WorkloadSpec WithoutClients() {
+    WorkloadSpec spec;
+    spec.clients = spec.keys = 0;
+    return spec;
+  }
+
   friend bool operator==(const WorkloadSpec&, const WorkloadSpec&) = default;
+};
+
+// An AppSpec says how the user's own client program runs. Only the command line names the program.
+struct AppSpec {
+  int64_t copies = 1;
+  std::optional<Target> beside;
+  std::vector<std::string> names;
+  Duration grace = Seconds(10);
+
+  friend bool operator==(const AppSpec&, const AppSpec&) = default;
 };
 
 struct Scenario {
@@ -433,6 +451,8 @@ struct Scenario {
   Duration duration = Seconds(60);
   std::vector<TimelineItem> timeline;  // rising in `at`, equal times in the file's order
   std::vector<Expectation> expect;     // filled with the defaults when the file has none
+
+  std::optional<AppSpec> app = std::nullopt;  // only beside a workload, which may have no clients
 
   // Counts the nodes of the start; added_nodes.h has the others.
   int64_t node_count() const {

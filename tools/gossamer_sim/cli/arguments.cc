@@ -424,7 +424,7 @@ sim::RunOptions OptionsFor(const Arguments& arguments, const sim::Scenario& scen
     options.cpu = scenario.cpu;
     options.cpu->preset = *arguments.simulation.cpu;
   }
-  options.programs = arguments.binary.loaded[0];
+  arguments.programs().AddTo(&options);
   options.stop_at = arguments.simulation.stop_at;
   options.max_events = arguments.simulation.max_events;
   return options;
@@ -458,6 +458,7 @@ std::optional<Arguments> ReadArguments(int argc, const char* const* argv, ExitCo
                "gossamer-sim");
   AddCommands(&app, &raw, &out);
   AddBinaryOptions(&app, &out.binary);
+  AddAppOptions(&app, &out.app);
   SetHelp(&app, HelpInColor(argc, argv));
   *exit_code = ExitCode::kUsage;
   std::string help = "gossamer-sim";
@@ -469,6 +470,7 @@ std::optional<Arguments> ReadArguments(int argc, const char* const* argv, ExitCo
     out.typed = TypedText(argc, argv);
     if (out.command == Command::kPrint) out.text = GeneratedText(app, raw);
     Check(raw, &out);
+    ReadApplications(&out);
     ReadBinaries(&out);
     return out;
   } catch (const CLI::Success& success) {

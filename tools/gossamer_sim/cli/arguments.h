@@ -13,6 +13,7 @@
 #include "core/base/time.h"
 #include "core/cluster/settings/bugs.h"
 #include "sim/model/world.h"
+#include "tools/gossamer_sim/cli/app_arguments.h"
 #include "tools/gossamer_sim/cli/audit_arguments.h"
 #include "tools/gossamer_sim/cli/binary_arguments.h"
 #include "tools/gossamer_sim/cli/fuzz_arguments.h"
@@ -20,6 +21,7 @@
 #include "tools/gossamer_sim/cli/real_arguments.h"
 #include "tools/gossamer_sim/cli/study_arguments.h"
 #include "tools/gossamer_sim/run/exit_code.h"
+#include "tools/gossamer_sim/run/programs.h"
 #include "tools/gossamer_sim/run/progress.h"
 #include "tools/sweep/shard.h"
 
@@ -148,6 +150,9 @@ struct Arguments {
   std::optional<Shard> shard;  // sweep, fuzz: the part that this machine runs
   SimulationArguments simulation;
   BinaryArguments binary;
+  AppArguments app;
+  // Only `compare` has a second side.
+  Programs programs(size_t side = 0) const { return {binary.loaded.at(side), app.loaded.at(side)}; }
   TraceArguments trace;
   ReportArguments reports;
 

@@ -138,7 +138,7 @@ void AddFuzz(CLI::App* app, Raw* raw, Arguments* out) {
       ->group("What runs");
   command
       ->add_option("--nodes", fuzz->nodes_text,
-                   "Sizes of clusters; default: 3..50, or 3..12 with --binary")
+                   "Sizes of clusters; default: 3..50, or 3..12 with --binary or --app")
       ->group("What runs");
   command->add_option("--rules", raw->rules, "The rule set to test; default: gossamer")
       ->group("What runs");
@@ -162,7 +162,8 @@ void AddFuzz(CLI::App* app, Raw* raw, Arguments* out) {
 void CheckFuzz(Arguments* arguments) {
   FuzzArguments* fuzz = &arguments->fuzz;
   if (fuzz->nodes_text.empty())
-    fuzz->nodes_text = arguments->binary.texts.empty() ? "3..50" : "3..12";
+    fuzz->nodes_text =
+        arguments->binary.texts.empty() && arguments->app.commands.empty() ? "3..50" : "3..12";
   ReadNodes(fuzz);
   if (fuzz->against != kAgainstModel) {
     ReadAgainst(arguments);

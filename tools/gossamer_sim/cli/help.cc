@@ -147,6 +147,8 @@ constexpr std::pair<std::string_view, std::string_view> kValueNames[] = {
     {"--real-dir", "DIRECTORY"},
     {"--real", "PROGRAM,..."},
     {"--binary", "PROGRAM,..."},
+    {"--app", "COMMAND"},
+    {"--app-env", "NAME=VALUE"},
     {"--gdb", "NODE@TIME"},
     {"--rows", "TEXT"},
     {"--config", "NAME=VALUE"},

@@ -112,12 +112,12 @@ void CheckCompare(const Arguments& arguments) {
   for (const std::string& word : study.rules) ReadRuleSet("--rules", word);
   for (const std::string& word : study.cpus) OneOf("--cpu", word, CpuWords());
   const bool settings = !study.rules.empty() || !study.cpus.empty() || !study.configs.empty() ||
-                        !arguments.binary.texts.empty();
+                        !arguments.binary.texts.empty() || arguments.app.commands.size() > 1;
   const bool cells = !study.cell_a.empty() || !study.cell_b.empty();
   if (!cells && !settings && arguments.files.size() == 1) {
     throw UsageError(
         "compare: one file and nothing that differs; expected a second file, --rules A B, --cpu A "
-        "B, --config A B, or --cell-a and --cell-b of results");
+        "B, --config A B, --app A B, or --cell-a and --cell-b of results");
   }
   const auto results = std::count_if(arguments.files.begin(), arguments.files.end(), IsResultsFile);
   if (arguments.files.size() == 2 && results == 1) {
@@ -130,7 +130,7 @@ void CheckCompare(const Arguments& arguments) {
   if (cells && arguments.files.size() == 2 && results == 0) {
     throw UsageError("--cell-a and --cell-b take cells of results (.jsonl), not of scenarios");
   }
-  if (settings || arguments.simulation.seed_range) {
+  if (settings || !arguments.app.commands.empty() || arguments.simulation.seed_range) {
     throw UsageError(
         "compare: results of a sweep run nothing; expected no --rules, --cpu, "
         "--config or --seeds");

@@ -42,8 +42,7 @@ void WarnOfPlacement(CheckedFile* file) {
   }
 }
 
-std::optional<CheckedFile> ReadChecked(const std::string& path,
-                                       const sim::GuestPrograms* programs) {
+std::optional<CheckedFile> ReadChecked(const std::string& path, const Programs& programs) {
   std::optional<std::string> text = ReadWholeFile(path, kMaxScenarioBytes);
   if (!text) return std::nullopt;
   CheckedFile file;
@@ -52,9 +51,9 @@ std::optional<CheckedFile> ReadChecked(const std::string& path,
   std::optional<sim::Study> study = ParseStudy(*text, path, &file.diagnostics, programs);
   if (!study) return file;
   for (sim::StudyCell& cell : study->cells) {
-    if (programs == nullptr) break;
+    if (programs.servers == nullptr) break;
     sim::DiagnosticSink sink(*text, path);
-    for (const auto& part : programs->RemoveUnsupported(&cell.scenario))
+    for (const auto& part : programs.servers->RemoveUnsupported(&cell.scenario))
       sink.Add(sim::Severity::kError, part.place, 1, part.message, part.help);
     sink.Finish(&file.diagnostics);
     if (sim::HasErrors(file.diagnostics)) return file;
@@ -67,8 +66,7 @@ std::optional<CheckedFile> ReadChecked(const std::string& path,
 
 // Reads all files, in the order of the command line. A file that cannot be read gets a diagnostic
 // that says so.
-std::vector<CheckedFile> ReadAll(const std::vector<std::string>& paths,
-                                 const sim::GuestPrograms* programs) {
+std::vector<CheckedFile> ReadAll(const std::vector<std::string>& paths, const Programs& programs) {
   std::vector<CheckedFile> files;
   for (const std::string& path : paths) {
     std::optional<CheckedFile> file = ReadChecked(path, programs);
@@ -136,7 +134,7 @@ void PrintText(const std::vector<CheckedFile>& files, bool color) {
 }  // namespace
 
 ExitCode CheckCommand(const Arguments& arguments) {
-  const std::vector<CheckedFile> files = ReadAll(arguments.files, arguments.binary.programs());
+  const std::vector<CheckedFile> files = ReadAll(arguments.files, arguments.programs());
   switch (arguments.check_format) {
     case CheckFormat::kText:
       PrintText(files, WantsColor(arguments.color, STDERR_FILENO));

@@ -11,6 +11,7 @@
 #include <utility>
 #include <vector>
 
+#include "core/base/utf8.h"
 #include "core/base/words.h"
 #include "nlohmann/json.hpp"
 #include "sim/scenario/types/diagnostics.h"
@@ -66,7 +67,9 @@ std::string ReadFigures(const Arguments& arguments, const std::vector<std::strin
 // has; adding all of them would weaken the test of each.
 Comparison CompareWithHarms(const Arguments& arguments, const std::vector<RunPair>& pairs,
                             std::vector<SweepFigure> figures) {
-  for (const char* name : {"emptied_shards", "needless_failovers", "client_waiting"}) {
+  for (const char* name :
+       {"emptied_shards", "needless_failovers", "client_waiting", "app_recovery_us", "app_errors",
+        "app_waiting", "app_unrecovered", "app_failures"}) {
     const bool any = std::any_of(pairs.begin(), pairs.end(), [&](const RunPair& pair) {
       return HasAny(pair.a, name) || HasAny(pair.b, name);
     });
@@ -209,7 +212,7 @@ struct Side {
   std::string hash;
   std::optional<std::string> rules;
   std::optional<std::string> cpu;
-  std::shared_ptr<const sim::GuestPrograms> programs;
+  Programs programs;
 };
 
 // Adds options to the `config` of the scenario. The reader of scenario files reads them, so that it
@@ -253,13 +256,15 @@ std::string MakeSide(const Arguments& arguments, const std::vector<ScenarioFile>
     side->rules = sim::ParseRules(typed).value().rules;  // CheckCompare has read it
     side->name += ", rules " + *side->rules + (typed == *side->rules ? "" : " for " + typed);
   }
-  side->programs = arguments.binary.loaded[index];
-  if (side->programs != nullptr) {
-    side->name += ", binary " + side->programs->Text();
+  side->programs = arguments.programs(index);
+  if (side->programs.servers != nullptr) {
+    side->name += ", binary " + side->programs.servers->Text();
   } else if (const auto& other = arguments.binary.loaded[1 - index]) {
     side->rules = other->NearestRules();
     side->name += ", rules " + *side->rules;
   }
+  if (const auto& application = side->programs.application)
+    side->name += ", app " + EscapeBytes(application->command());
   if (!study.cpus.empty()) {
     side->cpu = study.cpus[index];
     side->name += ", cpu " + *side->cpu;
@@ -282,7 +287,7 @@ std::vector<RunRequest> RequestsOf(const Arguments& arguments, const Side (&side
       request.options.seed = seed;
       request.options.digest = false;
       request.options.rules = side.rules;
-      request.options.programs = side.programs;
+      side.programs.AddTo(&request.options);
       if (side.cpu) {
         request.options.cpu = side.scenario.cpu;
         request.options.cpu->preset = *side.cpu;
@@ -319,15 +324,16 @@ class FigureListener : public RunListener {
 
 ExitCode CompareRuns(const Arguments& arguments, ReportFiles* page) {
   std::vector<ScenarioFile> files;
-  const ExitCode read =
-      ReadScenarioFiles(arguments.files, WantsColor(arguments.color, STDERR_FILENO), &files, "",
-                        arguments.binary.loaded[1] ? arguments.binary.programs() : nullptr);
+  Programs of_both = arguments.programs();
+  if (arguments.binary.loaded[1] == nullptr) of_both.servers = nullptr;
+  const ExitCode read = ReadScenarioFiles(
+      arguments.files, WantsColor(arguments.color, STDERR_FILENO), &files, "", of_both);
   if (read != ExitCode::kPass) return read;
   Side sides[2];
   for (const size_t i : {0, 1}) {
     const std::string error = MakeSide(arguments, files, i, &sides[i]);
     if (!error.empty()) return Fail(ExitCode::kUsage, error);
-    if (!CheckPrograms(sides[i].programs.get(), files[i % files.size()], sides[i].scenario,
+    if (!CheckPrograms(sides[i].programs, files[i % files.size()], sides[i].scenario,
                        WantsColor(arguments.color, STDERR_FILENO)))
       return ExitCode::kUsage;
   }

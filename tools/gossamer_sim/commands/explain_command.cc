@@ -75,10 +75,10 @@ ExitCode ExplainCommand(const Arguments& arguments) {
   std::vector<ScenarioFile> files;
   const ExitCode read =
       ReadScenarioFiles(arguments.files, WantsColor(arguments.color, STDERR_FILENO), &files,
-                        arguments.cell(), arguments.binary.programs());
+                        arguments.cell(), arguments.programs());
   if (read != ExitCode::kPass) return read;
   const sim::Scenario& scenario = *files.front().scenario;
-  if (!CheckPrograms(arguments.binary.programs(), files.front(), scenario,
+  if (!CheckPrograms(arguments.programs(), files.front(), scenario,
                      WantsColor(arguments.color, STDERR_FILENO)))
     return ExitCode::kUsage;
   RunRequest request;

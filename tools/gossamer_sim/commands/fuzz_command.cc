@@ -11,6 +11,7 @@
 #include <string>
 #include <utility>
 
+#include "sim/report/common/run_command.h"
 #include "sim/text/text_format.h"
 #include "tools/gossamer_sim/commands/commands.h"
 #include "tools/gossamer_sim/fuzz/finding_folder.h"
@@ -93,6 +94,10 @@ FuzzPlan PlanOf(const Arguments& arguments) {
     programs->ApplyConfig(/*overrides=*/true, &configured);
     plan.wishes.fixed_options = configured.config;
   }
+  if (const auto& application = arguments.app.loaded[0]) {
+    plan.wishes.for_application = true;
+    plan.application = sim::ApplicationOptionsText(*application);
+  }
   if (const auto& base = arguments.binary.base) {
     plan.base = base->Text();
     plan.base_binary = base->Argument();
@@ -109,7 +114,7 @@ class Fuzz {
   explicit Fuzz(const Arguments& arguments)
       : arguments_(arguments), plan_(PlanOf(arguments)), progress_(arguments) {
     // The model could not run the settings of a program.
-    if (arguments.binary.programs() != nullptr && plan_.wishes.against.empty())
+    if (plan_.wishes.for_programs && plan_.wishes.against.empty() && plan_.application.empty())
       plan_.wishes.settings = arguments.binary.programs()->DiscoverSettings(&crashes_);
     if (arguments.binary.base) base_.emplace(arguments.binary.base, plan_.wishes.settings);
   }
@@ -125,6 +130,8 @@ class Fuzz {
     const FuzzBlock found = SumOf(plan_, blocks_);
     // A gate that has tested nothing must not pass.
     if (!plan_.programs.empty() && found.runs == 0 && !InTime())
+      code = Worse(code, ExitCode::kInconclusive);
+    if (!plan_.application.empty() && !found.judged.contains(kJudgedApplication))
       code = Worse(code, ExitCode::kInconclusive);
     const bool complete = code == ExitCode::kPass && (found.runs > 0 || !Interrupted());
     code = Worse(code, WriteFolders(found));
@@ -191,11 +198,11 @@ class Fuzz {
 
   ExitCode WriteFolders(const FuzzBlock& found) const {
     ExitCode code = ExitCode::kPass;
-    if (plan_.programs.empty() || plan_.wishes.against == kAgainstModel) return code;
+    if (!arguments_.programs().any() || plan_.wishes.against == kAgainstModel) return code;
     for (const auto& [kind, finding] : found.findings) {
       const std::string path = WriteFinding(arguments_.fuzz.findings, finding);
       if (path.empty()) break;
-      code = Worse(code, WriteFindingFolder(plan_, finding, path, arguments_.binary.loaded[0]));
+      code = Worse(code, WriteFindingFolder(plan_, finding, path, arguments_.programs()));
     }
     return code;
   }
@@ -245,7 +252,7 @@ class Fuzz {
   // Runs a block until it ends or time is up. Only whole generations go to the file, as an
   // interruption leaves gaps in the last one.
   ExitCode RunBlock(uint64_t number, const FuzzBlock& before) {
-    FuzzCampaign campaign(plan_.wishes, plan_.fail_fast, arguments_.binary.loaded[0],
+    FuzzCampaign campaign(plan_.wishes, plan_.fail_fast, arguments_.programs(),
                           base_ ? &*base_ : nullptr);
     if (const auto& budget = arguments_.fuzz.budget)
       campaign.set_deadline(begin_ + std::chrono::microseconds(budget->us) +

@@ -199,13 +199,13 @@ ExitCode RunCommand(const Arguments& arguments) {
   std::vector<ScenarioFile> files;
   const ExitCode read =
       ReadScenarioFiles(arguments.files, WantsColor(arguments.color, STDERR_FILENO), &files,
-                        arguments.cell(), arguments.binary.programs());
+                        arguments.cell(), arguments.programs());
   if (read != ExitCode::kPass) {
     ReportLoadErrors(arguments, files);
     return read;
   }
   for (const ScenarioFile& file : files) {
-    if (!CheckPrograms(arguments.binary.programs(), file, *file.scenario,
+    if (!CheckPrograms(arguments.programs(), file, *file.scenario,
                        WantsColor(arguments.color, STDERR_FILENO)))
       return ExitCode::kUsage;
     if (arguments.binary.gdb_at >= arguments.simulation.stop_at.value_or(file.scenario->duration)) {

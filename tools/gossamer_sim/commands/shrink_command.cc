@@ -17,6 +17,7 @@
 #include "core/base/strings.h"
 #include "sim/fuzz/shrink.h"
 #include "sim/fuzz/symptom.h"
+#include "sim/report/common/run_command.h"
 #include "sim/report/text/explain.h"
 #include "sim/scenario/generate/scenario_text.h"
 #include "sim/text/escape.h"
@@ -39,7 +40,7 @@ RunOutcome RunWithOwnSeed(const Arguments& arguments, const sim::Scenario& scena
   RunRequest request;
   request.scenario = &scenario;
   request.options.seed = scenario.seed;
-  request.options.programs = arguments.binary.loaded[0];
+  arguments.programs().AddTo(&request.options);
   request.extras = std::move(extras);
   return std::move(RunAll({request}, 1, nullptr).front());
 }
@@ -82,11 +83,12 @@ std::vector<sim::Symptom> NotOnBase(const BaseProgram& base, const sim::Scenario
 class Search {
  public:
   Search(const Arguments& arguments, const BaseProgram* base, sim::Scenario scenario,
-         sim::Symptom symptom)
+         sim::Symptom symptom, std::string comment)
       : arguments_(arguments),
         base_(base),
         best_(std::move(scenario)),
-        symptom_(std::move(symptom)) {
+        symptom_(std::move(symptom)),
+        comment_(std::move(comment)) {
     sim::ExpectOnly(symptom_, &best_);
     controlled_ = ControlPasses(best_);
   }
@@ -101,6 +103,8 @@ class Search {
   }
   const sim::Scenario& best() const { return best_; }
   const sim::Symptom& symptom() const { return symptom_; }
+  // Returns the ProgramsComment of best().
+  const std::string& comment() const { return comment_; }
   uint64_t runs() const { return runs_; }
   bool controlled() const { return controlled_; }
   // Says whether size is a part of the cause: clusters of fewer shards were tried, in vain.
@@ -121,7 +125,7 @@ class Search {
     const std::string& against = arguments_.fuzz.against;
     if (!against.empty()) return OtherRulesPass(scenario, symptom_, against, arguments_.jobs);
     const std::optional<sim::Scenario> control = sim::ControlOf(scenario);
-    if (!control || arguments_.binary.programs() != nullptr) return false;
+    if (!control || arguments_.programs().any()) return false;
     const RunOutcome outcome = RunWithOwnSeed(arguments_, *control);
     return outcome.report != nullptr && !sim::SymptomOf(*outcome.report);
   }
@@ -145,7 +149,7 @@ class Search {
     std::vector<RunRequest> requests;
     for (size_t i = begin; i < end; ++i) {
       for (uint64_t more = 0; more < seeds_; ++more) {
-        RunRequest request = SearchRequest(candidates[i], arguments_.binary.loaded[0]);
+        RunRequest request = SearchRequest(candidates[i], arguments_.programs());
         request.options.seed += more;
         request.checks_repeatability = false;
         requests.push_back(std::move(request));
@@ -169,6 +173,7 @@ class Search {
       taken_ = bold && seeds_ > 1 ? 0 : begin + i / seeds_;
       best_ = std::move(smaller);
       symptom_ = std::move(*symptom);
+      comment_ = ProgramsComment(*outcomes[i].report);
       return true;
     }
     return false;
@@ -186,10 +191,11 @@ class Search {
   // A line that is rewritten would clutter a log.
   const bool shows_ = !arguments_.quiet && IsTerminal(STDERR_FILENO);
   // A run of real programs is too costly to be repeated for luck.
-  const uint64_t seeds_ = arguments_.binary.programs() == nullptr ? kSeedsTried : 1;
+  const uint64_t seeds_ = arguments_.programs().any() ? 1 : kSeedsTried;
   const BaseProgram* const base_;
   sim::Scenario best_;
   sim::Symptom symptom_;
+  std::string comment_;
   bool controlled_ = false;  // each step must keep a control that passes
   size_t taken_ = 0;         // the candidate with which the next step begins
   uint64_t runs_ = 0;
@@ -248,7 +254,7 @@ ExitCode WriteResult(const Arguments& arguments, const sim::Scenario& scenario,
   const std::string text = sim::ScenarioText(best);
   const std::string causes =
       Causes(arguments, best, search.symptom()) + Remarks(search, arguments.fuzz.against);
-  out << ProgramsComment(programs) << Commented(causes) << text;
+  out << search.comment() << Commented(causes) << text;
   if (!out.flush()) {
     std::fprintf(stderr, "gossamer-sim: cannot write %s\n", path.c_str());
     return ExitCode::kEnvironment;
@@ -257,6 +263,8 @@ ExitCode WriteResult(const Arguments& arguments, const sim::Scenario& scenario,
   if (programs != nullptr) command += " --binary " + sim::ShellWord(programs->Argument());
   if (!arguments.binary.config_path.empty())
     command += " --config-file " + sim::ShellWord(arguments.binary.config_path);
+  if (const auto& application = arguments.app.loaded[0])
+    command += sim::ApplicationOptionsText(*application);
   std::printf("%s\n%s\nFrom %s and %s to %s and %s, in %s.\n  gossamer-sim run %s\n", text.c_str(),
               causes.c_str(),
               sim::Plural(static_cast<uint64_t>(scenario.node_count()), "node").c_str(),
@@ -273,7 +281,7 @@ ExitCode ShrinkCommand(const Arguments& arguments) {
   std::vector<ScenarioFile> files;
   const ExitCode read =
       ReadScenarioFiles(arguments.files, WantsColor(arguments.color, STDERR_FILENO), &files,
-                        arguments.cell(), arguments.binary.programs());
+                        arguments.cell(), arguments.programs());
   if (read != ExitCode::kPass) return read;
   sim::Scenario scenario = *files.front().scenario;
   scenario.seed = arguments.simulation.seed.value_or(scenario.seed);
@@ -281,7 +289,8 @@ ExitCode ShrinkCommand(const Arguments& arguments) {
   scenario.bugs.insert(scenario.bugs.end(), arguments.simulation.bugs.begin(),
                        arguments.simulation.bugs.end());
   const sim::GuestPrograms* const programs = arguments.binary.programs();
-  if (!CheckPrograms(programs, files.front(), scenario, WantsColor(arguments.color, STDERR_FILENO)))
+  if (!CheckPrograms(arguments.programs(), files.front(), scenario,
+                     WantsColor(arguments.color, STDERR_FILENO)))
     return ExitCode::kUsage;
   const RunOutcome first = RunWithOwnSeed(arguments, scenario);
   if (first.report == nullptr)
@@ -302,7 +311,8 @@ ExitCode ShrinkCommand(const Arguments& arguments) {
       return Fail(ExitCode::kInconclusive,
                   rule + " does not pass on " + arguments.binary.base_text + " either");
   }
-  Search search(arguments, base ? &*base : nullptr, scenario, symptoms.front());
+  Search search(arguments, base ? &*base : nullptr, scenario, symptoms.front(),
+                ProgramsComment(*first.report));
   const std::string& against = arguments.fuzz.against;
   if (!against.empty() && !search.controlled()) {
     return Fail(ExitCode::kInconclusive, rule + " also fails under " + against);

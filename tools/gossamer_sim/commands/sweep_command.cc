@@ -16,6 +16,7 @@
 #include "absl/strings/str_format.h"
 #include "core/base/hash.h"
 #include "sim/model/start/start.h"
+#include "sim/report/common/run_command.h"
 #include "sim/scenario/load/study.h"
 #include "sim/text/text_format.h"
 #include "tools/gossamer_sim/cli/command_files.h"
@@ -107,8 +108,7 @@ class Sweep : public RunListener {
     const std::optional<std::string> text = ReadWholeFile(path, kMaxScenarioBytes);
     if (!text) return ExitCode::kEnvironment;
     std::vector<sim::Diagnostic> diagnostics;
-    std::optional<sim::Study> study =
-        ParseStudy(*text, path, &diagnostics, arguments_.binary.programs());
+    std::optional<sim::Study> study = ParseStudy(*text, path, &diagnostics, arguments_.programs());
     std::fputs(sim::Render(diagnostics, WantsColor(arguments_.color, STDERR_FILENO)).c_str(),
                stderr);
     if (!study) return ExitCode::kUsage;
@@ -121,13 +121,15 @@ class Sweep : public RunListener {
       }
       const sim::GuestPrograms* const programs = arguments_.binary.programs();
       if (chosen_[hashes_.size()] &&
-          !CheckPrograms(programs, {path, *text, "", {}, {}}, cell.scenario,
+          !CheckPrograms(arguments_.programs(), {path, *text, "", {}, {}}, cell.scenario,
                          WantsColor(arguments_.color, STDERR_FILENO))) {
         return ExitCode::kUsage;
       }
       const auto rules = programs != nullptr ? programs->Text() : arguments_.simulation.rules;
       const bool early = arguments_.sweep.end_when_covered;
-      const uint64_t hash = early ? HashText("end when covered", cell.hash) : cell.hash;
+      uint64_t hash = early ? HashText("end when covered", cell.hash) : cell.hash;
+      if (const auto& application = arguments_.app.loaded[0])
+        hash = HashText(sim::ApplicationOptionsText(*application), hash);
       hashes_.push_back(SweepHash(hash, rules, arguments_.simulation.cpu));
     }
     const auto& shard = arguments_.shard;

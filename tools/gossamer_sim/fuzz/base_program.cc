@@ -33,9 +33,8 @@ class ReplayListener : public RunListener {
 
 }  // namespace
 
-RunRequest AllSymptomsRequest(const sim::Scenario& scenario,
-                              std::shared_ptr<const sim::GuestPrograms> programs) {
-  RunRequest request = SearchRequest(scenario, std::move(programs));
+RunRequest AllSymptomsRequest(const sim::Scenario& scenario, const Programs& programs) {
+  RunRequest request = SearchRequest(scenario, programs);
   if (request.early_end == EarlyEnd::kWhenDecided) request.early_end = EarlyEnd::kWhenSettled;
   request.checks_repeatability = false;
   return request;
@@ -67,7 +66,7 @@ RunOutcome BaseProgram::Replay(std::span<Case* const> cases, uint64_t seeds, siz
   for (Case* one : cases) {
     const sim::Scenario& scenario = scenarios.emplace_back(Adapted(*one->scenario));
     for (; one->tried_seeds < seeds; ++one->tried_seeds) {
-      requests.emplace_back(AllSymptomsRequest(scenario, base_)).options.seed += one->tried_seeds;
+      requests.emplace_back(AllSymptomsRequest(scenario, {base_})).options.seed += one->tried_seeds;
       owners.push_back(one);
     }
   }

@@ -53,8 +53,7 @@ class BaseProgram {
 };
 
 // Returns the request for a run that has to show all its symptoms, and is not repeated.
-RunRequest AllSymptomsRequest(const sim::Scenario& scenario,
-                              std::shared_ptr<const sim::GuestPrograms> programs);
+RunRequest AllSymptomsRequest(const sim::Scenario& scenario, const Programs& programs);
 
 }  // namespace gossamer::tool
 

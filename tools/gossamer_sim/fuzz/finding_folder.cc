@@ -13,6 +13,7 @@
 #include "absl/strings/str_cat.h"
 #include "core/base/strings.h"
 #include "sim/export/node_log.h"
+#include "sim/report/common/application_text.h"
 #include "sim/report/common/run_command.h"
 #include "sim/report/common/story.h"
 #include "sim/report/text/text_report.h"
@@ -53,14 +54,16 @@ std::string StoryUpTo(const sim::RunReport& report, const sim::Symptom& symptom)
 std::string FindingPage(const FuzzPlan& plan, const Finding& finding, const std::string& path,
                         const RunRequest& request, const sim::RunReport& report) {
   const std::string base = plan.base.empty() ? "" : "\nNot on the base, " + plan.base;
-  std::string page =
-      absl::StrCat("## ", finding.symptom.rule, ", seed ", finding.seed, "\n\n",
-                   CodeBlock(sim::Wrap(finding.symptom.text, 0) + "On " + plan.programs + base),
-                   "\nWhat happened:\n\n", CodeBlock(StoryUpTo(report, finding.symptom)));
+  std::string page = absl::StrCat(
+      "## ", finding.symptom.rule, ", seed ", finding.seed, "\n\n",
+      CodeBlock(sim::Wrap(finding.symptom.text, 0) + "On " + sim::RulesText(report) + base),
+      "\nWhat happened:\n\n", CodeBlock(StoryUpTo(report, finding.symptom)));
+  if (report.app)
+    absl::StrAppend(&page, "\n", CodeBlock(sim::ApplicationSection(report, sim::Paint(false))));
   if (const std::string stacks = sim::BacktraceText(report); !stacks.empty())
     absl::StrAppend(&page, "\nStacks:\n\n", CodeBlock(stacks));
   return absl::StrCat(
-      page, "\nTo replay it with the same binary, and to make it smaller:\n\n",
+      page, "\nTo replay it with the same programs, and to make it smaller:\n\n",
       CodeBlock(sim::RunCommand("run", path, "", request.options) + "\n" +
                 ShrinkCommandFor(plan, path)),
       "\nAfter a fix, the run can still fail with a violation that names a known bug.\n"
@@ -71,14 +74,19 @@ std::string FindingPage(const FuzzPlan& plan, const Finding& finding, const std:
 }  // namespace
 
 ExitCode WriteFindingFolder(const FuzzPlan& plan, const Finding& finding, const std::string& path,
-                            const std::shared_ptr<const sim::GuestPrograms>& programs) {
+                            const Programs& programs) {
   std::vector<sim::Diagnostic> diagnostics;
-  const auto scenario = ParseScenario(finding.scenario, path, &diagnostics, "", programs.get());
+  const auto scenario = ParseScenario(finding.scenario, path, &diagnostics, "", programs);
   if (!scenario) return Fail(ExitCode::kInternal, sim::Render(diagnostics, /*color=*/false));
   std::map<std::string, std::string> files = {{"scenario.yaml", finding.scenario}};
-  sim::NodeLog logs({}, [&files](sim::NodeIndex node, std::string_view text) {
-    files[absl::StrCat("node-", node.value, ".log")] += text;
-  });
+  sim::NodeLog logs(
+      {},
+      [&files](sim::NodeIndex node, std::string_view text) {
+        files[absl::StrCat("node-", node.value, ".log")] += text;
+      },
+      [&files](uint32_t copy, std::string_view text) {
+        files[absl::StrCat("app-", copy, ".log")] += text;
+      });
   RunRequest request = SearchRequest(*scenario, programs);
   request.early_end = EarlyEnd::kNever;
   request.extras = {&logs};

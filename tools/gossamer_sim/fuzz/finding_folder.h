@@ -3,19 +3,18 @@
 #ifndef GOSSAMER_TOOLS_GOSSAMER_SIM_FUZZ_FINDING_FOLDER_H_
 #define GOSSAMER_TOOLS_GOSSAMER_SIM_FUZZ_FINDING_FOLDER_H_
 
-#include <memory>
 #include <string>
 
-#include "sim/model/common/guest_programs.h"
 #include "tools/gossamer_sim/fuzz/fuzz_block.h"
 #include "tools/gossamer_sim/run/exit_code.h"
+#include "tools/gossamer_sim/run/programs.h"
 
 namespace gossamer::tool {
 
 // Replays the finding that is in the file `path`, twice, and writes the folder of the same name
 // without the extension. For any result but kPass there is a line on stderr.
 ExitCode WriteFindingFolder(const FuzzPlan& plan, const Finding& finding, const std::string& path,
-                            const std::shared_ptr<const sim::GuestPrograms>& programs);
+                            const Programs& programs);
 
 }  // namespace gossamer::tool
 

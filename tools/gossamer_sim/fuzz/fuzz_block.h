@@ -39,6 +39,9 @@ struct Finding {
 // Returns the damage by which findings are ranked.
 sim::Damage RankOf(const Finding& finding);
 
+// The entry of FuzzBlock::judged that counts the runs with a verdict on the application.
+inline constexpr char kJudgedApplication[] = "application";
+
 struct FuzzBlock {
   uint64_t runs = 0;  // of its first seeds
   uint64_t virtual_us = 0;
@@ -74,6 +77,7 @@ struct FuzzPlan {
   // The same of --against, if that names programs.
   std::string base;
   std::string base_binary;
+  std::string application;  // see sim::ApplicationOptionsText
 
   bool HasEnd() const { return last_seed != UINT64_MAX; }
   uint64_t blocks() const { return (last_seed - first_seed) / block_seeds + 1; }

@@ -64,10 +64,10 @@ class FuzzCampaign::Generation : public RunSeries {
   RunRequest RequestOf(size_t index) override {
     Trial& run = *(runs_[index] = std::make_unique<Trial>());
     run.scenario = run.drawn = campaign_.Invent(first_seed_ + index);
-    const auto& programs = campaign_.programs_;
-    if (programs != nullptr) {
-      programs->ApplyConfig(/*overrides=*/true, &run.scenario);
-      programs->RemoveUnsupported(&run.scenario);
+    const Programs& programs = campaign_.programs_;
+    if (programs.servers != nullptr) {
+      programs.servers->ApplyConfig(/*overrides=*/true, &run.scenario);
+      programs.servers->RemoveUnsupported(&run.scenario);
     }
     RunRequest request = AllSymptomsRequest(run.scenario, programs);
     request.extras = {&run.coverage};
@@ -93,7 +93,7 @@ class FuzzCampaign::Generation : public RunSeries {
     // A symptom that needs a second opinion may not be a finding.
     const bool ends =
         campaign_.fail_fast_ && campaign_.wishes_.against.empty() && campaign_.base_ == nullptr;
-    const bool goes_on = campaign_.programs_ == nullptr || on_run_(++done_);
+    const bool goes_on = !campaign_.programs_.any() || on_run_(++done_);
     if (!goes_on || (ends && !run.failure.symptoms.empty())) end_ = std::min(end_, index + 1);
   }
   // Returns the runs that count. Which these are does not depend on the number of threads.
@@ -103,7 +103,7 @@ class FuzzCampaign::Generation : public RunSeries {
 
  private:
   bool IsOverdue() const {
-    return campaign_.programs_ != nullptr && campaign_.deadline_ &&
+    return campaign_.programs_.any() && campaign_.deadline_ &&
            std::chrono::steady_clock::now() > *campaign_.deadline_;
   }
 
@@ -171,7 +171,7 @@ std::optional<sim::Symptom> FuzzCampaign::Judge(Trial* trial, size_t jobs, FuzzB
   }
   // A campaign of real programs has too few runs to let a frequent finding hide a rare one.
   std::stable_partition(symptoms.begin(), symptoms.end(), [this](const sim::Symptom& one) {
-    return programs_ == nullptr || !found_.findings.contains(one.Kind());
+    return !programs_.any() || !found_.findings.contains(one.Kind());
   });
   if (base_ != nullptr && !symptoms.empty()) {
     // One scenario of a kind is reported, so only a much shorter one is worth more evidence.
@@ -205,7 +205,9 @@ void FuzzCampaign::Take(Trial* trial, size_t jobs) {
     const uint64_t cases = std::max(checker.cases.judged, checker.violations);
     if (cases > 0) one.judged[checker.name] = cases;
   }
-  if ((one.points & ~found_.points).any()) {
+  if (report.app && report.app->outcome.state != sim::ApplicationState::kUndecided)
+    one.judged[kJudgedApplication] = 1;
+  if (!wishes_.for_application && (one.points & ~found_.points).any()) {
     one.kept = 1;
     corpus_[CorpusOf(sim::ProfileOf(drawn), sim::HasProcedure(drawn))].push_back(drawn);
   }
@@ -216,7 +218,7 @@ void FuzzCampaign::Take(Trial* trial, size_t jobs) {
         0,
         scenario.seed,
         scenario.timeline.size(),
-        ProgramsComment(programs_.get()) + FileOf(*symptom, report, drawn.duration),
+        ProgramsComment(report) + FileOf(*symptom, report, drawn.duration),
         SevereDamageOf(report)};
     if (base_ == nullptr || trial->failure.tried_seeds == BaseProgram::kSeeds) {
       new_findings_.push_back(one.findings.begin()->second);

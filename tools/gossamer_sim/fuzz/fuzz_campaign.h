@@ -26,22 +26,22 @@
 #include "tools/gossamer_sim/fuzz/base_program.h"
 #include "tools/gossamer_sim/fuzz/fuzz_block.h"
 #include "tools/gossamer_sim/run/exit_code.h"
+#include "tools/gossamer_sim/run/programs.h"
 
 namespace gossamer::tool {
 
 class FuzzCampaign {
  public:
   // With `fail_fast` a generation ends with the first of its seeds that shows something.
-  // Without `programs` it runs the model. `base` may be null, and outlives the campaign.
-  FuzzCampaign(sim::FuzzWishes wishes, bool fail_fast,
-               std::shared_ptr<const sim::GuestPrograms> programs, const BaseProgram* base)
+  // `base` may be null, and outlives the campaign.
+  FuzzCampaign(sim::FuzzWishes wishes, bool fail_fast, Programs programs, const BaseProgram* base)
       : wishes_(std::move(wishes)),
         fail_fast_(fail_fast),
         programs_(std::move(programs)),
         base_(base) {}
 
   // Returns the number of seeds in a generation. A run of real programs takes seconds.
-  uint64_t generation() const { return programs_ == nullptr ? 256 : 32; }
+  uint64_t generation() const { return programs_.any() ? 32 : 256; }
 
   // Is called after each run of real programs, with the number of runs in the generation so far.
   // Returns false to cut the generation short.
@@ -76,7 +76,7 @@ class FuzzCampaign {
 
   sim::FuzzWishes wishes_;
   bool fail_fast_;
-  std::shared_ptr<const sim::GuestPrograms> programs_;
+  Programs programs_;
   const BaseProgram* base_;
   std::optional<std::chrono::steady_clock::time_point> deadline_;
   FuzzBlock found_;

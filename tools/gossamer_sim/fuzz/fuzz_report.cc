@@ -66,6 +66,16 @@ void PrintIdleCheckers(const FuzzPlan& plan, const FuzzBlock& found) {
               sim::WrapItems("Checkers that cannot judge a binary:", unable, ",", 0).c_str());
 }
 
+void PrintJudgedApplication(const FuzzBlock& found) {
+  const auto judged = found.judged.find(kJudgedApplication);
+  const uint64_t runs = judged == found.judged.end() ? 0 : judged->second;
+  std::string text = "The application was judged in " + sim::CountText(runs) + " of " +
+                     sim::Plural(found.runs, "run") + ".";
+  if (runs < found.runs)
+    text += " In the others it sent too few commands, ended early, or the cluster stayed down.";
+  std::printf("\n%s", sim::Wrap(text, 0, 0).c_str());
+}
+
 void PrintRunCounts(const char* head, const std::map<std::string, uint64_t>& counts) {
   if (!counts.empty()) std::printf("\n%s\n", head);
   for (const auto& [name, runs] : counts)
@@ -95,7 +105,8 @@ std::string ShrinkCommandFor(const FuzzPlan& plan, const std::string& path) {
   return "gossamer-sim shrink " + sim::ShellWord(path) +
          (against.empty() ? "" : " --against " + sim::ShellWord(against)) +
          (plan.binary.empty() ? "" : " --binary " + sim::ShellWord(plan.binary)) +
-         (plan.config_path.empty() ? "" : " --config-file " + sim::ShellWord(plan.config_path));
+         (plan.config_path.empty() ? "" : " --config-file " + sim::ShellWord(plan.config_path)) +
+         plan.application;
 }
 
 ExitCode PrintFuzzReport(const FuzzPlan& plan, const FuzzBlock& found, const std::string& directory,
@@ -103,11 +114,9 @@ ExitCode PrintFuzzReport(const FuzzPlan& plan, const FuzzBlock& found, const std
   std::printf("%s of %.0f virtual seconds; %zu points reached, %s kept\n",
               sim::Plural(found.runs, "run").c_str(), static_cast<double>(found.virtual_us) / 1e6,
               found.points.count(), sim::Plural(found.kept, "schedule").c_str());
-  if (!brief) {
-    PrintShares(found);
-    if (plan.programs.empty()) PrintUnreachedPaths(found);
-  }
-  PrintIdleCheckers(plan, found);
+  if (!brief) PrintShares(found);
+  if (!brief && plan.programs.empty() && plan.application.empty()) PrintUnreachedPaths(found);
+  plan.application.empty() ? PrintIdleCheckers(plan, found) : PrintJudgedApplication(found);
   PrintRunCounts("Known bugs, which are no findings (see evidence/bugs.md in the manual):",
                  found.known_bugs);
   PrintRunCounts("Violated by the base too (without --against, these are findings):",

@@ -72,7 +72,7 @@ std::optional<ModelComparison> CompareWithModel(const sim::Scenario& scenario,
   const auto failures = FailuresOf(binary);
   auto only_binary = failures;
   std::map<std::string, std::string> only_model;
-  RunRequest request = SearchRequest(scenario, binary.programs);
+  RunRequest request = SearchRequest(scenario, {binary.programs});
   request.options.programs = nullptr;
   for (uint64_t i = 0; i < kModelSeeds; ++i, ++request.options.seed) {
     const RunOutcome outcome = std::move(RunAll({request}, 1, nullptr).front());

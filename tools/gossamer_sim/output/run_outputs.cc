@@ -106,9 +106,10 @@ bool LogDirectory::Open(const std::string& path) {
   std::vector<fs::path> old;
   for (fs::directory_iterator it(path, error), end; !error && it != end; it.increment(error)) {
     const std::string name = it->path().filename().string();
-    const bool log = name.size() > 9 && name.rfind("node-", 0) == 0 &&
-                     name.find_first_not_of("0123456789", 5) == name.size() - 4 &&
-                     name.substr(name.size() - 4) == ".log";
+    const size_t number = name.find('-') + 1;
+    const bool log = (name.starts_with("node-") || name.starts_with("app-")) &&
+                     name.ends_with(".log") && number < name.size() - 4 &&
+                     name.find_first_not_of("0123456789", number) == name.size() - 4;
     if (log) old.push_back(it->path());
   }
   for (const fs::path& file : old) {
@@ -117,9 +118,9 @@ bool LogDirectory::Open(const std::string& path) {
   return !error || Fail(path, error.message());
 }
 
-void LogDirectory::Append(sim::NodeIndex node, std::string_view text) {
+void LogDirectory::Append(std::string_view kind, uint32_t number, std::string_view text) {
   if (!good_) return;
-  const std::string path = path_ + "/node-" + std::to_string(node.value) + ".log";
+  const std::string path = path_ + "/" + std::string(kind) + "-" + std::to_string(number) + ".log";
   std::FILE* file = std::fopen(path.c_str(), "ab");
   if (file == nullptr) {
     Fail(path, std::strerror(errno));
@@ -162,7 +163,10 @@ ExitCode RunOutputs::Open(const Arguments& arguments, const ScenarioFile& file,
     if (!logs_.Open(arguments.trace.node_log)) return ExitCode::kEnvironment;
     Add(std::make_unique<sim::NodeLog>(
             *filter,
-            [this](sim::NodeIndex node, std::string_view text) { logs_.Append(node, text); }),
+            [this](sim::NodeIndex node, std::string_view text) {
+              logs_.Append("node", node.value, text);
+            },
+            [this](uint32_t copy, std::string_view text) { logs_.Append("app", copy, text); }),
         request);
   }
   const bool open =

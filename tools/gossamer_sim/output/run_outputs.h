@@ -47,7 +47,8 @@ class LogDirectory {
   // Makes the directory if need be and removes an earlier run's logs. Returns false, with a line on
   // stderr, when that fails.
   bool Open(const std::string& path);
-  void Append(sim::NodeIndex node, std::string_view text);
+  // `kind` is "node" or "app".
+  void Append(std::string_view kind, uint32_t number, std::string_view text);
   // Returns false when something could not be written; the first failure was named on stderr.
   bool good() const { return good_; }
 

@@ -2,6 +2,7 @@
 
 #include "absl/strings/str_cat.h"
 #include "core/base/hash.h"
+#include "sim/model/common/application.h"
 #include "sim/model/common/guest_programs.h"
 #include "sim/model/world.h"
 
@@ -24,9 +25,14 @@ std::string RepeatCheck::Repeat(const sim::Scenario& scenario, sim::RunOptions o
   if (!difference_ || difference_->at >= end) return {};
   const std::string when = absl::StrCat("at ", difference_->at.us, "us");
   if (difference_->tag != sim::TraceTag::kSystemCall) return "the first difference is " + when;
-  const std::string call(options.programs->NameOfCall(static_cast<uint32_t>(difference_->who)));
-  return absl::StrCat("the first differing call is ", call, " on node ", difference_->who >> 32,
-                      " ", when);
+  const auto number = static_cast<uint32_t>(difference_->who);
+  const uint64_t machine = difference_->who >> 32;
+  const bool of_node = machine < sim::kNoServer;
+  const std::string call(of_node ? options.programs->NameOfCall(number)
+                                 : options.application->NameOfCall(number));
+  return absl::StrCat("the first differing call is ", call,
+                      of_node ? absl::StrCat(" on node ", machine) : " of the application", " ",
+                      when);
 }
 
 }  // namespace gossamer::tool

@@ -177,8 +177,8 @@ class Pool {
       try {
         const std::optional<RunRequest> request = Next(index);
         if (!request) continue;
-        outcome =
-            request->options.programs ? RunPrograms(index, *request) : RunOne(index, *request);
+        const bool has_programs = request->options.programs || request->options.application;
+        outcome = has_programs ? RunPrograms(index, *request) : RunOne(index, *request);
       } catch (const std::bad_alloc&) {
         outcome.code = ExitCode::kEnvironment;
         outcome.error = "out of memory; fewer --jobs need less";
@@ -233,7 +233,8 @@ class Pool {
         check.Repeat(*request.scenario, request.options, outcome.report->result.ended_at);
     if (difference.empty()) return outcome;
     return {nullptr, ExitCode::kNonDeterminism,
-            "the binary did not run the same way twice: " + difference};
+            std::string(request.options.application ? "the programs" : "the binary") +
+                " did not run the same way twice: " + difference};
   }
 
   RunOutcome RunOne(size_t index, const RunRequest& request) {
@@ -370,16 +371,15 @@ ExitCode CodeOf(sim::Verdict verdict) {
   return ExitCode::kInconclusive;
 }
 
-RunRequest SearchRequest(const sim::Scenario& scenario,
-                         std::shared_ptr<const sim::GuestPrograms> programs) {
+RunRequest SearchRequest(const sim::Scenario& scenario, const Programs& programs) {
   RunRequest request;
   request.scenario = &scenario;
   request.options.seed = scenario.seed;
   request.generated = true;
   // A run with mixed clients ends soon after its last item anyway.
-  if (programs != nullptr && !(scenario.workload && scenario.workload->mixed))
+  if (programs.servers != nullptr && !(scenario.workload && scenario.workload->mixed))
     request.early_end = scenario.workload ? EarlyEnd::kWhenSettled : EarlyEnd::kWhenDecided;
-  request.options.programs = std::move(programs);
+  programs.AddTo(&request.options);
   return request;
 }
 

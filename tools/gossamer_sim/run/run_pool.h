@@ -18,6 +18,7 @@
 #include "sim/model/world.h"
 #include "sim/scenario/types/scenario.h"
 #include "tools/gossamer_sim/run/exit_code.h"
+#include "tools/gossamer_sim/run/programs.h"
 #include "tools/gossamer_sim/run/progress.h"
 
 namespace gossamer::tool {
@@ -66,8 +67,7 @@ std::string_view CurrentScenarioText();
 
 // Returns the request for a run that only has to show whether the scenario has a symptom. Real
 // programs are too costly to run on when that is known.
-RunRequest SearchRequest(const sim::Scenario& scenario,
-                         std::shared_ptr<const sim::GuestPrograms> programs);
+RunRequest SearchRequest(const sim::Scenario& scenario, const Programs& programs);
 
 // A RunSeries has too many runs to be kept: each request is made when its turn comes, each outcome
 // is handed over at once. One thread at a time calls it.

@@ -1,5 +1,6 @@
 #include "tools/gossamer_sim/run/scenario_file.h"
 
+#include <algorithm>
 #include <cerrno>
 #include <cstdio>
 #include <cstring>
@@ -7,6 +8,8 @@
 
 #include "absl/strings/str_format.h"
 #include "core/base/hash.h"
+#include "core/base/utf8.h"
+#include "sim/scenario/expect/expectations.h"
 #include "sim/scenario/load/loader.h"
 
 namespace gossamer::tool {
@@ -18,8 +21,19 @@ std::optional<std::string> ReadAll(const std::string& path) {
   return ReadWholeFile(path, kMaxScenarioBytes);
 }
 
-sim::SettingsOf SettingsFor(const sim::GuestPrograms* programs) {
-  return programs == nullptr ? sim::SettingsOf::kModel : sim::SettingsOf::kBinary;
+sim::LoadOptions OptionsOf(const Programs& programs) {
+  return {programs.servers == nullptr ? sim::SettingsOf::kModel : sim::SettingsOf::kBinary,
+          programs.application != nullptr};
+}
+
+// The file says how the application runs and what it must do, but never which program it is.
+void RequireApplication(const sim::Scenario& scenario, sim::DiagnosticSink* sink) {
+  const auto expected = std::ranges::find_if(scenario.expect, sim::ConcernsApplication);
+  if (expected == scenario.expect.end()) return;
+  sink->Add(sim::Severity::kError,
+            expected->place.line > 0 ? expected->place : sim::SourcePlace{1, 1}, 1,
+            "this scenario needs an application",
+            "add --app with its command, such as --app 'python3 worker.py'");
 }
 
 }  // namespace
@@ -50,25 +64,24 @@ std::optional<std::string> ReadWholeFile(const std::string& path, size_t most_by
 
 std::optional<sim::Scenario> ParseScenario(const std::string& text, const std::string& path,
                                            std::vector<sim::Diagnostic>* diagnostics,
-                                           const std::string& cell,
-                                           const sim::GuestPrograms* programs) {
-  auto scenario = sim::LoadScenario(text, path, diagnostics, ReadAll, cell, SettingsFor(programs));
-  if (scenario && programs != nullptr) programs->ApplyConfig(/*overrides=*/false, &*scenario);
+                                           const std::string& cell, const Programs& programs) {
+  auto scenario = sim::LoadScenario(text, path, diagnostics, ReadAll, cell, OptionsOf(programs));
+  if (scenario && programs.servers) programs.servers->ApplyConfig(/*overrides=*/false, &*scenario);
   return scenario;
 }
 
 std::optional<sim::Study> ParseStudy(const std::string& text, const std::string& path,
                                      std::vector<sim::Diagnostic>* diagnostics,
-                                     const sim::GuestPrograms* programs) {
-  auto study = sim::LoadStudy(text, path, diagnostics, ReadAll, SettingsFor(programs));
-  if (!study || programs == nullptr) return study;
+                                     const Programs& programs) {
+  auto study = sim::LoadStudy(text, path, diagnostics, ReadAll, OptionsOf(programs));
+  if (!study || programs.servers == nullptr) return study;
   for (sim::StudyCell& cell : study->cells)
-    programs->ApplyConfig(/*overrides=*/false, &cell.scenario);
+    programs.servers->ApplyConfig(/*overrides=*/false, &cell.scenario);
   return study;
 }
 
 std::optional<ScenarioFile> ReadScenarioFile(const std::string& path, const std::string& cell,
-                                             const sim::GuestPrograms* programs) {
+                                             const Programs& programs) {
   std::optional<std::string> text = ReadAll(path);
   if (!text) return std::nullopt;
   ScenarioFile file;
@@ -79,31 +92,38 @@ std::optional<ScenarioFile> ReadScenarioFile(const std::string& path, const std:
   return file;
 }
 
-std::string ProgramsComment(const sim::GuestPrograms* programs) {
-  return programs == nullptr ? "" : std::string(kProgramsComment) + programs->Text() + "\n";
+std::string ProgramsComment(const sim::RunReport& run) {
+  std::string text;
+  if (run.programs) text = std::string(kProgramsComment) + run.programs->Text() + "\n";
+  if (!run.app) return text;
+  return absl::StrFormat("%s# Found with --app: %s\n# It has read %d files, hash %s\n", text,
+                         EscapeBytes(run.application->command()), run.app->files.count,
+                         run.app->files.hash);
 }
 
-bool CheckPrograms(const sim::GuestPrograms* programs, const ScenarioFile& file,
-                   sim::Scenario scenario, bool color) {
+bool CheckPrograms(const Programs& programs, const ScenarioFile& file, sim::Scenario scenario,
+                   bool color) {
   sim::DiagnosticSink sink(file.text, file.path);
-  const std::string used = programs == nullptr ? "the model" : programs->Text();
+  const sim::GuestPrograms* const servers = programs.servers.get();
+  const std::string used = servers == nullptr ? "the model" : servers->Text();
   if (file.text.starts_with(kProgramsComment) &&
       file.text.substr(0, file.text.find_first_of("\r\n")).substr(kProgramsComment.size()) !=
           used) {
     sink.Add(sim::Severity::kWarning, {1, 1}, 1, "this run uses " + used + " instead",
              "a seed gives the same run only with the same binary; try many with --seeds");
   }
-  if (programs != nullptr) {
-    for (const std::string& rules : programs->UnusedRules(scenario)) {
+  if (programs.application == nullptr) RequireApplication(scenario, &sink);
+  if (servers != nullptr) {
+    for (const std::string& rules : servers->UnusedRules(scenario)) {
       sink.Add(sim::Severity::kWarning, {1, 1}, 1, "no node runs the --binary for " + rules,
                "select it with 'rules: " + rules + "' in a node override or a restart");
     }
-    for (const auto& part : programs->RemoveUnsupported(&scenario)) {
+    for (const auto& part : servers->RemoveUnsupported(&scenario)) {
       sink.Add(sim::Severity::kError, part.place, 1, part.message, part.help);
     }
   }
   for (const sim::TimelineItem& item : scenario.timeline) {
-    if (programs != nullptr || !item.is_fault || item.fault != sim::FaultKind::kSyscallError)
+    if (servers != nullptr || !item.is_fault || item.fault != sim::FaultKind::kSyscallError)
       continue;
     sink.Add(sim::Severity::kError, item.place, 1,
              "'syscall-error' needs --binary: simulated nodes make no system calls",
@@ -117,7 +137,7 @@ bool CheckPrograms(const sim::GuestPrograms* programs, const ScenarioFile& file,
 
 ExitCode ReadScenarioFiles(const std::vector<std::string>& paths, bool color,
                            std::vector<ScenarioFile>* out, const std::string& cell,
-                           const sim::GuestPrograms* programs) {
+                           const Programs& programs) {
   ExitCode code = ExitCode::kPass;
   for (const std::string& path : paths) {
     std::optional<ScenarioFile> file = ReadScenarioFile(path, cell, programs);

@@ -6,11 +6,12 @@
 #include <string>
 #include <vector>
 
-#include "sim/model/common/guest_programs.h"
+#include "sim/measure/run_report.h"
 #include "sim/scenario/load/study.h"
 #include "sim/scenario/types/diagnostics.h"
 #include "sim/scenario/types/scenario.h"
 #include "tools/gossamer_sim/run/exit_code.h"
+#include "tools/gossamer_sim/run/programs.h"
 
 namespace gossamer::tool {
 
@@ -36,29 +37,29 @@ inline constexpr size_t kMaxInputLogBytes = size_t{2} << 30;
 std::optional<sim::Scenario> ParseScenario(const std::string& text, const std::string& path,
                                            std::vector<sim::Diagnostic>* diagnostics,
                                            const std::string& cell = "",
-                                           const sim::GuestPrograms* programs = nullptr);
+                                           const Programs& programs = {});
 // Returns the study in it.
 std::optional<sim::Study> ParseStudy(const std::string& text, const std::string& path,
                                      std::vector<sim::Diagnostic>* diagnostics,
-                                     const sim::GuestPrograms* programs = nullptr);
+                                     const Programs& programs = {});
 
 // Reads `path` ("-": standard input). Returns nothing, with a line on stderr, when it cannot be
 // read.
 std::optional<ScenarioFile> ReadScenarioFile(const std::string& path, const std::string& cell = "",
-                                             const sim::GuestPrograms* programs = nullptr);
+                                             const Programs& programs = {});
 
-// Returns the comment with which a finding records its programs, or nothing if they are null.
-std::string ProgramsComment(const sim::GuestPrograms* programs);
+// Returns the comments with which a finding records the real programs of its run, if it has any.
+std::string ProgramsComment(const sim::RunReport& run);
 // Prints what the programs cannot run of the scenario, and returns false if there is anything. It
 // warns if the file has recorded other ones. Null stands for the model.
-bool CheckPrograms(const sim::GuestPrograms* programs, const ScenarioFile& file,
-                   sim::Scenario scenario, bool color);
+bool CheckPrograms(const Programs& programs, const ScenarioFile& file, sim::Scenario scenario,
+                   bool color);
 
 // Reads all files and prints their diagnostics to stderr. Returns kPass when every one is a
 // scenario; *out then holds all of them.
 ExitCode ReadScenarioFiles(const std::vector<std::string>& paths, bool color,
                            std::vector<ScenarioFile>* out, const std::string& cell = "",
-                           const sim::GuestPrograms* programs = nullptr);
+                           const Programs& programs = {});
 
 }  // namespace gossamer::tool
 

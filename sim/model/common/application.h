@@ -1,0 +1,59 @@
+// An Application is the user's own client program, which runs against the nodes of a run.
+// tools/guest_app implements this. Thread safety: an Application is constant, so runs share it; the
+// rest has none.
+#ifndef GOSSAMER_SIM_MODEL_COMMON_APPLICATION_H_
+#define GOSSAMER_SIM_MODEL_COMMON_APPLICATION_H_
+
+#include <cstdint>
+#include <functional>
+#include <memory>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "absl/status/status.h"
+#include "sim/app/application_log.h"
+#include "sim/engine/trace.h"
+#include "sim/model/common/node_info.h"
+#include "sim/node/byte_streams.h"
+#include "sim/scenario/types/scenario.h"
+
+namespace gossamer::sim {
+
+// What a run gives its application. The pointers outlive the RunningApplication.
+struct ApplicationWorld {
+  const Scenario* scenario = nullptr;  // has `app`
+  uint64_t seed = 0;
+  const std::vector<NodeInfo>* nodes = nullptr;
+  std::vector<uint32_t> beside;  // the nodes that `app.beside` selects
+  ByteStreams* streams = nullptr;
+  Trace* trace = nullptr;  // takes its system calls; their machine is kNoServer plus the copy
+  app::ApplicationLog* log = nullptr;                     // is empty
+  std::function<std::string(uint32_t node)> hostname_of;  // that it announces, or an empty one
+  std::function<void(uint32_t copy, std::string_view line)> on_output;
+  // Ends the run without a result; see RunResult::error.
+  std::function<void(const absl::Status&)> abort;
+};
+
+class RunningApplication {
+ public:
+  virtual ~RunningApplication() = default;
+  // Kills its processes, and completes the log as of the moment before.
+  virtual void Stop() = 0;
+};
+
+class Application {
+ public:
+  virtual ~Application() = default;
+
+  // These return the arguments of --app and of --app-env.
+  virtual const std::string& command() const = 0;
+  virtual const std::vector<std::string>& variables() const = 0;
+  virtual std::string_view NameOfCall(uint32_t number) const = 0;
+  // The scheduler of the streams must run no task after the result is destroyed.
+  virtual std::unique_ptr<RunningApplication> Start(ApplicationWorld world) const = 0;
+};
+
+}  // namespace gossamer::sim
+
+#endif  // GOSSAMER_SIM_MODEL_COMMON_APPLICATION_H_

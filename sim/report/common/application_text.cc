@@ -1,0 +1,84 @@
+#include "sim/report/common/application_text.h"
+
+#include "absl/strings/str_cat.h"
+#include "absl/strings/str_format.h"
+#include "core/base/utf8.h"
+#include "core/base/words.h"
+#include "sim/measure/outcome_text.h"
+#include "sim/model/common/application.h"
+#include "sim/text/text_format.h"
+
+namespace gossamer::sim {
+
+std::string ApplicationClause(const ApplicationOutcome& outcome) {
+  const Duration recovery = outcome.recovery.value_or(Duration{});
+  switch (outcome.state) {
+    case ApplicationState::kUnaffected:
+      return "the application is not affected";
+    case ApplicationState::kRecovered:
+      return recovery == Duration{}
+                 ? "the application recovers with the cluster"
+                 : "the application recovers " + LengthText(recovery) + " after the cluster";
+    case ApplicationState::kFinished:
+      return "the application exits with code 0";
+    case ApplicationState::kWorksInPart:
+      return "the application keeps working with the shards that are served";
+    default:
+      return outcome.problem;
+  }
+}
+
+std::vector<ClientLine> ApplicationLines(const RunReport& report) {
+  if (!report.app) return {};
+  const ApplicationReport& app = *report.app;
+  const ApplicationOutcome& outcome = app.outcome;
+  std::vector<ClientLine> lines = {
+      {"application",
+       EscapeBytes(report.application->command()) +
+           (outcome.copies > 1 ? absl::StrCat(", ", outcome.copies, " copies") : "")},
+      {"result", ApplicationClause(outcome)},
+      {"commands with a key",
+       absl::StrCat(CountText(outcome.commands), ", of which ", CountText(outcome.failed),
+                    " failed and ", CountText(outcome.hanging), " hang at the end")},
+      {"connects", absl::StrCat(CountText(app.connections), ", of which ",
+                                CountText(app.failed_connects), " failed")}};
+  if (!app.error_replies.empty()) {
+    lines.push_back({"error replies", JoinedOf(app.error_replies, [](const auto& one) {
+                       return absl::StrCat(one.first, " ", CountText(one.second));
+                     })});
+  }
+  for (const std::string& text : app.evidence) {
+    if (!outcome.passes() || text.starts_with("it keeps")) lines.push_back({"evidence", text});
+  }
+  if (!app.ignored_calls.empty())
+    lines.push_back({"not simulated", EscapeBytes(Joined(app.ignored_calls))});
+  lines.push_back(
+      {"files read", absl::StrCat(CountText(app.files.count), ", hash ", app.files.hash)});
+  return lines;
+}
+
+std::vector<std::string> ApplicationOutput(const RunReport& report) {
+  std::vector<std::string> lines;
+  if (!report.app) return lines;
+  for (const OutputLine& line : report.app->last_output) {
+    lines.push_back(
+        absl::StrFormat("%8s s  %s", SecondsText(line.at - Instant{}), EscapeBytes(line.text)));
+  }
+  return lines;
+}
+
+std::string ApplicationSection(const RunReport& report, const Paint& paint) {
+  if (!report.app) return {};
+  std::string out;
+  for (const ClientLine& line : ApplicationLines(report)) {
+    out += out.empty()
+               ? paint.First(Tone::kTitle, "Application", Wrap("Application: " + line.text, 0))
+               : Wrap(absl::StrCat(line.name, ": ", line.text), 2);
+  }
+  if (report.app->outcome.passes() || report.app->last_output.empty()) return out + "\n";
+  out += "  last output:\n";
+  for (const std::string& line : ApplicationOutput(report)) absl::StrAppend(&out, "  ", line, "\n");
+  return out + "\n";
+}
+
+}  // namespace gossamer::sim

@@ -1,0 +1,74 @@
+#include "sim/report/json/program_fields.h"
+
+#include <string>
+#include <utility>
+#include <vector>
+
+#include "core/base/utf8.h"
+#include "sim/model/common/application.h"
+#include "sim/report/common/application_text.h"
+#include "sim/scenario/expect/run_values.h"
+
+namespace gossamer::sim {
+namespace {
+
+void ProgramFailureFields(const ProgramFailure& failure, JsonFields& out) {
+  out.Add("node", failure.node, "index of the node");
+  out.Add("at_us", failure.at, "time from the start of the run");
+  out.Add("text", failure.text, "description of the failure");
+  out.Add("exemption", failure.exemption, "why it does not count as a violation, or empty");
+  out.Add("backtrace", failure.backtrace, "stack frames, innermost first");
+}
+
+void ApplicationFields(const RunReport& run, JsonFields& out) {
+  const ApplicationReport app = run.app.value_or(ApplicationReport());
+  const ApplicationOutcome& outcome = app.outcome;
+  const auto about = [](std::string_view name) { return RunValueNamed(name).about; };
+  out.Add("command", run.application ? EscapeBytes(run.application->command()) : "",
+          "argument of --app");
+  out.Add("state", kApplicationStateNames[static_cast<size_t>(outcome.state)],
+          "how the worst copy came through the run", Words(kApplicationStateNames));
+  out.Add("text", ApplicationClause(outcome), "the same in words");
+  out.Add("recovery_us", outcome.recovery, about("app-recovery"));
+  out.Add("copies", outcome.copies, "processes that ran the command");
+  out.Add("unrecovered", outcome.stuck_copies, about("app-unrecovered"));
+  out.Add("failures", outcome.failed_copies, about("app-failures"));
+  out.Add("commands", outcome.commands, "commands with a key, except redirected ones");
+  out.Add("errors", outcome.failed, about("app-errors"));
+  out.Add("hanging", outcome.hanging, about("app-waiting"));
+  out.Add("connects", app.connections, "attempts to connect");
+  out.Add("failed_connects", app.failed_connects, "attempts that failed or were given up");
+  const std::vector<std::pair<std::string, uint64_t>> replies(app.error_replies.begin(),
+                                                              app.error_replies.end());
+  out.List("error_replies", replies, "to any command", [](const auto& kind, JsonFields& one) {
+    one.Add("code", kind.first, "first word of the reply");
+    one.Add("count", kind.second, "number of replies");
+  });
+  out.Add("ended_at_us", app.ended_at, "when the worst copy ended; null if it ran to the end");
+  out.Add("evidence", app.evidence, "what the worst copy was doing at the end");
+  out.List("last_output", app.last_output, "of the worst copy",
+           [](const OutputLine& line, JsonFields& one) {
+             one.Add("at_us", line.at, "time from the start of the run");
+             one.Add("text", EscapeBytes(line.text), "one line");
+           });
+  out.Add("not_simulated", app.ignored_calls,
+          "system calls and options that failed or had no effect");
+  out.Add("files", app.files.count, "files of the real machine that it has read");
+  out.Add("files_hash", app.files.hash, "of their paths and contents");
+}
+
+}  // namespace
+
+void ProgramFields(const RunReport& run, JsonFields& out) {
+  if (out.Optional(run.programs != nullptr)) {
+    out.Object("binary", "only with --binary", [&](JsonFields& binary) {
+      binary.Add("programs", RulesText(run), "versions and hashes of the binaries");
+      binary.List("failures", run.result.program_failures, "crashes, error exits and hangs",
+                  ProgramFailureFields);
+    });
+  }
+  if (out.Optional(run.app.has_value()))
+    out.Object("application", run, "only with --app", ApplicationFields);
+}
+
+}  // namespace gossamer::sim

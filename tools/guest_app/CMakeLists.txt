@@ -1,0 +1,12 @@
+# The user's own client program as a guest: gossamer-sim run --app.
+add_library(gossamer_guest_app STATIC load_application.h)
+if(TARGET gossamer_guest)
+  target_sources(gossamer_guest_app PRIVATE application_copy.cc application_copy.h load_application.cc)
+  target_link_libraries(gossamer_guest_app PRIVATE gossamer_guest)
+else()
+  target_sources(gossamer_guest_app PRIVATE no_application.cc)
+endif()
+target_include_directories(gossamer_guest_app PUBLIC "${PROJECT_SOURCE_DIR}")
+target_link_libraries(gossamer_guest_app PUBLIC gossamer::sim_model absl::statusor PRIVATE gossamer_flags absl::strings)
+gossamer_reuse_pch(gossamer_guest_app)
+gossamer_cold(gossamer_guest_app)
