@@ -44,6 +44,7 @@ add_library(gossamer_guest STATIC EXCLUDE_FROM_ALL
   kernel/file_system.cc kernel/file_system.h
   kernel/kernel.cc kernel/kernel.h
   kernel/name_server.cc kernel/name_server.h
+  kernel/route_socket.cc kernel/route_socket.h
   kernel/socket_file.h
   kernel/system_files.cc kernel/system_files.h
   kernel/tcp_socket.cc kernel/tcp_socket.h

@@ -25,11 +25,12 @@ bool WaitsForEvents(const Thread& thread) {
 }
 
 // An application's child process runs only until it names the program that it wants to execute.
-// Says whether the call shows that it has work of its own.
-bool IsWorkOfChild(const Call& call, const Result& result) {
-  if (!call.kernel.is_application || call.process.parent == 0 || call.process.has_tried_exec)
-    return false;
-  return !result || call.thread.channel->number == SYS_connect;
+// Says whether the call shows that there is one with work of its own.
+bool RevealsFork(const Call& call, const Result& result) {
+  if (!call.kernel.is_application) return false;
+  const auto works = [](const Process& one) { return one.parent != 0 && !one.has_tried_exec; };
+  if (call.process.host == nullptr) return std::ranges::any_of(call.kernel.processes, works);
+  return works(call.process) && (!result || call.thread.channel->number == SYS_connect);
 }
 
 }  // namespace
@@ -203,7 +204,7 @@ std::optional<int64_t> Machine::Execute(Thread* thread) {
   } else if (!result) {
     result = known->run(call);
   }
-  if (!call.failure() && IsWorkOfChild(call, result)) {
+  if (!call.failure() && RevealsFork(call, result)) {
     call.Fail({Failure::Kind::kUnsupported,
                "it starts a subprocess with fork; an application has to be a single process"});
   }

@@ -121,6 +121,7 @@ constexpr SystemCall kApplicationCalls[] = {
     {SYS_sched_getparam, "sched_getparam", StoreZero<1, int>},
     {SYS_sched_get_priority_min, "sched_get_priority_min", Always<0>},
     {SYS_sched_get_priority_max, "sched_get_priority_max", Always<0>},
+    {SYS_pkey_alloc, "pkey_alloc", Always<-ENOSPC>},  // as on a processor without the keys
     // These change nothing that a single process can see.
     {SYS_sched_setscheduler, "sched_setscheduler", Always<0>},
     {SYS_setsid, "setsid", Always<1>},
@@ -154,11 +155,9 @@ constexpr SystemCall kApplicationCalls[] = {
     {SYS_openat2, "openat2", Missing},
     {SYS_perf_event_open, "perf_event_open", Missing},
     {SYS_pidfd_open, "pidfd_open", Missing},
-    {SYS_pkey_alloc, "pkey_alloc", Missing},
     {SYS_recvmmsg, "recvmmsg", Missing},
     {SYS_renameat2, "renameat2", Missing},
     {SYS_splice, "splice", Missing},
-    {SYS_statx, "statx", Missing},
     {SYS_timer_create, "timer_create", Missing},
     // These are here for their names.
     {SYS_chroot, "chroot", NotSimulated},

@@ -248,6 +248,23 @@ Result ListDirectory(Call& call) {
 
 // ---- Status ----
 
+struct statx ExtendedStatus(const struct stat& status) {
+  struct statx extended = {};
+  extended.stx_mask = STATX_BASIC_STATS;
+  extended.stx_blksize = static_cast<uint32_t>(status.st_blksize);
+  extended.stx_nlink = static_cast<uint32_t>(status.st_nlink);
+  extended.stx_uid = status.st_uid;
+  extended.stx_gid = status.st_gid;
+  extended.stx_mode = static_cast<uint16_t>(status.st_mode);
+  extended.stx_ino = status.st_ino;
+  extended.stx_size = static_cast<uint64_t>(status.st_size);
+  extended.stx_blocks = static_cast<uint64_t>(status.st_blocks);
+  extended.stx_mtime.tv_sec = status.st_mtim.tv_sec;
+  extended.stx_mtime.tv_nsec = static_cast<uint32_t>(status.st_mtim.tv_nsec);
+  extended.stx_atime = extended.stx_ctime = extended.stx_mtime;
+  return extended;
+}
+
 // All times are 0, except those of the host's regular files.
 Result StoreStatus(Call& call, mode_t type, const Inode* inode, uint64_t address,
                    dev_t device = 0) {
@@ -268,7 +285,11 @@ Result StoreStatus(Call& call, mode_t type, const Inode* inode, uint64_t address
     status.st_mode = inode->origin->mode;
     status.st_atim = status.st_ctim = status.st_mtim = inode->origin->modified;
   }
-  call.Store(address, status);
+  if (call.thread.channel->number == SYS_statx) {
+    call.Store(address, ExtendedStatus(status));
+  } else {
+    call.Store(address, status);
+  }
   return 0;
 }
 
@@ -289,11 +310,10 @@ Result StatusOfFile(Call& call, uint64_t address) {
                      file->device());
 }
 
-Result StatusAt(Call& call) {
-  const bool of_file = (call.Int(3) & AT_EMPTY_PATH) != 0 && call.LoadText(call.Word(1)).empty();
-  return of_file ? StatusOfFile(call, call.Word(2))
-                 : StatusOfPath(call, PathAt(call, 1, (call.Int(3) & AT_SYMLINK_NOFOLLOW) == 0),
-                                call.Word(2));
+Result StatusAt(Call& call, int flags, uint64_t address) {
+  if ((flags & AT_EMPTY_PATH) != 0 && call.LoadText(call.Word(1)).empty())
+    return StatusOfFile(call, address);
+  return StatusOfPath(call, PathAt(call, 1, (flags & AT_SYMLINK_NOFOLLOW) == 0), address);
 }
 
 // ---- Contents ----
@@ -444,7 +464,8 @@ constexpr SystemCall kFileCalls[] = {
     {SYS_stat, "stat", [](Call& c) { return StatusOfPath(c, PathIn(c, 0), c.Word(1)); }},
     {SYS_lstat, "lstat", [](Call& c) { return StatusOfPath(c, NameIn(c, 0), c.Word(1)); }},
     {SYS_fstat, "fstat", [](Call& c) { return StatusOfFile(c, c.Word(1)); }},
-    {SYS_newfstatat, "newfstatat", StatusAt},
+    {SYS_newfstatat, "newfstatat", [](Call& c) { return StatusAt(c, c.Int(3), c.Word(2)); }},
+    {SYS_statx, "statx", [](Call& c) { return StatusAt(c, c.Int(2), c.Word(4)); }},
     {SYS_lseek, "lseek", OnDiskFile<Seek, ESPIPE>},
     {SYS_pread64, "pread64", OnDiskFile<ReadAt, ESPIPE>},
     {SYS_pwrite64, "pwrite64", OnDiskFile<WriteAt, ESPIPE>},

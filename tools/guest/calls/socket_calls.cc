@@ -1,5 +1,6 @@
 // The system calls for sockets. A server has TCP over IPv4, and an application also has Unix stream
-// sockets, and UDP for its name server.
+// sockets, UDP for its name server, and netlink for the list of its interfaces.
+#include <linux/netlink.h>
 #include <netinet/in.h>
 #include <sys/socket.h>
 #include <sys/syscall.h>
@@ -11,6 +12,7 @@
 
 #include "absl/strings/str_cat.h"
 #include "tools/guest/calls/call.h"
+#include "tools/guest/kernel/route_socket.h"
 #include "tools/guest/kernel/tcp_socket.h"
 #include "tools/guest/kernel/udp_socket.h"
 #include "tools/guest/kernel/unix_socket.h"
@@ -37,9 +39,11 @@ Result MakeSocket(Call& call) {
     socket = std::make_shared<UdpSocket>(&call.kernel);
   } else if (is_application && family == AF_UNIX && type == SOCK_STREAM) {
     socket = std::make_shared<UnixSocket>(&call.kernel);
+  } else if (is_application && family == AF_NETLINK && call.Int(2) == NETLINK_ROUTE) {
+    socket = std::make_shared<RouteSocket>(&call.kernel);
   } else {
-    // Resolvers and runtimes always probe for these two.
-    if (family != AF_INET6 && family != AF_NETLINK)
+    // A machine without IPv6 is nothing unusual.
+    if (family != AF_INET6)
       call.kernel.ReportIgnored(absl::StrCat("socket of family ", family, " and type ", type));
     return family == AF_INET ? -ESOCKTNOSUPPORT : -EAFNOSUPPORT;
   }
@@ -143,10 +147,7 @@ Result Receive(Call& call, SocketFile& socket, std::span<const iovec> parts, int
   const Result result =
       ReadInto(call, &socket, parts,
                {.dont_wait = (flags & MSG_DONTWAIT) != 0, .peeks = (flags & MSG_PEEK) != 0});
-  if (result >= 0) {
-    StoreSized(call, address, length_address,
-               socket.socket_type() == SOCK_DGRAM ? UdpSocket::source() : "");
-  }
+  if (result >= 0) StoreSized(call, address, length_address, socket.source_address());
   return result;
 }
 

@@ -44,6 +44,7 @@ constexpr InertOption kInertOptions[] = {
     {OptionKey(SOL_SOCKET, SO_REUSEPORT), 0},
     {OptionKey(SOL_SOCKET, SO_BROADCAST), 0},
     {OptionKey(SOL_SOCKET, SO_OOBINLINE), 0},
+    {OptionKey(SOL_SOCKET, SO_INCOMING_NAPI_ID), 0},
     {OptionKey(IPPROTO_IP, IP_TOS), 0},
     {OptionKey(IPPROTO_IP, IP_RECVERR), 0},
     {OptionKey(SOL_SOCKET, SO_RCVBUF), 131'072, "SO_RCVBUF"},

@@ -7,11 +7,12 @@
 
 #include <cstddef>
 #include <cstdint>
-#include <cstring>
+#include <deque>
 #include <map>
 #include <memory>
 #include <optional>
 #include <string>
+#include <utility>
 
 #include "tools/guest/kernel/file.h"
 
@@ -64,12 +65,41 @@ class SocketFile : public File {
   virtual bool connected() const = 0;
   virtual SocketAddress own_address() const = 0;
   virtual SocketAddress peer_address() const = 0;
+  // Returns the sender that recvfrom reports.
+  virtual SocketAddress source_address() const { return ""; }
   virtual int family() const { return AF_INET; }
   virtual int socket_type() const { return SOCK_STREAM; }
   mode_t type() const final { return S_IFSOCK; }
 
   // The values of options that have no effect, for getsockopt.
   std::map<int, int> inert_options;
+};
+
+// A socket that gets only the kernel's answers to what it sends.
+class DatagramSocket : public SocketFile {
+ public:
+  using SocketFile::SocketFile;
+
+  int64_t Peek(size_t bytes, std::string* to) final {
+    return input_.empty() ? -EAGAIN : std::ssize(*to = input_.front().substr(0, bytes));
+  }
+  int64_t Read(size_t bytes, std::string* to) final {
+    const int64_t result = Peek(bytes, to);
+    if (result >= 0) input_.pop_front();
+    return result;
+  }
+  uint32_t Ready() const final { return EPOLLOUT | (input_.empty() ? 0 : uint32_t{EPOLLIN}); }
+  size_t unread_bytes() const final { return input_.empty() ? 0 : input_.front().size(); }
+  int socket_type() const final { return SOCK_DGRAM; }
+
+ protected:
+  void Answer(std::string datagram) {
+    input_.push_back(std::move(datagram));
+    Changed();
+  }
+
+ private:
+  std::deque<std::string> input_;
 };
 
 }  // namespace gossamer::guest

@@ -34,6 +34,8 @@ constexpr std::pair<const char*, std::string_view> kFixedFiles[] = {
     {"/proc/self/statm", "16384 16384 0 0 0 0 0\n"},
     {"/sys/devices/system/cpu/online", "0\n"},
     {"/sys/devices/system/cpu/possible", "0\n"},
+    // Without its directory, a JVM keeps its counters in memory instead of in a shared mapping.
+    {"/tmp/hsperfdata_user", ""},
     // These exist only to be found. Opening one gives the device.
     {"/dev/null", ""},
     {"/dev/random", ""},

@@ -9,7 +9,9 @@
 
 namespace gossamer::guest {
 
-SocketAddress UdpSocket::source() { return InetAddress{kNameServerIp, kNameServerPort}.ToBytes(); }
+SocketAddress UdpSocket::source_address() const {
+  return InetAddress{kNameServerIp, kNameServerPort}.ToBytes();
+}
 
 int64_t UdpSocket::Bind(const SocketAddress& address) {
   const std::optional<InetAddress> wanted = InetAddress::From(address);
@@ -27,20 +29,10 @@ int64_t UdpSocket::Connect(const SocketAddress& address) {
   return 0;
 }
 
-int64_t UdpSocket::Peek(size_t bytes, std::string* to) {
-  return input_.empty() ? -EAGAIN : std::ssize(*to = input_.front().substr(0, bytes));
-}
-
-int64_t UdpSocket::Read(size_t bytes, std::string* to) {
-  const int64_t result = Peek(bytes, to);
-  if (result >= 0) input_.pop_front();
-  return result;
-}
-
 int64_t UdpSocket::Write(std::string_view bytes) {
   const std::optional<InetAddress> to = destination_ ? std::exchange(destination_, {}) : peer_;
   if (!to) return -EDESTADDRREQ;
-  if (to->ToBytes() != source()) {
+  if (to->ToBytes() != source_address()) {
     kernel_.ReportIgnored(absl::StrCat("UDP to ", IpText(to->ip), ":", to->port));
     return std::ssize(bytes);
   }
@@ -51,8 +43,7 @@ int64_t UdpSocket::Write(std::string_view bytes) {
   if (std::optional<NameAnswer> answer = AnswerNameQuery(bytes, names)) {
     if (!answer->unknown_name.empty())
       environment.OnUnknownName(kernel_.node, answer->unknown_name);
-    input_.push_back(std::move(answer->message));
-    Changed();
+    Answer(std::move(answer->message));
   }
   return std::ssize(bytes);
 }
