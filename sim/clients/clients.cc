@@ -86,6 +86,8 @@ void Clients::Handle(const TimedEvent& event) {
       return refresher_.Handle(event);
     case kind::kReconnect:
       return Reconnect(event);
+    case kind::kRejoin:
+      return Rejoin(event.index);
     default:  // kRefresh
       if (formed_) WantMap(event.index, {.periodic = true});
       Add(queue_.now() + spec_.policy.refresh_every, kind::kRefresh, event.index);
@@ -129,6 +131,7 @@ void Clients::Connect() {
 }
 
 void Clients::End(uint32_t row, bool failed) {
+  ReleaseConnection(row);
   Request& request = requests_[row];
   clients_[request.client].routes.NoteOutcome(request.first_address, request.write, request.began,
                                               failed);
@@ -244,28 +247,47 @@ uint32_t Clients::ChooseForRetry(const Request& request) {
 }
 
 void Clients::Send(uint32_t row, uint32_t address, bool asking) {
+  ReleaseConnection(row);
   Request& request = requests_[row];
   Client& client = clients_[request.client];
   request.current = ++numbers_;
+  if (client.status != Status::kReady) {
+    request.pending = false;
+    return client.awaiting_ready.push_back({row, request.current});
+  }
+  if (Avoids(client, address)) address = AnyConnected(request.client, address);
   request.address = address;
+  request.asking = asking;
   if (address == kNoServer) return OnClusterDown(row, spec_.policy.refresh_on_errors);
   request.pending = true;
   if (spec_.policy.on_removed_node != ClientPolicy::OnRemovedNode::kWait) {
     client.used.insert(address);
   }
   if (client.offline.contains(address)) return Enqueue(row);
+  spec_.policy.pool_size == 0 ? Transmit(row) : AcquireConnection(row);
+}
+
+uint32_t Clients::NewTry(uint32_t client, uint32_t address) {
   const uint32_t index = TakeRow(&tries_, &free_tries_);
   Try& one = tries_[index];
   one = {};
-  one.request = row;
-  one.number = request.current;
-  one.client = request.client;
+  one.client = client;
   one.address = address;
   one.sent.number = index;
+  return index;
+}
+
+void Clients::Transmit(uint32_t row) {
+  Request& request = requests_[row];
+  request.connected = true;
+  const uint32_t index = NewTry(request.client, request.address);
+  Try& one = tries_[index];
+  one.request = row;
+  one.number = request.current;
   one.sent.key = request.key;
   one.sent.write = request.write;
   one.sent.version = request.write ? history_.Add(request.key) : 0;
-  one.sent.asking = asking;
+  one.sent.asking = request.asking;
   one.sent.readonly = !request.write && spec_.read_from != WorkloadSpec::ReadFrom::kPrimary;
   Add(queue_.now(), kind::kRequest, index);
   Add(queue_.now() + AttemptLimit(spec_.policy), kind::kTimeout, row, request.current);
@@ -310,6 +332,7 @@ void Clients::OnAnswered(uint32_t node, const DataRequest& request, const DataRe
 void Clients::AnswerArrives(uint32_t index) {
   const Try one = tries_[index];
   FreeTry(index);
+  if (one.request == Try::kReadyCheck) return OnReadyCheck(one.client, one.reply.answer);
   // The client has given up, or a later try counts.
   if (!Counts(one.request, one.number)) return;
   switch (one.reply.answer) {
@@ -358,6 +381,9 @@ void Clients::Follow(uint32_t row, const DataReply& reply) {
     return Fail(row, ClientError::kRedirections);
   }
   if (learns) client.routes.NoteMoved(KeySlot(KeyText(request.key)), reply.node);
+  if (Avoids(client, reply.node)) {
+    return TryAgain(row, ClientError::kConnection, policy.cluster_down_delay, /*refresh=*/false);
+  }
   Send(row, reply.node, /*asking=*/!moved);
 }
 
@@ -372,6 +398,10 @@ void Clients::OnClusterDown(uint32_t row, bool refresh) {
 void Clients::OnConnectionError(uint32_t row) {
   const ClientPolicy& policy = spec_.policy;
   Request& request = requests_[row];
+  if (policy.retry_target == ClientPolicy::RetryTarget::kAnyConnected) {
+    OnDisconnected(request.client, request.address);
+    return TryAgain(row, ClientError::kConnection, {}, /*refresh=*/false);
+  }
   if (policy.retry_target != ClientPolicy::RetryTarget::kSameNode) {
     return TryAgain(row, ClientError::kConnection, RetryDelay(policy, request.errors),
                     RefreshesAfter(policy, request.errors + 1));
@@ -385,6 +415,7 @@ void Clients::OnConnectionError(uint32_t row) {
 }
 
 void Clients::TryAgain(uint32_t row, ClientError why, Duration delay, bool refresh) {
+  ReleaseConnection(row);
   Request& request = requests_[row];
   request.error = why;
   request.pending = false;
@@ -417,11 +448,13 @@ bool Clients::WantMapAfterError(const Request& request) {
 
 void Clients::MapArrives(uint32_t client, std::shared_ptr<const ClientMap> map) {
   Client& c = clients_[client];
-  if (map != nullptr) {
+  const bool got_map = map != nullptr;
+  if (got_map) {
     c.routes.SetMap(std::move(map));
     c.moved_since = 0;
     CloseRemoved(client);
   }
+  if (spec_.policy.queue_while_down) UpdateStatus(client, got_map);
   for (const Ticket& ticket : std::exchange(c.awaiting_map, {})) {
     if (Counts(ticket.row, ticket.current)) Retry(ticket.row);
   }

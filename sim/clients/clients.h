@@ -72,6 +72,13 @@ class Clients {
     Instant dials_until = kNever;
     std::deque<Ticket> tickets;
   };
+  // The connections to an address (ClientPolicy::pool_size).
+  struct Pool {
+    int64_t in_use = 0;
+    std::deque<Ticket> tickets;  // the requests that wait for one
+  };
+  // The steps by which a client that has lost all nodes rejoins (ClientPolicy::queue_while_down).
+  enum class Status : uint8_t { kReady, kDelay, kAwaitsMap, kReadyCheck };
   struct Client {
     explicit Client(const WorkloadSpec* spec) : routes(spec) {}
 
@@ -82,6 +89,9 @@ class Clients {
     std::map<uint32_t, Instant> disconnected_at;
     std::map<uint32_t, OfflineQueue> offline;  // by address
     std::vector<Ticket> awaiting_map;
+    std::map<uint32_t, Pool> pools;  // by address
+    Status status = Status::kReady;
+    std::vector<Ticket> awaiting_ready;
   };
   // An application request. Rows are reused; `number` identifies the request that occupies one.
   struct Request {
@@ -99,11 +109,15 @@ class Clients {
     bool pending = false;         // it waits for `address`, and not for a retry
     bool refresh_is_due = false;  // between the retry delay and the retry
     Instant began;
+    bool asking = false;     // of the latest try
+    bool connected = false;  // that try is under way, on a connection to `address`
   };
   // An attempt in flight. Its row is freed when the reply has arrived or no longer can.
   struct Try {
-    uint32_t request = 0;
-    uint32_t number = 0;  // of the request
+    static constexpr uint32_t kReadyCheck = UINT32_MAX;
+
+    uint32_t request = 0;  // a row, or kReadyCheck
+    uint32_t number = 0;   // of the request
     uint32_t client = 0;
     uint32_t address = 0;
     uint32_t node = kNoServer;  // the node that it reached
@@ -128,6 +142,9 @@ class Clients {
   uint32_t Choose(const Request& request);
   uint32_t ChooseForRetry(const Request& request);
   void Send(uint32_t row, uint32_t address, bool asking = false);
+  // Begins the attempt of a request that has its connection.
+  void Transmit(uint32_t row);
+  uint32_t NewTry(uint32_t client, uint32_t address);
   void RequestArrives(const TimedEvent& event);
   void AnswerArrives(uint32_t index);
   // Moves the event to a later retransmission, but not past `latest`.
@@ -147,11 +164,25 @@ class Clients {
 
   // These are in client_connections.cc.
   void OnSilence(const TimedEvent& event, bool vacant);
+  void OnDisconnected(uint32_t client, uint32_t address);
+  // Says whether requests go elsewhere until the client has reconnected to the address.
+  bool Avoids(const Client& client, uint32_t address) const;
+  // Returns a random node that the client is connected to. If there is none, it returns `otherwise`
+  // and lets the client dial all addresses again.
+  uint32_t AnyConnected(uint32_t client, uint32_t otherwise);
   void Enqueue(uint32_t row);
   void ScheduleReconnect(uint32_t client, uint32_t address, Duration after);
   void Reconnect(const TimedEvent& event);
   void OnReconnectFailed(uint32_t client, uint32_t address);
   void CloseRemoved(uint32_t client);
+  void AcquireConnection(uint32_t row);
+  // Does nothing if the request holds no connection.
+  void ReleaseConnection(uint32_t row);
+  void UpdateStatus(uint32_t client, bool got_map);
+  void ScheduleRejoin(uint32_t client);
+  void Rejoin(uint32_t client);
+  void SendReadyCheck(uint32_t client);
+  void OnReadyCheck(uint32_t client, Answer answer);
 
   const WorkloadSpec& spec_;
   const std::shared_ptr<ClientBackend> backend_;

@@ -29,6 +29,7 @@ inline constexpr uint8_t kWaitOver = 59;
 inline constexpr uint8_t kDiskJob = 60;
 inline constexpr uint8_t kHalt = 61;
 inline constexpr uint8_t kReconnect = 62;  // index: a client; data: the number of an offline queue
+inline constexpr uint8_t kRejoin = 63;     // index: a client that has lost all nodes
 }  // namespace workload_kind
 
 enum class Answer : uint8_t {

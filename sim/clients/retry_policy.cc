@@ -14,6 +14,10 @@ Duration FirstSet(Duration first, Duration second) { return first.us != 0 ? firs
 
 }  // namespace
 
+Duration SilenceLimit(const ClientPolicy& policy) {
+  return FirstSet(policy.tcp_user_timeout, kTcpRetransmissionLimit);
+}
+
 Duration AttemptLimit(const ClientPolicy& policy) {
   return FirstSet(policy.timeout, kTcpRetransmissionLimit);
 }

@@ -11,6 +11,7 @@ namespace gossamer::sim {
 
 // Without a limit of its own a client waits until its kernel gives up an established connection, or
 // connecting. These are never zero.
+Duration SilenceLimit(const ClientPolicy& policy);  // of the kernel, for unacknowledged data
 Duration AttemptLimit(const ClientPolicy& policy);
 Duration ConnectLimit(const ClientPolicy& policy);
 Duration RefreshLimit(const ClientPolicy& policy);

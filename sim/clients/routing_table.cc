@@ -9,6 +9,24 @@ void RoutingTable::SetMap(std::shared_ptr<const ClientMap> map) {
   moved_.clear();
 }
 
+void RoutingTable::NoteMoved(Slot slot, uint32_t address) {
+  const auto successor = static_cast<uint16_t>(address);
+  const uint16_t primary = EndpointOf(slot);
+  const auto shard = map_->replicas.find(primary);
+  if (!spec_->policy.moved_promotes_replica || shard == map_->replicas.end() ||
+      std::ranges::count(shard->second, successor) == 0) {
+    moved_[slot] = successor;
+    return;
+  }
+  // Other clients share the map.
+  auto map = std::make_shared<ClientMap>(*map_);
+  std::ranges::replace(map->owner, primary, successor);
+  map->replicas.erase(primary);
+  std::ranges::replace(map->replicas[successor] = shard->second, successor, primary);
+  for (auto& [moved, owner] : moved_) owner = owner == primary ? successor : owner;
+  map_ = std::move(map);
+}
+
 uint16_t RoutingTable::EndpointOf(Slot slot) const {
   const auto moved = moved_.find(slot);
   return moved != moved_.end() ? moved->second : map_->owner[slot];

@@ -25,7 +25,8 @@ class RoutingTable {
 
   // Forgets earlier redirections.
   void SetMap(std::shared_ptr<const ClientMap> map);
-  void NoteMoved(Slot slot, uint32_t address) { moved_[slot] = static_cast<uint16_t>(address); }
+  // Changes the owner of the slot, or of its whole shard (ClientPolicy::moved_promotes_replica).
+  void NoteMoved(Slot slot, uint32_t address);
 
   uint32_t OwnerOf(Slot slot) const;
   // Returns the destinations among which a read chooses. There is at least one.

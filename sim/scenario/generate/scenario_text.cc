@@ -346,6 +346,12 @@ void AddPolicy(const ClientPolicy& policy, const ClientPolicy& usual, Map* map) 
   boolean("shared_retry_budget", &ClientPolicy::shared_retry_budget);
   boolean("follow_unknown_addresses", &ClientPolicy::follow_unknown_addresses);
   boolean("reads_skip_disconnected", &ClientPolicy::reads_skip_disconnected);
+  time("tcp_user_timeout", &ClientPolicy::tcp_user_timeout);
+  number("pool_size", &ClientPolicy::pool_size);
+  time("pool_timeout", &ClientPolicy::pool_timeout);
+  boolean("wait_for_pool", &ClientPolicy::wait_for_pool);
+  boolean("moved_promotes_replica", &ClientPolicy::moved_promotes_replica);
+  boolean("queue_while_down", &ClientPolicy::queue_while_down);
 }
 
 std::string MixedText(const MixedSpec& mixed) {

@@ -44,6 +44,12 @@ void LoadPolicy(const MapReader& workload, ClientPolicy* policy) {
   workload.Read("shared_retry_budget", &policy->shared_retry_budget);
   workload.Read("follow_unknown_addresses", &policy->follow_unknown_addresses);
   workload.Read("reads_skip_disconnected", &policy->reads_skip_disconnected);
+  workload.Read("tcp_user_timeout", &policy->tcp_user_timeout);
+  workload.Read("pool_size", &policy->pool_size);
+  workload.Read("pool_timeout", &policy->pool_timeout);
+  workload.Read("wait_for_pool", &policy->wait_for_pool);
+  workload.Read("moved_promotes_replica", &policy->moved_promotes_replica);
+  workload.Read("queue_while_down", &policy->queue_while_down);
   ReadWord(workload, "refresh_from", &policy->refresh_from);
   ReadWord(workload, "map_source", &policy->map_source);
   ReadWord(workload, "on_removed_node", &policy->on_removed_node);

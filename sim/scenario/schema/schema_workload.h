@@ -24,9 +24,11 @@ inline std::vector<std::string_view> PersistenceWords() {
 // These are in the order of ClientPolicy's enums.
 inline std::vector<std::string_view> OnClusterDownWords() { return {"refresh", "retry", "fail"}; }
 inline std::vector<std::string_view> RetryTargetWords() {
-  return {"owner", "any-primary", "same-node"};
+  return {"owner", "any-primary", "same-node", "any-connected"};
 }
-inline std::vector<std::string_view> OnRemovedNodeWords() { return {"wait", "retry", "fail"}; }
+inline std::vector<std::string_view> OnRemovedNodeWords() {
+  return {"wait", "retry", "fail", "close-pool"};
+}
 inline std::vector<std::string_view> MapSourceWords() { return {"cluster-slots", "cluster-nodes"}; }
 inline std::vector<std::string_view> RefreshFromWords() {
   return {"random", "in-order", "seeds", "all"};
@@ -191,6 +193,32 @@ inline constexpr KeyInfo kWorkloadKeys[] = {
      .type = ValueType::kBoolean,
      .about = "with read_from and retry_target: same-node, a read avoids a disconnected node if it "
               "has another choice"},
+    {.key = "tcp_user_timeout",
+     .type = ValueType::kDuration,
+     .about = "the kernel drops a connection whose data stay unacknowledged for this long, as with "
+              "TCP_USER_TIMEOUT; 0s: after 924 s",
+     .max = 3600 * kSecondUs},
+    {.key = "pool_size",
+     .type = ValueType::kInteger,
+     .about = "connections of one client to one node, each with one request at a time; 0: no limit",
+     .max = 1'000'000},
+    {.key = "pool_timeout",
+     .type = ValueType::kDuration,
+     .about = "how long an attempt waits for a connection of the pool before it counts as a "
+              "timeout; 0s: no limit",
+     .max = 3600 * kSecondUs},
+    {.key = "wait_for_pool",
+     .type = ValueType::kBoolean,
+     .about = "a request waits if all pool_size connections are in use; otherwise it fails"},
+    {.key = "moved_promotes_replica",
+     .type = ValueType::kBoolean,
+     .about =
+         "a MOVED that names a replica of the slot's shard changes the primary of all slots of "
+         "that shard"},
+    {.key = "queue_while_down",
+     .type = ValueType::kBoolean,
+     .about = "a client that has lost its connections to all nodes queues requests until a seed "
+              "node gives it a slot map and the cluster is up"},
     {.key = "read_from",
      .type = ValueType::kWord,
      .about = "which nodes serve reads",

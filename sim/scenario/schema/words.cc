@@ -161,9 +161,13 @@ constexpr WordRow kWords[] = {
     {"retry_target", "owner", "to the node that the slot map names by then"},
     {"retry_target", "any-primary", "to a random primary, which may redirect it"},
     {"retry_target", "same-node", "into a queue, until the client has reconnected to the address"},
+    {"retry_target", "any-connected",
+     "to a random node, like all requests for the address, until the client has reconnected to it; "
+     "retry_delay separates the reconnects"},
     {"on_removed_node", "wait", "they keep waiting"},
     {"on_removed_node", "retry", "the connection is closed and they are retried"},
     {"on_removed_node", "fail", "the connection is closed and they fail"},
+    {"on_removed_node", "close-pool", "those that wait for a connection fail; the others go on"},
     {"map_source", "cluster-slots", "the nodes that serve slots, by their preferred endpoints"},
     {"map_source", "cluster-nodes", "all nodes, including failed ones, by their IP addresses"},
     {"refresh_from", "random", "the nodes of the slot map in random order, then the seeds"},

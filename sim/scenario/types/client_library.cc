@@ -30,6 +30,9 @@ constexpr ClientPolicy Ioredis5() {
   p.retry_after_refresh = true;               // DelayQueue.js: push
   p.retry_target = RetryTarget::kAnyPrimary;  // index.js: sendCommand
   p.on_removed_node = OnRemovedNode::kRetry;  // ConnectionPool.js: reset
+  // index.js: handleCloseEvent on the pool's "drain", connect and readyCheck. ClusterOptions.js:
+  // enableOfflineQueue, and clusterRetryStrategy, whose 100 ms grow by 2 ms with each attempt.
+  p.queue_while_down = true;
   return p;
 }
 
@@ -60,6 +63,9 @@ constexpr ClientPolicy RedisPy8() {
   p.retry_delay_max = Seconds(1);
   p.refresh_pause = Seconds(1);  // redis/cluster.py: _TOPOLOGY_REFRESH_MIN_INTERVAL_SECONDS
   p.refresh_from = RefreshFrom::kRandom;  // redis/asyncio/cluster.py: NodesManager.initialize
+  // The same file: max_connections of ClusterNode. MaxConnectionsError is not retried.
+  p.pool_size = 100;
+  p.wait_for_pool = false;
   return p;
 }
 
@@ -128,6 +134,11 @@ constexpr ClientPolicy Jedis5() {
   p.retry_delay = Millis(350);
   p.retry_delay_max = Millis(2800);
   p.refresh_from = RefreshFrom::kSeeds;  // JedisClusterInfoCache.renewClusterSlots
+  // Commons Pool 2, GenericObjectPoolConfig: DEFAULT_MAX_TOTAL, and no limit on the wait.
+  p.pool_size = 8;
+  // JedisClusterInfoCache.discoverClusterSlots destroys the pool, which interrupts the threads that
+  // wait for it. util.Pool.getResource then throws an exception that is not retried.
+  p.on_removed_node = OnRemovedNode::kClosePool;
   return p;
 }
 
@@ -147,6 +158,10 @@ constexpr ClientPolicy GoRedis9() {
   // clusterStateHolder: Get and LazyReload.
   p.refresh_every = Seconds(10);
   p.refresh_pause = Millis(200);
+  // ClusterOptions.init: PoolSize is 5 for each core, here for 4. options.go: PoolTimeout is
+  // ReadTimeout and one second. error.go: shouldRetry includes ErrPoolTimeout.
+  p.pool_size = 20;
+  p.pool_timeout = Seconds(4);
   return p;
 }
 
@@ -182,8 +197,13 @@ constexpr ClientPolicy ValkeyGlide2() {
   // redis-rs/redis/src/cluster_async/mod.rs: Request::poll and ConnectionCheck.
   p.shared_retry_budget = true;
   p.on_cluster_down = OnClusterDown::kRetry;
-  p.retry_delay = {};
-  p.retry_target = RetryTarget::kAnyPrimary;
+  p.retry_target = RetryTarget::kAnyConnected;
+  p.moved_promotes_replica = true;  // the same file: update_upon_moved_error
+  // Its trigger_refresh_connection_tasks reconnects with the delays of RetryStrategy::default in
+  // redis-rs/redis/src/retry_strategies.rs. These are their means.
+  p.retry_delay = Millis(200);
+  p.retry_delay_max = Millis(3200);
+  p.tcp_user_timeout = Seconds(5);  // redis-rs/redis/src/aio/tokio.rs: connect_tcp
   // Its calculate_topology_from_random_nodes waits for every node that it asks. With a paused node
   // release 2.5 had no new map after 200 s.
   p.refresh_from = RefreshFrom::kAll;

@@ -316,8 +316,8 @@ struct DataSpec {
 // The keys of sim/scenario/schema/schema_workload.h describe the fields.
 struct ClientPolicy {
   enum class OnClusterDown : uint8_t { kRefresh, kRetry, kFail };
-  enum class RetryTarget : uint8_t { kOwner, kAnyPrimary, kSameNode };
-  enum class OnRemovedNode : uint8_t { kWait, kRetry, kFail };
+  enum class RetryTarget : uint8_t { kOwner, kAnyPrimary, kSameNode, kAnyConnected };
+  enum class OnRemovedNode : uint8_t { kWait, kRetry, kFail, kClosePool };
   enum class MapSource : uint8_t { kClusterSlots, kClusterNodes };
   enum class RefreshFrom : uint8_t { kRandom, kInOrder, kSeeds, kAll };
 
@@ -347,6 +347,12 @@ struct ClientPolicy {
   bool shared_retry_budget = false;
   bool follow_unknown_addresses = true;
   bool reads_skip_disconnected = false;
+  Duration tcp_user_timeout = {};  // 0: the kernel's limit
+  int64_t pool_size = 0;           // per client and address; 0: no limit
+  Duration pool_timeout = {};      // 0: no limit
+  bool wait_for_pool = true;
+  bool moved_promotes_replica = false;
+  bool queue_while_down = false;
 
   friend bool operator==(const ClientPolicy&, const ClientPolicy&) = default;
 };

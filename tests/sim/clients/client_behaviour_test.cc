@@ -273,6 +273,97 @@ TEST(ClientPresets, GlidesRefreshWaitsForAPausedNode) {
       AllRecovered(Observe({"library: valkey-glide-2, refresh_timeout: 1s", kPauseNode1, 80})));
 }
 
+// The replica takes over after 2 s. GLIDE's reconnects come 3 and 6.2 s after the kill, and it
+// makes no second refresh within 22 s.
+TEST(ClientPresets, GlideLearnsOfAFailoverBeforeItReconnectsToABlankNode) {
+  const std::string blank = "{at: 5s, for: 4s, fault: kill, with_disk: false, target: {node: 1}}";
+  const std::string glide = "library: valkey-glide-2, refresh_every: 0s";
+  const ClientResult seen = Observe({glide, blank});
+  EXPECT_LT(LastErrorS(seen), 8.5);
+  EXPECT_TRUE(AllRecovered(seen));
+  // The slots that no MOVED has named stay with the blank node.
+  EXPECT_GT(LastErrorS(Observe({glide + ", moved_promotes_replica: false", blank})), 19);
+}
+
+// The blank node answers CLUSTERDOWN, which triggers no refresh.
+TEST(ClientPresets, GlideStaysWithABlankNodeThatReturnsBeforeTheFailover) {
+  const ClientResult seen =
+      Observe({"library: valkey-glide-2, refresh_every: 0s",
+               "{at: 5s, for: 100ms, fault: kill, with_disk: false, target: {node: 1}}"});
+  EXPECT_GT(LastErrorS(seen), 19);
+}
+
+// After 4 s, the next reconnect is that of 6.2 s.
+TEST(ClientPresets, GlideSendsNothingToANodeUntilItHasReconnected) {
+  const ClientResult seen =
+      Observe({"library: valkey-glide-2", "{at: 5s, for: 4s, fault: kill, target: {node: 1}}", 20,
+               "{config: {cluster-node-timeout: 15s}}"});
+  EXPECT_NEAR(LastErrorS(seen), 5 + 6.2 + 0.25, 0.5);
+}
+
+TEST(ClientPresets, GlideGivesUpTheConnectionToALostHost) {
+  const std::string loss = "{at: 5s, fault: host-loss, target: {node: 1}}";
+  const std::string glide = "library: valkey-glide-2, refresh_every: 0s";
+  EXPECT_NEAR(LastErrorS(Observe({glide, loss})), 5 + 5 + 0.25, 0.5);
+  EXPECT_GT(LastErrorS(Observe({glide + ", tcp_user_timeout: 0s", loss})), 19);
+}
+
+constexpr char kKillAll[] = "{at: 5s, for: 5s, fault: kill, target: {all: true}}";
+
+// Restarted primaries answer CLUSTERDOWN for 2 s, which is longer than the retries last.
+TEST(ClientPresets, IoredisQueuesRequestsUntilTheClusterIsUp) {
+  const ClientResult seen = Observe({"library: ioredis-5", kKillAll});
+  EXPECT_EQ(seen.failed(), 0u);
+  EXPECT_TRUE(AllRecovered(seen));
+  EXPECT_NEAR(static_cast<double>(seen.requests), 20 * 60, 5);
+  EXPECT_EQ(seen.lost, 0u);
+  EXPECT_GT(Observe({"library: ioredis-5, queue_while_down: false", kKillAll}).failed(), 250u);
+}
+
+TEST(ClientPresets, AQueuedRequestStillTimesOut) {
+  const ClientResult seen = Observe({"library: ioredis-5, give_up_after: 1s", kKillAll});
+  // From 5 s to 11 s.
+  EXPECT_NEAR(static_cast<double>(seen.failed()), 6 * 60, 30);
+  EXPECT_TRUE(AllRecovered(seen));
+}
+
+TEST(ClientPresets, IoredisQueuesForeverIfAllSeedsHaveMoved) {
+  const ClientResult seen = Observe(
+      {"library: ioredis-5", "{at: 5s, for: 5s, fault: kill, address: new, target: {all: true}}"});
+  EXPECT_EQ(seen.failed(), 0u);
+  EXPECT_NEAR(static_cast<double>(seen.hanging), 14 * 60, 5);
+}
+
+TEST(ClientPresets, JedisFailsTheRequestsThatWaitForThePoolOfARemovedNode) {
+  const auto failures = [](const std::string& keys) {
+    const ClientResult seen = Observe({"library: jedis-5" + keys, kPauseNode1, 30});
+    EXPECT_TRUE(AllRecovered(seen)) << keys;
+    return Errors(seen, ClientError::kConnection);
+  };
+  EXPECT_GT(failures(""), 40u);
+  EXPECT_EQ(failures(", pool_size: 0"), 0u);
+  EXPECT_EQ(failures(", on_removed_node: wait"), 0u);
+}
+
+// Node 1 gets 60 requests during its pause, and each client has 4 connections to it.
+TEST(ClientPools, ARequestWaitsForAConnectionOrFails) {
+  const auto observe = [](const std::string& keys) {
+    return Observe({"timeout: 0s, retries: 0, pool_size: 4" + keys,
+                    "{at: 5s, for: 3s, fault: pause, target: {node: 1}}", 12,
+                    "{config: {cluster-node-timeout: 15s}}"});
+  };
+  const ClientResult waited = observe("");
+  EXPECT_EQ(waited.failed(), 0u);
+  EXPECT_TRUE(AllRecovered(waited));
+  const ClientResult refused = observe(", wait_for_pool: false");
+  EXPECT_NEAR(static_cast<double>(Errors(refused, ClientError::kConnection)), 60 - 8, 15);
+  EXPECT_TRUE(AllRecovered(refused));
+  // The requests of the last second get a connection in time.
+  const ClientResult timed = observe(", pool_timeout: 1s");
+  EXPECT_NEAR(static_cast<double>(Errors(timed, ClientError::kTimeout)), 40 - 8, 15);
+  EXPECT_TRUE(AllRecovered(timed));
+}
+
 TEST(ClientPresets, NamesWithoutAVersionKeepTheirs) {
   EXPECT_EQ(FindLibrary("ioredis").policy, FindLibrary("ioredis-5").policy);
   EXPECT_EQ(FindLibrary("redis-py").policy, FindLibrary("redis-py-5").policy);
