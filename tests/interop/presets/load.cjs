@@ -1,29 +1,29 @@
-// Steady load through a library for Node with its default options: load.cjs <preset> <rate> <port>...
-// See presets_test.py for what it reads and prints.
-const host = '127.0.0.1';
+// Steady load through a library for Node with its default options: load.cjs <preset> <rate>
+// See preset_libraries.py for what it reads and prints.
 const ignore = () => {};  // Errors count where a request fails.
 
 const libraries = {
-  async 'ioredis-5'(ports) {
-    const cluster = new (require('ioredis').Cluster)(ports.map((port) => ({ host, port }))).on('error', ignore);
+  async 'ioredis-5'(nodes) {
+    const cluster = new (require('ioredis').Cluster)(nodes).on('error', ignore);
     await new Promise((resolve) => cluster.once('ready', resolve));
     return cluster;
   },
-  async 'node-redis-5'(ports) {
-    const rootNodes = ports.map((port) => ({ socket: { host, port } }));
+  async 'node-redis-5'(nodes) {
+    const rootNodes = nodes.map((socket) => ({ socket }));
     const cluster = require('redis').createCluster({ rootNodes }).on('error', ignore);
     await cluster.connect();
     return cluster;
   },
-  'valkey-glide-2'(ports) {
+  'valkey-glide-2'(nodes) {
     const { GlideClusterClient, Logger } = require('@valkey/valkey-glide');
     Logger.init('off');
-    return GlideClusterClient.createClient({ addresses: ports.map((port) => ({ host, port })) });
+    return GlideClusterClient.createClient({ addresses: nodes });
   },
 };
 
-async function main([preset, rate, ...ports]) {
-  const cluster = await libraries[preset](ports.map(Number));
+async function main([preset, rate]) {
+  const nodes = process.env.NODES.split(',').map((node) => node.split(':')).map(([host, port]) => ({ host, port: Number(port) }));
+  const cluster = await libraries[preset](nodes);
   const request = async (number) => {
     const key = `key:${Math.floor(Math.random() * 10000)}`;
     console.log('begin', number, Date.now());

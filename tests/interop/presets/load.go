@@ -1,5 +1,5 @@
-// Steady load through go-redis with its default options: load <rate> <port>...
-// See presets_test.py for what it prints.
+// Steady load through go-redis with its default options: load <rate>
+// See preset_libraries.py for what it reads and prints.
 package main
 
 import (
@@ -8,6 +8,7 @@ import (
 	"math/rand"
 	"os"
 	"strconv"
+	"strings"
 	"time"
 
 	"github.com/redis/go-redis/v9"
@@ -34,10 +35,7 @@ func main() {
 	if err != nil {
 		panic(err)
 	}
-	var addresses []string
-	for _, port := range os.Args[2:] {
-		addresses = append(addresses, "127.0.0.1:"+port)
-	}
+	addresses := strings.Split(os.Getenv("NODES"), ",")
 	cluster := redis.NewClusterClient(&redis.ClusterOptions{Addrs: addresses})
 	start := time.Now()
 	for number := 0; ; number++ {
