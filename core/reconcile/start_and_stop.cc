@@ -34,17 +34,16 @@ bool IsAheadOf(const Node& replica, const std::optional<SavedSnapshot>& snapshot
 // Returns the replica of the crashed `self` that would lose writes to a full sync. A replica of
 // Gossamer protects them by itself.
 const Node* EndangeredReplica(const Survey& survey) {
-  const Node* best = nullptr;
+  std::vector<const Node*> ahead;
   for (const Node* node : survey.nodes()) {
     const Entry* const primary = node->Find(node->self.primary);
     if (primary == nullptr || primary->hostname != survey.wanted().self.host) continue;
     if (!primary->down || primary->slots.empty() || MayBeReplaced(survey, *node, *primary))
       return nullptr;
-    if (!node->lacks_sync_mode() || !IsAheadOf(*node, survey.wanted().snapshot)) continue;
-    if (best == nullptr || node->Number("slave_repl_offset") > best->Number("slave_repl_offset"))
-      best = node;
+    if (node->lacks_sync_mode() && IsAheadOf(*node, survey.wanted().snapshot))
+      ahead.push_back(node);
   }
-  return best;
+  return MostAdvanced(ahead);
 }
 
 }  // namespace

@@ -28,6 +28,11 @@ bool HaveSameRecord(const Node& a, const Node& b) {
                              [&](const char* name) { return a.Field(name) == b.Field(name); });
 }
 
+const Node* MostAdvanced(const std::vector<const Node*>& replicas) {
+  const auto offset = [](const Node* node) { return node->Number("slave_repl_offset"); };
+  return replicas.empty() ? nullptr : *std::ranges::max_element(replicas, {}, offset);
+}
+
 Survey::Survey(const Wanted& wanted, const Observation& observed, const Memory& memory)
     : wanted_(wanted), observed_(observed), memory_(memory) {
   for (const Shard& shard : wanted.shards) {
@@ -199,14 +204,9 @@ std::string Survey::WhyNoSuccessor(const Node& node) const {
   return cached ? "DNS caches may still have its old address" : "";
 }
 
-const Node* Survey::BestSuccessor(const std::vector<const Node*>& replicas) const {
-  const Node* best = nullptr;
-  for (const Node* node : replicas) {
-    if (!WhyNoSuccessor(*node).empty()) continue;
-    if (best == nullptr || node->Number("slave_repl_offset") > best->Number("slave_repl_offset"))
-      best = node;
-  }
-  return best;
+const Node* Survey::BestSuccessor(std::vector<const Node*> replicas) const {
+  std::erase_if(replicas, [this](const Node* node) { return !WhyNoSuccessor(*node).empty(); });
+  return MostAdvanced(replicas);
 }
 
 // ---- Steps ----

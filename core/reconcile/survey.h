@@ -16,6 +16,8 @@ namespace gossamer::reconcile {
 
 inline bool Overlap(SlotSet a, const SlotSet& b) { return !(a &= b).empty(); }
 bool HaveSameRecord(const Node& a, const Node& b);
+// Returns the first of the replicas with the highest offset.
+const Node* MostAdvanced(const std::vector<const Node*>& replicas);
 
 class Survey {
  public:
@@ -60,7 +62,7 @@ class Survey {
   // if clients would also find it.
   std::string WhyNotInSync(const Node& node) const;
   std::string WhyNoSuccessor(const Node& node) const;
-  const Node* BestSuccessor(const std::vector<const Node*>& replicas) const;
+  const Node* BestSuccessor(std::vector<const Node*> replicas) const;
 
  private:
   const Wanted& wanted_;

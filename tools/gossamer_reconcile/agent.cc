@@ -175,7 +175,8 @@ class Agent {
     wanted_.goal = goal;
     while (goal == Goal::kStop || !Has("stopping")) {
       wanted_.is_last_attempt = server::MonotonicNow() >= deadline;
-      if (goal == Goal::kStart) wanted_.snapshot = SnapshotAt(PathOf("snapshot"));
+      if (goal == Goal::kStart && wanted_.is_last_attempt)
+        wanted_.snapshot = SnapshotAt(PathOf("snapshot"));
       const Step step = Decide();
       const bool is_last = std::exchange(wanted_.is_last_attempt, false);
       CarryOut(step);
