@@ -152,12 +152,13 @@ MaybeStep JoinShard(const Survey& survey, const Node& node, bool admits) {
   return survey.anchor() == nullptr ? std::nullopt : JoinCluster(node, *survey.anchor());
 }
 
-// Valkey's replicas copy whatever answers at their primary's address, even a new and empty node.
+// Valkey's replicas copy whatever answers at their primary's address, even an empty or older node.
 MaybeStep AllowFullSyncs(const Survey& survey, const Node& node) {
   const Wanted& wanted = survey.wanted();
-  if (node.address != wanted.self || wanted.sync_settings.empty() ||
-      node.Field("repl-diskless-sync-delay") != kEndlessSyncDelay || !HasPlace(survey, node))
+  if (node.address != wanted.self || wanted.sync_settings.empty() || !node.holds_full_syncs() ||
+      !HasPlace(survey, node))
     return std::nullopt;
+  if (MaybeStep step = ProtectReplicas(survey, node)) return step;
   Arguments arguments = {"CONFIG", "SET"};
   arguments.insert(arguments.end(), wanted.sync_settings.begin(), wanted.sync_settings.end());
   return Send(node, "allows full syncs", std::move(arguments));

@@ -23,7 +23,7 @@ using Arguments = std::vector<std::string>;
 
 // The replica-priority of a node whose pod is terminating. Only Sentinel gives it a meaning.
 inline constexpr char kTerminatingPriority[] = "2147483647";
-// The repl-diskless-sync-delay with which start.sh keeps replicas from copying a new node.
+// The repl-diskless-sync-delay with which start.sh keeps replicas from copying a node.
 inline constexpr char kEndlessSyncDelay[] = "2147483647";
 
 struct Address {
@@ -80,6 +80,7 @@ struct Node {
   // Says whether it is Valkey, Redis or a release that had no synchronous replication yet.
   bool lacks_sync_mode() const { return Field("sync_enabled").empty(); }
   bool is_terminating() const { return Field("replica-priority") == kTerminatingPriority; }
+  bool holds_full_syncs() const { return Field("repl-diskless-sync-delay") == kEndlessSyncDelay; }
 };
 
 // What Kubernetes says of a pod.

@@ -78,7 +78,8 @@ class Targets {
     const bool stops = wanted_.goal == Goal::kStop;
     std::vector<Entry> silent;
     for (const auto& [id, entry] : self->table) {
-      if (stops ? entry.primary == self->self.id : id == self->self.primary) Add(entry);
+      if (entry.primary == self->self.id && (stops || self->holds_full_syncs())) Add(entry);
+      if (id == self->self.primary && !stops) Add(entry);
       if (entry.silent) silent.push_back(entry);
     }
     if (stops) return;

@@ -55,6 +55,8 @@ struct Wanted {
   // The names and values that `self` is to have once it may serve full syncs; see README.md.
   Arguments sync_settings;
   std::optional<SavedSnapshot> snapshot;  // that `self` would load
+  // The offset of the snapshot with which `self` has started after a crash, or 0 if it had none.
+  std::optional<int64_t> crash_offset;
 
   bool is_job() const { return goal == Goal::kApply || goal == Goal::kRetire; }
   bool assigns_slots() const { return is_job() || recreates_lost_shards; }
@@ -77,6 +79,7 @@ struct Command {
     kMoveKeys,          // a slot, the target's IP address and port, a database, and options
     kBestEffort,        // an error reply counts as success
     kRestoreFunctions,  // those that the command before it has returned
+    kCheckNoWrites,     // INFO, which must show no unsaved change
   };
 
   Address node;

@@ -17,9 +17,10 @@ bool ServesNobody(const Survey& survey, const Address& pod) {
   if (const Node* node = survey.At(pod)) {
     if (!node->self.is_replica || node->Number("master_sync_in_progress") != 0) return false;
     const Node* const primary = survey.WithId(node->self.primary);
-    return primary != nullptr && primary->Field("cluster_state") == "ok" &&
-           !primary->self.is_replica && survey.WhyNotInSync(*primary).empty() &&
-           !survey.WhyNotInSync(*node).empty();
+    // A replica that is kept from syncing may have writes that its primary lacks.
+    return primary != nullptr && !primary->holds_full_syncs() &&
+           primary->Field("cluster_state") == "ok" && !primary->self.is_replica &&
+           survey.WhyNotInSync(*primary).empty() && !survey.WhyNotInSync(*node).empty();
   }
   const auto asked = survey.observed().nodes.find(pod);
   if (asked == survey.observed().nodes.end() || !absl::IsUnavailable(asked->second.status()))

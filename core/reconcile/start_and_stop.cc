@@ -5,6 +5,9 @@
 namespace gossamer::reconcile {
 namespace {
 
+// It outlasts a manual failover, which gives up after 5 s.
+constexpr Duration kWritePause = Seconds(10);
+
 // Says whether another node may have taken over slots of the crashed primary.
 bool MayBeReplaced(const Survey& survey, const Node& replica, const Entry& crashed) {
   bool has_silent_replica = false;
@@ -46,6 +49,20 @@ const Node* EndangeredReplica(const Survey& survey) {
   return MostAdvanced(ahead);
 }
 
+// Says whether the primary has the data with which it started after its crash, and no others.
+bool IsUnchanged(const Node& primary, int64_t crash_offset) {
+  if (primary.Number("rdb_changes_since_last_save") != 0) return false;
+  if (crash_offset == 0) return !primary.has_keys;
+  // A save resets that count. Without one, the time of the last save is that of the start.
+  const int64_t now_s = primary.Number("server_time_usec") / 1'000'000;
+  const int64_t uptime_s = std::clamp<int64_t>(primary.Number("uptime_in_seconds"), 0, INT32_MAX);
+  if (primary.Number("rdb_last_save_time") > now_s - uptime_s + 1) return false;
+  // It may have restarted again. A primary's own history begins after the offset that it has
+  // loaded.
+  const int64_t first_own_offset = primary.Number("second_repl_offset");
+  return first_own_offset > 0 && first_own_offset - 1 == crash_offset;
+}
+
 }  // namespace
 
 // A primary that returns first would replace the data of its replicas with those of its files.
@@ -55,6 +72,36 @@ Step AwaitSuccessor(const Survey& survey) {
     return {Step::Kind::kDone, "a replica has taken over"};
   const Node* const replica = survey.wanted().is_last_attempt ? EndangeredReplica(survey) : nullptr;
   return replica != nullptr ? FailOver(*replica, "TAKEOVER") : Wait("no replica has taken over");
+}
+
+MaybeStep ProtectReplicas(const Survey& survey, const Node& primary) {
+  const std::optional<int64_t>& crash_offset = survey.wanted().crash_offset;
+  if (!crash_offset || !primary.owns_slots()) return std::nullopt;
+  std::vector<const Node*> ahead = survey.ReplicasOf(primary.self.id);
+  std::erase_if(ahead, [&](const Node* replica) {
+    return !replica->has_keys || replica->Number("slave_repl_offset") <= *crash_offset ||
+           replica->Field("master_replid") == primary.Field("master_replid");
+  });
+  if (const Node* replica = MostAdvanced(ahead)) {
+    if (!IsUnchanged(primary, *crash_offset))
+      return Wait(primary.address.Text() + " and its replica " + replica->address.Text() +
+                  " may each have writes that the other lacks; delete the replica's volume claim "
+                  "to keep the primary's data, or send the replica CLUSTER FAILOVER FORCE");
+    // The pause ends by itself, since the primary learns of its successor only later.
+    Step step = FailOver(*replica, "FORCE");
+    Prepend({{primary.address, {"CLIENT", "PAUSE", std::to_string(kWritePause.ms()), "WRITE"}},
+             {primary.address, {"INFO", "persistence"}, true, Command::Kind::kCheckNoWrites}},
+            &step);
+    return step;
+  }
+  for (const auto& [id, entry] : primary.table) {
+    if (entry.primary == primary.self.id && survey.WithId(id) == nullptr &&
+        survey.ReplacementOf(entry) == nullptr)
+      return Wait("full syncs wait for " +
+                  survey.NamedAddress(entry).value_or(entry.address).Text() +
+                  ", which may have writes from before the crash");
+  }
+  return std::nullopt;
 }
 
 Step StepDown(const Survey& survey) {

@@ -33,6 +33,14 @@ bool IsHarmless(const Command& command, const std::string& error) {
          (!error.empty() && std::ranges::all_of(SplitWords(error, ";"), is_wanted));
 }
 
+// Returns why a reply that is no error ends the command's sequence, or an empty string.
+std::string Objection(const Command& command, const resp::Reply& reply) {
+  if (command.kind == Command::Kind::kCheckNoWrites &&
+      !Mentions(reply.text, "rdb_changes_since_last_save:0\r"))
+    return "has accepted a write";
+  return "";
+}
+
 }  // namespace
 
 std::optional<Request> StepRun::Next() const {
@@ -64,7 +72,7 @@ void StepRun::OnReply(const resp::Reply* reply) {
     if (++polls_ == kPromotionPolls) Finish("is still a replica");
   } else if (command.kind != Command::Kind::kMoveKeys) {
     last_reply_ = reply->text;
-    Finish("");
+    Finish(Objection(command, *reply));
   } else if (!keys_.empty()) {
     keys_.clear();
   } else {

@@ -181,10 +181,13 @@ bool Survey::HasLostCommittee(const Node& node) const {
 }
 
 std::string Survey::WhyNotInSync(const Node& node) const {
-  if (node.self.is_replica && node.Field("master_link_status") != "up")
-    return "the replica has not synced yet";
-  if (node.Number("sync_enabled") == 0) return "";
   const Node* const primary = node.self.is_replica ? WithId(node.self.primary) : &node;
+  if (node.self.is_replica && node.Field("master_link_status") != "up") {
+    return primary != nullptr && primary->holds_full_syncs()
+               ? primary->address.Text() + " holds back full syncs; its agent logs why"
+               : "the replica has not synced yet";
+  }
+  if (node.Number("sync_enabled") == 0) return "";
   if (primary == nullptr) return "its primary does not answer";
   // A replica that was away may hold an outdated record.
   if (node.Number("sync_is_in_sync") == 1 && primary->Field("sync_state") == "serving" &&
@@ -245,13 +248,16 @@ void Combine(MaybeStep step, MaybeStep* all) {
   }
 }
 
+void Prepend(const std::vector<Command>& commands, Step* step) {
+  step->commands.front().needs_previous = true;
+  step->commands.insert(step->commands.begin(), commands.begin(), commands.end());
+}
+
 void CopyFunctions(const Node& from, const Node& to, Step* step) {
   if (from.Number("number_of_libraries") == 0) return;
-  const std::vector<Command> copy = {
-      {from.address, {"FUNCTION", "DUMP"}},
-      {to.address, {"FUNCTION", "RESTORE"}, true, Command::Kind::kRestoreFunctions}};
-  step->commands.front().needs_previous = true;
-  step->commands.insert(step->commands.begin(), copy.begin(), copy.end());
+  Prepend({{from.address, {"FUNCTION", "DUMP"}},
+           {to.address, {"FUNCTION", "RESTORE"}, true, Command::Kind::kRestoreFunctions}},
+          step);
 }
 
 Arguments WithRanges(Arguments arguments, const SlotSet& slots) {

@@ -86,6 +86,8 @@ Step Meet(const Node& node, const Node& peer);
 Step FailOver(const Node& replica, const std::string& option = "");
 // Adds an independent step to `all`. Commands take precedence over waiting.
 void Combine(MaybeStep step, MaybeStep* all);
+// Makes the step begin with these commands, and go on only if they succeed.
+void Prepend(const std::vector<Command>& commands, Step* step);
 // Makes the step begin with a copy of the Lua libraries, since only replicas inherit them.
 void CopyFunctions(const Node& from, const Node& to, Step* step);
 Arguments WithRanges(Arguments arguments, const SlotSet& slots);
@@ -105,6 +107,8 @@ MaybeStep ResumeShard(const Survey& survey, const Node& node);
 
 // start_and_stop.cc
 Step AwaitSuccessor(const Survey& survey);
+// Returns nothing once no replica of the restarted `primary` can lose writes to a full sync.
+MaybeStep ProtectReplicas(const Survey& survey, const Node& primary);
 Step StepDown(const Survey& survey);
 
 // move_slots.cc

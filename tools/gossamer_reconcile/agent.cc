@@ -16,6 +16,7 @@
 #include <utility>
 #include <vector>
 
+#include "core/base/integer_text.h"
 #include "core/base/strings.h"
 #include "core/reconcile/step_run.h"
 #include "core/storage/snapshot_header.h"
@@ -142,14 +143,31 @@ class Agent {
     LogChange(connections_.Run(step.commands), &last_error_);
   }
 
+  void TrackFullSyncs(const Node& self) {
+    if (!self.holds_full_syncs()) {
+      ::unlink(crash_path_.c_str());
+      return;
+    }
+    const std::string settings = FileText(PathOf("sync-settings"));
+    const std::vector<std::string_view> arguments = SplitWords(settings, " \n");
+    wanted_.sync_settings.assign(arguments.begin(), arguments.end());
+    wanted_.crash_offset = ParseInteger(FileText(crash_path_));
+  }
+
+  // After a second crash, an absent replica still has to be compared with the first snapshot.
+  void RecordCrash() const {
+    if (ParseInteger(FileText(crash_path_))) return;
+    const int64_t offset = SnapshotAt(PathOf("snapshot")).value_or(SavedSnapshot()).offset;
+    Log(server::WriteFileAtomically(crash_path_, std::to_string(offset), /*fsync=*/true));
+  }
+
   // Returns when to do it again.
   Duration HealOnce() {
     wanted_.goal = Goal::kHeal;
     ++memory_.rounds;
     const Observation observed = connections_.Observe(wanted_, memory_);
-    const std::string settings = FileText(PathOf("sync-settings"));
-    const std::vector<std::string_view> arguments = SplitWords(settings, " \n");
-    wanted_.sync_settings.assign(arguments.begin(), arguments.end());
+    const absl::StatusOr<Node>& self = observed.nodes.at(wanted_.self);
+    if (self.ok()) TrackFullSyncs(*self);
     if (!connections_.TimedOut(wanted_.self)) {
       ::unlink(PathOf("unresponsive").c_str());
     } else if (!Has("unresponsive")) {
@@ -160,7 +178,7 @@ class Agent {
     ready_until_us_ = why.empty() ? (server::MonotonicNow() + kVerdictLifetime).us : 0;
     LogChange(why.empty() ? "ready" : "not ready: " + why, &last_verdict_);
     CarryOut(step);
-    if (const auto& self = observed.nodes.at(wanted_.self); self.ok() && !name_is_current_) {
+    if (self.ok() && !name_is_current_) {
       const absl::StatusOr<Node> named = by_name_.ObserveOne(wanted_.self);
       name_is_current_ = named.ok() && named->self.id == self->self.id;
       if (name_is_current_) return {};
@@ -192,6 +210,7 @@ class Agent {
     if (HadReplicas(FileText(options_.data_directory + "/nodes.conf"))) {
       Log("the last run ended without saving: a replica has " +
           std::to_string(options_.failover_timeout.ms() / 1000) + " s to take over");
+      RecordCrash();
       if (!Pursue(Goal::kStart, server::MonotonicNow() + options_.failover_timeout)) return;
     }
     ::unlink(PathOf("starting").c_str());
@@ -216,6 +235,7 @@ class Agent {
 
   Wanted wanted_;
   const AgentOptions& options_;
+  const std::string crash_path_ = options_.data_directory + "/crash-offset";
   Connections connections_;
   Connections by_name_;
   const int requests_ = ::inotify_init1(IN_CLOEXEC);

@@ -4,7 +4,8 @@
 // That container may have another image, so they communicate through files in `run_directory`: a
 // script creates `starting` or `stopping` and waits until the agent has removed it, and the agent
 // keeps `unresponsive` while the server hangs. `sync-settings` has Wanted::sync_settings, and
-// `snapshot` is a link to the RDB file. Thread safety: call it once per process.
+// `snapshot` is a link to the RDB file. In `data_directory`, `crash-offset` has
+// Wanted::crash_offset until the server allows full syncs. Thread safety: call it once per process.
 #ifndef GOSSAMER_TOOLS_GOSSAMER_RECONCILE_AGENT_H_
 #define GOSSAMER_TOOLS_GOSSAMER_RECONCILE_AGENT_H_
 

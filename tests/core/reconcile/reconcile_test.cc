@@ -206,6 +206,77 @@ TEST_F(ReconcileTest, ACrashedPrimaryPromotesNobodyWhileAMajorityMayHaveElectedA
   EXPECT_EQ(Commands(0, Goal::kStart), "");
 }
 
+// The first primary has started from a snapshot with offset 99, and its replica is at 100.
+class RestartedPrimaryTest : public ReconcileTest {
+ protected:
+  static constexpr char kPromotes[] =
+      "CLIENT PAUSE 10000 WRITE, INFO persistence, CLUSTER FAILOVER FORCE, ROLE";
+  static constexpr char kAllows[] = "CONFIG SET repl-diskless-sync-delay 5";
+
+  RestartedPrimaryTest() {
+    wanted_.sync_settings = {"repl-diskless-sync-delay", "5"};
+    wanted_.crash_offset = 99;
+    nodes_[0].fields.insert({{"repl-diskless-sync-delay", kEndlessSyncDelay},
+                             {"master_replid", "after"},
+                             {"second_repl_offset", "100"},
+                             {"server_time_usec", "1100000000"},
+                             {"rdb_last_save_time", "1000"}});
+    nodes_[1].fields.insert({{"master_replid", "before"}, {"slave_repl_offset", "100"}});
+  }
+};
+
+TEST_F(RestartedPrimaryTest, AllowsFullSyncsOnlyIfNoReplicaCanBeAhead) {
+  EXPECT_EQ(Commands(0), kPromotes);
+  nodes_[1].fields["master_replid"] = "after";
+  EXPECT_EQ(Commands(0), kAllows);
+  nodes_[1].fields["master_replid"] = "before";
+  nodes_[1].fields["slave_repl_offset"] = "99";
+  EXPECT_EQ(Commands(0), kAllows);
+  Cut(1);
+  EXPECT_EQ(Commands(0), "");
+  LoseVolume(1);
+  EXPECT_EQ(Commands(0), kAllows);
+}
+
+TEST_F(RestartedPrimaryTest, KeepsBothCopiesOnceItHasAcceptedWrites) {
+  const Node unchanged = nodes_[0];
+  for (const char* field :
+       {"rdb_changes_since_last_save", "rdb_last_save_time", "second_repl_offset"}) {
+    nodes_[0] = unchanged;
+    nodes_[0].fields[field] = "1050";
+    EXPECT_EQ(Commands(0), "") << field;
+  }
+  wanted_.crash_offset = 0;
+  EXPECT_EQ(Commands(0), "");
+  nodes_[0].has_keys = false;
+  EXPECT_EQ(Commands(0), kPromotes);
+}
+
+TEST_F(RestartedPrimaryTest, AnUpgradeSparesTheReplicaThatWaits) {
+  wanted_.restarts_pods = true;
+  nodes_[1].fields["master_link_status"] = "down";
+  const auto deletes = [this] {
+    Observation observed = Observe();
+    observed.pods[Pod(1)] = PodStatus{.outdated = true};
+    return NextStep(wanted_, observed, {}).kind == Step::Kind::kDeletePod;
+  };
+  EXPECT_FALSE(deletes());
+  nodes_[0].fields["repl-diskless-sync-delay"] = "5";
+  EXPECT_TRUE(deletes());
+}
+
+TEST_F(RestartedPrimaryTest, AWriteJustBeforeThePauseCancelsTheFailover) {
+  ASSERT_EQ(Commands(0), kPromotes);
+  for (const std::string changes : {"0", "1"}) {
+    StepRun run(NextStep(wanted_, Observe(), {}).commands, "");
+    const resp::Reply reply{
+        resp::Reply::Kind::kBulk, "rdb_changes_since_last_save:" + changes + "\r\n", 0, {}};
+    run.OnReply(&reply);
+    run.OnReply(&reply);
+    EXPECT_EQ(run.Next().has_value(), changes == "0");
+  }
+}
+
 TEST_F(ReconcileTest, ACommitteeIsReplacedOnlyIfItIsLostAndNoLaterPrimaryCanExist) {
   for (const size_t i : {0U, 1U}) {
     nodes_[i].fields.insert({{"sync_enabled", "1"},

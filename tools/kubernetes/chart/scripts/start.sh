@@ -110,11 +110,12 @@ adapt_files() {
   sync "$DATA/persistence" "$DATA" || true
 }
 
-# Valkey's replicas copy whatever answers at their primary's address. So a node that has never had a peer delays full syncs until the
-# agent restores the settings in this file.
+# Valkey's replicas copy whatever answers at their primary's address. So a node that has never had a peer, or whose crash the agent has
+# recorded, delays full syncs until the agent restores the settings in this file.
 sync_directives() {
   rm -f "$RUN/agent/sync-settings"
-  if is_gossamer || [ "$(grep -cs @ "$DATA/nodes.conf")" -gt 1 ] 2>/dev/null; then return; fi
+  if is_gossamer; then return; fi
+  if [ ! -e "$DATA/crash-offset" ] && [ "$(grep -cs @ "$DATA/nodes.conf")" -gt 1 ] 2>/dev/null; then return; fi
   mkdir -p "$RUN/agent"
   say "repl-diskless-sync $(setting repl-diskless-sync yes) repl-diskless-sync-delay $(setting repl-diskless-sync-delay 5)" \
     "repl-diskless-sync-max-replicas $(setting repl-diskless-sync-max-replicas 0)" >"$RUN/agent/sync-settings"
