@@ -23,6 +23,7 @@ MaybeStep FindMovedPeers(const Survey& survey, const Node& node) {
 // Says whether the node has synced with a primary or leads its shard.
 bool HasPlace(const Survey& survey, const Node& node) {
   if (node.self.is_replica) return node.Field("master_link_status") == "up";
+  if (node.may_be_stray()) return false;
   const Shard* const shard = survey.ShardOf(node.address.host);
   return node.owns_slots() || (shard != nullptr && LeaderOf(survey, *shard) == &node);
 }
@@ -129,7 +130,8 @@ bool WasForgotten(const Survey& survey, const Node* node) {
 
 MaybeStep JoinShard(const Survey& survey, const Node& node, bool admits) {
   const Shard* const shard = survey.ShardOf(node.address.host);
-  if (shard == nullptr || (!admits && node.owns_slots())) return std::nullopt;
+  if (shard == nullptr || (!admits && node.owns_slots() && !survey.IsStray(node)))
+    return std::nullopt;
   const Node* const leader = LeaderOf(survey, *shard);
   if (leader == nullptr) {
     for (const Address& pod : *shard) {

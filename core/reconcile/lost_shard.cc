@@ -10,6 +10,7 @@ namespace {
 // Returns why the slots may have an owner or a copy outside the pods that have answered.
 std::string WhyNotAbandoned(const Survey& survey, const Entry& lost) {
   for (const Node* node : survey.nodes()) {
+    if (survey.IsStray(*node)) continue;
     const Entry* const seen = node->Find(lost.id);
     if (seen != nullptr && !seen->down) return node->address.Text() + " has not seen it fail";
     for (const auto& [id, entry] : node->table) {
@@ -82,6 +83,36 @@ Step RecreateShard(const Survey& survey, const Node& successor, const Entry& los
   return step;
 }
 
+// Says whether the stray is the lost owner itself under a new ID, and has the shard's only keys.
+bool HasLostOnlyItsId(const Survey& survey, const Node& stray, const Shard& shard,
+                      const Entry& lost) {
+  SlotSet foreign = stray.self.SlotsAsSet();
+  foreign -= lost.SlotsAsSet();
+  return foreign.empty() && survey.ReplacementOf(lost) == &stray &&
+         std::ranges::none_of(shard, [&](const Address& pod) {
+           return survey.At(pod) != &stray && survey.At(pod)->has_keys;
+         });
+}
+
+// A node deletes the keys of slots that it loses to a later epoch. So the stray meets the cluster
+// only when it has the latest epoch and exactly the lost slots.
+Step AdoptStray(const Survey& survey, const Node& stray, const Entry& lost) {
+  Step step = Meet(stray, *survey.anchor());
+  step.text = stray.address.Text() + " takes the slots of its former ID, and keeps its keys";
+  const auto change = [&](const char* subcommand, SlotSet slots, const SlotSet& except) {
+    slots -= except;
+    if (!slots.empty())
+      Prepend({{stray.address, WithRanges({"CLUSTER", subcommand}, slots)}}, &step);
+  };
+  change("ADDSLOTSRANGE", lost.SlotsAsSet(), stray.self.SlotsAsSet());
+  change("DELSLOTSRANGE", stray.self.SlotsAsSet(), lost.SlotsAsSet());
+  if (stray.self.epoch > lost.epoch) return step;
+  uint64_t epoch = lost.epoch;
+  for (const auto& [id, entry] : survey.anchor()->table) epoch = std::max(epoch, entry.epoch);
+  Prepend({{stray.address, {"CLUSTER", "SET-CONFIG-EPOCH", std::to_string(epoch + 1)}}}, &step);
+  return step;
+}
+
 // Only a node of the in-sync set can have been elected after this primary.
 bool IsLatestPrimary(const Survey& survey, const Node& owner) {
   const std::string copies = owner.Field("sync_in_sync_nodes");
@@ -100,16 +131,20 @@ Step ReplaceLostOwner(const Survey& survey, const Node& node, const Shard& shard
     return Wait("the primary " + name + " has lost its volume, but " + why);
   const auto rank = [&](const Address& pod) {
     const Node& one = *survey.At(pod);
-    return std::tuple(HasCopyOf(one, lost), one.has_keys, one.Number("slave_repl_offset"));
+    const char* const offset = survey.IsStray(one) ? "master_repl_offset" : "slave_repl_offset";
+    return std::tuple(HasCopyOf(one, lost), one.has_keys, one.Number(offset));
   };
   const Node& successor = *survey.At(*std::ranges::max_element(shard, {}, rank));
   const bool seems_complete = HasCopyOf(successor, lost);
   // Only the committee could tell whether the primary went on without this replica.
   const bool has_copy = seems_complete && !survey.HasLostCommittee(successor);
-  if (!has_copy && !MayLose(survey.wanted(), successor))
+  const bool is_stray = survey.IsStray(successor);
+  const bool loses_nothing = is_stray ? HasLostOnlyItsId(survey, successor, shard, lost) : has_copy;
+  if (!loses_nothing && !MayLose(survey.wanted(), successor))
     return AwaitOperator(name, seems_complete ? "its committee" : "every complete copy");
   if (&successor != &node)
     return Wait(successor.address.Text() + " has not replaced " + name + " yet");
+  if (is_stray) return AdoptStray(survey, successor, lost);
   return has_copy ? PromoteCopy(survey, successor, lost) : RecreateShard(survey, successor, lost);
 }
 

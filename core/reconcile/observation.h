@@ -75,6 +75,10 @@ struct Node {
   const Entry* Find(const std::string& id) const;
   SlotSet AssignedSlots() const;
   bool owns_slots() const { return !self.is_replica && !self.slots.empty(); }
+  // Says whether it has slots, but is neither a whole cluster nor a part of one.
+  bool may_be_stray() const {
+    return owns_slots() && table.size() == 1 && Number("cluster_slots_assigned") < kSlots;
+  }
   bool has_record() const { return !Field("sync_record_id").empty(); }
   bool saves_at_shutdown() const { return !Field("save").empty(); }
   // Says whether it is Valkey, Redis or a release that had no synchronous replication yet.

@@ -89,7 +89,8 @@ class Targets {
     const Node& leader = primary != nullptr ? *primary : *self;
     if (shard != nullptr && (leader.Number("sync_down") == 1 || survey_.HasLostCommittee(leader)))
       Add(*shard);
-    if (!missing_.empty() || shard == nullptr || self->owns_slots()) return;
+    if (!missing_.empty() || shard == nullptr || (self->owns_slots() && !self->may_be_stray()))
+      return;
     if (primary != nullptr && primary->owns_slots()) return;
     Add(*shard);
     // Its primary may be too new to know its former ID.

@@ -110,11 +110,18 @@ bool Survey::AllAnswer(const Shard& shard) const {
   return std::ranges::all_of(shard, [this](const Address& pod) { return At(pod) != nullptr; });
 }
 
+bool Survey::IsStray(const Node& node) const {
+  return node.may_be_stray() && std::ranges::any_of(nodes_, [&node](const Node* other) {
+           return other->table.size() > 1 && other->Find(node.self.id) == nullptr &&
+                  Overlap(node.self.SlotsAsSet(), other->AssignedSlots());
+         });
+}
+
 const Node* Survey::OwnerOf(const Shard& shard) const {
   const Node* owner = nullptr;
   for (const Address& pod : shard) {
     const Node* const node = At(pod);
-    if (node == nullptr || !node->owns_slots()) continue;
+    if (node == nullptr || !node->owns_slots() || IsStray(*node)) continue;
     if (owner == nullptr || node->self.epoch > owner->self.epoch) owner = node;
   }
   return owner;

@@ -40,7 +40,10 @@ class Survey {
   std::string WhySilent(const Address& address) const;
   const Shard* ShardOf(const std::string& hostname) const;
   bool AllAnswer(const Shard& shard) const;
-  // Returns the pod that claims slots; of several, the one with the latest epoch.
+  // Says whether the node knows no other, but claims slots that a cluster has assigned to another
+  // ID. Valkey claims the slots of its keys when it starts without nodes.conf.
+  bool IsStray(const Node& node) const;
+  // Returns the pod that claims slots and is no stray; of several, the one with the latest epoch.
   const Node* OwnerOf(const Shard& shard) const;
   std::vector<const Node*> ReplicasOf(const std::string& id) const;
 

@@ -156,6 +156,36 @@ TEST_F(ReconcileTest, AShardIsRecreatedOnlyOnRequestAndIfNoCopyCanExist) {
   EXPECT_EQ(Commands(2) + Commands(2, Goal::kApply), "");
 }
 
+TEST_F(ReconcileTest, AStrayIsAdoptedByItselfOnlyWithTheOnlyKeysOfItsFormerSlots) {
+  table_[Id(4)].epoch = 7;
+  LoseVolume(0);
+  LoseVolume(1);
+  nodes_[0].has_keys = true;
+  nodes_[0].self.slots = {{0, 9}};
+  EXPECT_EQ(
+      Commands(0),
+      "CLUSTER SET-CONFIG-EPOCH 8, CLUSTER ADDSLOTSRANGE 10 5460, CLUSTER MEET 10.0.0.2 6379 0");
+  nodes_[1].has_keys = true;
+  EXPECT_EQ(Commands(0), "");
+  nodes_[1].has_keys = false;
+  nodes_[0].self.slots.push_back({6000, 6000});
+  EXPECT_EQ(Commands(0), "");
+  wanted_.accepts_loss = true;
+  EXPECT_THAT(Commands(0, Goal::kApply), HasSubstr("DELSLOTSRANGE 6000 6000"));
+  Cut(1);
+  EXPECT_EQ(Commands(0, Goal::kApply), "");
+}
+
+TEST_F(ReconcileTest, AStrayNeitherServesNorBlocksAReplicaWithACopy) {
+  wanted_.sync_settings = {"repl-diskless-sync-delay", "5"};
+  LoseVolume(0);
+  nodes_[0].has_keys = true;
+  nodes_[0].self.slots = {{0, 9}};
+  nodes_[0].fields["repl-diskless-sync-delay"] = kEndlessSyncDelay;
+  EXPECT_EQ(Commands(0), "");
+  EXPECT_EQ(Commands(1), "CLUSTER FAILOVER FORCE, ROLE");
+}
+
 TEST_F(ReconcileTest, AReplicaWaitsOutTheDnsCaches) {
   wanted_.dns_cache = Seconds(30);
   EXPECT_EQ(Commands(0, Goal::kStop), "CLUSTER FAILOVER, ROLE");
