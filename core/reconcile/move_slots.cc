@@ -22,6 +22,15 @@ void AddKeyByKey(const Node& from, const Node& to, Slot slot, Step* step) {
         {node.address, {"CLUSTER", "SETSLOT", number, state, peer.self.id}, true});
   };
   const bool source_owns = from.self.SlotsAsSet().test(slot);
+  // A terminating pod finishes its open slots and then fails over, so it must not get another.
+  if (!from.migrating.contains(slot) && !to.importing.contains(slot)) {
+    for (const Node* node : {&from, &to}) {
+      step->commands.push_back({node->address,
+                                {"CONFIG", "GET", "replica-priority"},
+                                true,
+                                Command::Kind::kCheckStaying});
+    }
+  }
   if (source_owns) {
     set(to, "IMPORTING", from);
     set(from, "MIGRATING", to);
@@ -94,6 +103,12 @@ bool IsBalanced(const std::vector<Holder>& holders) {
 
 }  // namespace
 
+MaybeStep CloseSlotOf(const Survey& survey, const Node& node) {
+  if (!node.has_open_slots()) return std::nullopt;
+  const auto& [slot, peer] = *(node.importing.empty() ? node.migrating : node.importing).begin();
+  return CloseSlot(survey, node, slot, peer);
+}
+
 MaybeStep SettleSlots(const Survey& survey) {
   const std::vector<const Node*> members = survey.Members();
   for (const Node* node : members) {
@@ -114,9 +129,7 @@ MaybeStep SettleSlots(const Survey& survey) {
   }
   for (const auto open : {&Node::importing, &Node::migrating}) {
     for (const Node* node : members) {
-      if (node->self.is_replica || (node->*open).empty()) continue;
-      const auto& [slot, peer] = *(node->*open).begin();
-      return CloseSlot(survey, *node, slot, peer);
+      if (!node->self.is_replica && !(node->*open).empty()) return CloseSlotOf(survey, *node);
     }
   }
   return std::nullopt;
@@ -146,6 +159,7 @@ MaybeStep MoveSlots(const Survey& survey, const std::vector<const Node*>& leavin
   const bool atomic =
       survey.wanted().atomic_migration || std::ranges::any_of(members, &Node::has_record);
   const Node& from = *members[plan[0].from];
+  if (from.is_terminating()) return Wait("the pod of " + from.address.Text() + " is terminating");
   if (to.owns_slots()) return Migrate(from, to, plan[0].slots, atomic);
   // A shard without slots has no failover, so it should never hold a part of a slot's keys.
   Step step = !atomic && from.supports_atomic_migration && to.supports_atomic_migration

@@ -79,6 +79,9 @@ struct Node {
   bool may_be_stray() const {
     return owns_slots() && table.size() == 1 && Number("cluster_slots_assigned") < kSlots;
   }
+  bool has_open_slots() const {
+    return !self.is_replica && !(importing.empty() && migrating.empty());
+  }
   bool has_record() const { return !Field("sync_record_id").empty(); }
   bool saves_at_shutdown() const { return !Field("save").empty(); }
   // Says whether it is Valkey, Redis or a release that had no synchronous replication yet.

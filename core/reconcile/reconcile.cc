@@ -82,6 +82,7 @@ class Targets {
       if (id == self->self.primary && !stops) Add(entry);
       if (entry.silent) silent.push_back(entry);
     }
+    if (stops && self->has_open_slots()) AddForJob();
     if (stops) return;
     AddSample(silent);
     if (FormsCluster(survey_)) AddForJob();

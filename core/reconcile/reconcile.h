@@ -80,6 +80,7 @@ struct Command {
     kBestEffort,        // an error reply counts as success
     kRestoreFunctions,  // those that the command before it has returned
     kCheckNoWrites,     // INFO, which must show no unsaved change
+    kCheckStaying,      // CONFIG GET replica-priority, which must not be a terminating pod's
   };
 
   Address node;

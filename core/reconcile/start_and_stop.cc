@@ -63,6 +63,28 @@ bool IsUnchanged(const Node& primary, int64_t crash_offset) {
   return first_own_offset > 0 && first_own_offset - 1 == crash_offset;
 }
 
+MaybeStep HandOver(const Survey& survey, const Node& self) {
+  const bool has_time = !survey.wanted().is_last_attempt;
+  std::vector<const Node*> replicas = survey.ReplicasOf(self.self.id);
+  // A successor claims the slots that its own table gives to its primary.
+  std::erase_if(replicas, [&](const Node* replica) {
+    const Entry* const seen = replica->Find(self.self.id);
+    return has_time && (seen == nullptr || seen->slots != self.self.slots);
+  });
+  const Node* const successor = survey.BestSuccessor(std::move(replicas));
+  if (self.has_open_slots()) {
+    // A primary without slots has no failover, and the replicas of Redis 7 inherit no open slot.
+    if (has_time && successor != nullptr &&
+        (!self.owns_slots() || successor->importing.size() != self.importing.size() ||
+         successor->migrating.size() != self.migrating.size()))
+      return CloseSlotOf(survey, self);
+    if (!self.owns_slots() && !self.saves_at_shutdown())
+      return Send(self, "will save the keys of its open slot", {"CONFIG", "SET", "save", "3600 1"});
+  }
+  if (!self.owns_slots() || self.Number("connected_slaves") == 0) return std::nullopt;
+  return successor != nullptr ? FailOver(*successor) : Wait("no replica can take over");
+}
+
 }  // namespace
 
 // A primary that returns first would replace the data of its replicas with those of its files.
@@ -112,11 +134,10 @@ Step StepDown(const Survey& survey) {
   if (!self->is_terminating() && self->fields.contains("replica-priority")) {
     step = Send(*self, "declines planned failovers",
                 {"CONFIG", "SET", "replica-priority", kTerminatingPriority});
+    // A job opens no further slot after that, so the next observation shows all of them.
+    if (!survey.wanted().is_last_attempt) return *step;
   }
-  if (self->owns_slots() && self->Number("connected_slaves") > 0) {
-    const Node* const successor = survey.BestSuccessor(survey.ReplicasOf(self->self.id));
-    Combine(successor != nullptr ? FailOver(*successor) : Wait("no replica can take over"), &step);
-  }
+  Combine(HandOver(survey, *self), &step);
   return step.value_or(done);
 }
 

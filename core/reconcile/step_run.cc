@@ -18,7 +18,9 @@ bool Mentions(std::string_view text, std::string_view part) {
 }
 
 bool IsHarmless(const Command& command, const std::string& error) {
-  if (command.kind == Command::Kind::kBestEffort) return true;
+  // An operator may have disabled CONFIG.
+  if (command.kind == Command::Kind::kBestEffort || command.kind == Command::Kind::kCheckStaying)
+    return true;
   const bool checks = command.kind == Command::Kind::kCheckRemoval;
   const bool forgets = command.arguments.size() > 1 && command.arguments[1] == "FORGET";
   // Gossip may have been faster.
@@ -38,6 +40,9 @@ std::string Objection(const Command& command, const resp::Reply& reply) {
   if (command.kind == Command::Kind::kCheckNoWrites &&
       !Mentions(reply.text, "rdb_changes_since_last_save:0\r"))
     return "has accepted a write";
+  if (command.kind == Command::Kind::kCheckStaying && !reply.items.empty() &&
+      reply.items.back().text == kTerminatingPriority)
+    return "its pod is terminating";
   return "";
 }
 

@@ -116,6 +116,8 @@ Step StepDown(const Survey& survey);
 
 // move_slots.cc
 MaybeStep SettleSlots(const Survey& survey);
+// Finishes one slot that the primary is importing or migrating key by key.
+MaybeStep CloseSlotOf(const Survey& survey, const Node& node);
 // Drains `leaving` or, without any, evens the shares out. REQUIRES: the slots are settled.
 MaybeStep MoveSlots(const Survey& survey, const std::vector<const Node*>& leaving);
 

@@ -138,9 +138,9 @@ class Agent {
     }
   }
 
-  void CarryOut(const Step& step) {
+  void CarryOut(const Step& step, std::optional<Instant> deadline = std::nullopt) {
     LogChange(step.text, &last_step_);
-    LogChange(connections_.Run(step.commands), &last_error_);
+    LogChange(connections_.Run(step.commands, deadline), &last_error_);
   }
 
   void TrackFullSyncs(const Node& self) {
@@ -197,7 +197,8 @@ class Agent {
         wanted_.snapshot = SnapshotAt(PathOf("snapshot"));
       const Step step = Decide();
       const bool is_last = std::exchange(wanted_.is_last_attempt, false);
-      CarryOut(step);
+      // A large slot must not take the time of the last attempt.
+      CarryOut(step, step.migration ? std::optional(deadline) : std::nullopt);
       if (is_last && step.kind == Step::Kind::kWait) Log("timed out: " + step.text);
       if (is_last || step.kind == Step::Kind::kDone) return true;
       Sleep(kRequestPoll);

@@ -143,9 +143,11 @@ bool Connections::TimedOut(const Address& address) const {
   return links_.contains(address) && links_.at(address)->timed_out;
 }
 
-std::string Connections::Run(const std::vector<Command>& commands) {
+std::string Connections::Run(const std::vector<Command>& commands,
+                             std::optional<Instant> deadline) {
   StepRun run(commands, password_);
   while (const std::optional<Request> request = run.Next()) {
+    if (deadline && server::MonotonicNow() > *deadline) return "the step has run out of time";
     Sleep(request->delay);
     const auto replies = links_.at(request->node)->Exchange({request->arguments}, request->timeout);
     run.OnReply(replies.empty() ? nullptr : &replies.front());

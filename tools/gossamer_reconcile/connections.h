@@ -7,6 +7,7 @@
 
 #include <map>
 #include <memory>
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -27,8 +28,9 @@ class Connections {
   absl::StatusOr<Node> ObserveOne(const Address& address);
   // Says whether the last observation of the node ran into a timeout, rather than a refusal.
   bool TimedOut(const Address& address) const;
-  // Returns the first error, or an empty string.
-  std::string Run(const std::vector<Command>& commands);
+  // Returns the first error, or an empty string. It sends no request after `deadline`.
+  std::string Run(const std::vector<Command>& commands,
+                  std::optional<Instant> deadline = std::nullopt);
 
  private:
   struct Link;

@@ -14,7 +14,9 @@
 namespace gossamer::reconcile {
 namespace {
 
+using ::testing::EndsWith;
 using ::testing::HasSubstr;
+using ::testing::StartsWith;
 
 Address Pod(size_t i) { return {"pod" + std::to_string(i) + ".db", 6379}; }
 std::string Id(size_t i) { return "id" + std::to_string(i); }
@@ -201,6 +203,51 @@ TEST_F(ReconcileTest, TheLastAttemptIgnoresDnsCachesButNotATerminatingPod) {
   EXPECT_EQ(Commands(0, Goal::kStop), "CLUSTER FAILOVER, ROLE");
   nodes_[1].fields["replica-priority"] = kTerminatingPriority;
   EXPECT_EQ(Commands(0, Goal::kStop), "");
+}
+
+TEST_F(ReconcileTest, ATerminatingPrimaryFinishesItsOpenSlotFirst) {
+  nodes_[0].migrating[0] = Id(2);
+  nodes_[2].importing[0] = Id(0);
+  nodes_[0].fields["replica-priority"] = "100";
+  EXPECT_EQ(Commands(0, Goal::kStop), "CONFIG SET replica-priority 2147483647");
+  nodes_[0].fields["replica-priority"] = kTerminatingPriority;
+  for (const size_t i : {0U, 2U})
+    EXPECT_THAT(Commands(i, Goal::kStop), StartsWith("CLUSTER SETSLOT 0 IMPORTING id0"));
+  nodes_[1].migrating = nodes_[0].migrating;
+  EXPECT_EQ(Commands(0, Goal::kStop), "CLUSTER FAILOVER, ROLE");
+  wanted_.is_last_attempt = true;
+  EXPECT_EQ(Commands(2, Goal::kStop), "CLUSTER FAILOVER, ROLE");
+  nodes_[2].self.slots.clear();
+  table_[Id(2)].slots.clear();
+  EXPECT_EQ(Commands(2, Goal::kStop), "CONFIG SET save 3600 1");
+  wanted_.is_last_attempt = false;
+  EXPECT_THAT(Commands(2, Goal::kStop), EndsWith("CLUSTER SETSLOT 0 NODE id2"));
+  // Without a successor, finishing would only add to what is lost.
+  nodes_[3].fields["master_link_status"] = "down";
+  EXPECT_EQ(Commands(2, Goal::kStop), "CONFIG SET save 3600 1");
+}
+
+TEST_F(ReconcileTest, ASuccessorHasToKnowWhichSlotsHaveMoved) {
+  nodes_[0].self.slots = {{1, 5460}};
+  EXPECT_EQ(Commands(0, Goal::kStop), "");
+  table_[Id(0)].slots = nodes_[0].self.slots;
+  EXPECT_EQ(Commands(0, Goal::kStop), "CLUSTER FAILOVER, ROLE");
+}
+
+TEST_F(ReconcileTest, AJobOpensNoSlotOfATerminatingPod) {
+  wanted_.rebalances = true;
+  table_[Id(0)].slots = nodes_[0].self.slots = {{0, 999}};
+  table_[Id(2)].slots = nodes_[2].self.slots = {{1000, 10921}};
+  ASSERT_THAT(Commands(0, Goal::kApply), HasSubstr("SETSLOT 1000 IMPORTING"));
+  for (const std::string priority : {"100", kTerminatingPriority}) {
+    StepRun run(NextStep(wanted_, Observe(), {}).commands, "");
+    const resp::Reply reply{
+        resp::Reply::Kind::kArray, "", 0, {{}, {resp::Reply::Kind::kBulk, priority, 0, {}}}};
+    run.OnReply(&reply);
+    EXPECT_EQ(run.Next().has_value(), priority == "100");
+  }
+  nodes_[2].fields["replica-priority"] = kTerminatingPriority;
+  EXPECT_EQ(Commands(0, Goal::kApply), "");
 }
 
 TEST_F(ReconcileTest, ACrashedPrimaryPromotesOnlyAnUnprotectedReplicaThatIsAhead) {
