@@ -18,7 +18,7 @@ gossamer_add_ctest(kubernetes_moves COMMAND ${scripts} Moves DIRECTORY "${PROJEC
 gossamer_add_ctest(kubernetes_sync COMMAND ${scripts} Sync DIRECTORY "${PROJECT_SOURCE_DIR}" LABELS interop slow TIMEOUT 1200)
 set(healing "${Python3_EXECUTABLE}" "${CMAKE_CURRENT_SOURCE_DIR}/healing_test.py" ${programs})
 gossamer_add_ctest(kubernetes_healing COMMAND ${healing} Healing DIRECTORY "${PROJECT_SOURCE_DIR}" LABELS interop TIMEOUT 1200)
-gossamer_add_ctest(kubernetes_losses COMMAND ${healing} Losses SyncLosses Scaling Valkey DIRECTORY "${PROJECT_SOURCE_DIR}"
+gossamer_add_ctest(kubernetes_losses COMMAND ${healing} Losses SyncLosses Scaling Valkey Evictions DIRECTORY "${PROJECT_SOURCE_DIR}"
   LABELS interop slow TIMEOUT 1800)
 
 # The whole chart and the image on a real kubelet. Its programs are fetched where the machine can; skipped where it cannot.

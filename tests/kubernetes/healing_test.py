@@ -1,6 +1,7 @@
 #!/usr/bin/env python3
 """What the chart's agents and jobs do about lost volumes, cached names and old files. The arguments are those of scripts_test.py."""
 
+import concurrent.futures
 import os
 import pathlib
 import signal
@@ -13,6 +14,10 @@ from servers import find_valkey, is_loading  # pods.py has put its directory on 
 from stateful_sets import StatefulSets
 
 LIBRARY = "#!lua name=library\nredis.register_function('answer', function() return 42 end)"
+
+
+def offset_of(pod):
+    return pod("INFO", "replication").split("master_repl_offset:")[1].split()[0]
 
 
 class Case(scripts_test.Case):
@@ -35,6 +40,20 @@ class Case(scripts_test.Case):
             return [client(command, key, *arguments) for key in self.KEYS]
         except (Reply, OSError):
             return None
+
+    def values(self):
+        """The distinct values that a client reads, once the cluster serves."""
+        replies = []
+        until(lambda: replies.extend(self.for_all_keys("GET") or []) or replies, "the keys to be read")
+        return set(replies)
+
+    def open_slot(self, source, target, *keys):
+        """Begins to move the slot of these keys, moves only them, and returns the slot."""
+        slot = source("CLUSTER", "KEYSLOT", keys[0])
+        target("CLUSTER", "SETSLOT", slot, "IMPORTING", source("CLUSTER", "MYID"))
+        source("CLUSTER", "SETSLOT", slot, "MIGRATING", target("CLUSTER", "MYID"))
+        source("MIGRATE", target.address, target.port, "", 0, 60000, "AUTH", self.pods.environment["REDISCLI_AUTH"], "KEYS", *keys)
+        return slot
 
     def replace(self, *pods):
         for pod in pods:
@@ -194,10 +213,7 @@ class Healing(Case):
     def test_a_half_moved_slot_is_finished(self):
         source, target = self.install(shards=2, replicas=0, **{"cluster-node-timeout": 15000})
         source("MSET", "{b}1", 1, "{b}2", 2)
-        slot = source("CLUSTER", "KEYSLOT", "b")
-        target("CLUSTER", "SETSLOT", slot, "IMPORTING", source("CLUSTER", "MYID"))
-        source("CLUSTER", "SETSLOT", slot, "MIGRATING", target("CLUSTER", "MYID"))
-        source("MIGRATE", target.address, target.port, "{b}1", 0, 60000, "AUTH", self.pods.environment["REDISCLI_AUTH"])
+        self.open_slot(source, target, "{b}1")
         self.form(2)
         self.assertEqual(Load(*self.pods.entry())("MGET", "{b}1", "{b}2"), ["1", "2"])
         self.assertNotIn("[", source("CLUSTER", "NODES") + target("CLUSTER", "NODES"))
@@ -417,6 +433,119 @@ class Valkey(Case):
         primary.until_ready()
         self.assertEqual((primary("ROLE")[0], set(self.for_all_keys("GET"))), ("master", {"later"}))
 
+    def crash_after_writes(self, primary, replica, leave, wait_s="1"):
+        """Only the replica has the value `later`."""
+        if primary("CONFIG", "GET", "save")[1]:
+            primary("SAVE")
+        until(lambda: self.for_all_keys("SET", "later"), "the keys to be written")
+        until(lambda: offset_of(replica) == offset_of(primary), "the replica to have them")
+        leave()
+        primary.start(FAILOVER_S=wait_s)
+
+    def assert_a_late_replica_takes_over(self, restarts, **config):
+        primary, replica, *_ = self.install(**config)
+        self.crash_after_writes(primary, replica, replica.stop if restarts else lambda: replica.process.send_signal(signal.SIGSTOP))
+        primary.until_ready()
+        if restarts:
+            replica.start()
+        replica.process.send_signal(signal.SIGCONT)
+        replica.until_ready()
+        until(lambda: "master_link_status:up" in primary("INFO") + replica("INFO"), "one to copy the other")
+        self.assertEqual(self.values(), {"later"})
+        self.assert_whole()
+        until(lambda: primary("CONFIG", "GET", "repl-diskless-sync-delay")[1] == "0", "full syncs to be allowed")
+
+    def test_a_replica_that_returns_late_replaces_an_old_snapshot(self):
+        self.assert_a_late_replica_takes_over(restarts=True, save="3600 1")
+
+    def test_a_replica_that_returns_late_replaces_an_empty_primary(self):
+        self.assert_a_late_replica_takes_over(restarts=False, save='""')
+
+    def test_a_replica_takes_over_when_a_majority_returns(self):
+        """Until then, the replica that is away may have been elected."""
+        pods = self.install(replicas=2, save="3600 1")
+        away = pods[2:]
+        self.crash_after_writes(pods[0], pods[1], lambda: [pod.process.send_signal(signal.SIGSTOP) for pod in away], "15")
+        pods[0].until_logged("takes over with FORCE")
+        for pod in away:
+            pod.process.send_signal(signal.SIGCONT)
+        until(lambda: "master_link_status:up" in pods[0]("INFO"), "the former primary to sync")
+        self.assertEqual(self.values(), {"later"})
+
+    def diverge(self):
+        """Returns a primary and its replica, each with writes that the other lacks."""
+        self.pods.environment["HANDOVER_S"] = "1"
+        primary, replica = self.install(shards=1, save="3600 1")
+        self.crash_after_writes(primary, replica, replica.stop)
+        primary.until_ready()
+        # This takes the primary's offset beyond the replica's, and the restart puts it into the snapshot.
+        primary("SET", self.KEYS[0], "x" * 10000)
+        primary("SET", self.KEYS[0], "meanwhile")
+        primary.stop()
+        for pod in (primary, replica):
+            pod.start()
+        until(lambda: "each have writes" in primary.log() or replica.is_ready(), "the replica to return")
+        reader = self.pods.entry()[0](f"{replica.address}:{replica.port}")
+        self.addCleanup(reader.close)
+        reader("READONLY")
+        for pod in (primary, replica):
+            until(lambda: "cluster_state:ok" in pod("CLUSTER", "INFO"), "the cluster")
+        self.assertEqual(({reader("GET", key) for key in self.KEYS}, self.values()), ({"later"}, {"kept", "meanwhile"}))
+        return primary, replica
+
+    def test_an_operator_keeps_the_writes_of_the_primary(self):
+        primary, replica = self.diverge()
+        self.replace(replica)
+        replica.until_ready()
+        self.assertEqual(self.values(), {"kept", "meanwhile"})
+        until(lambda: not pathlib.Path(primary.data, "crash-offset").exists(), "the crash to be forgotten")
+
+    def test_an_operator_keeps_the_writes_of_the_replica(self):
+        primary, replica = self.diverge()
+        replica("CLUSTER", "FAILOVER", "FORCE")
+        until(lambda: "master_link_status:up" in primary("INFO"), "the former primary to sync")
+        self.assertEqual(self.values(), {"later"})
+
+    def lose_nodes_conf(self, *pods):
+        for pod in pods:
+            pod.kill()
+            pathlib.Path(pod.data, "nodes.conf").unlink()
+        for pod in pods:
+            pod.start()
+
+    def test_primaries_without_replicas_lose_only_nodes_conf(self):
+        pods = self.install(replicas=0, save="3600 1")
+        for lost in (pods[:1], pods[1:]):
+            for pod in lost:
+                pod.stop()
+            self.lose_nodes_conf(*lost)
+            self.assert_whole()
+
+    def test_an_old_snapshot_without_nodes_conf_does_not_replace_a_replica(self):
+        primary, replica, *_ = self.install(save="3600 1")
+        primary("SAVE")
+        until(lambda: self.for_all_keys("SET", "later"), "the keys to be written")
+        until(lambda: offset_of(replica) == offset_of(primary), "the replica to have them")
+        self.lose_nodes_conf(primary)
+        until(lambda: replica("ROLE")[0] == "master", "the failover")
+        self.pods.pods.reverse()
+        self.assertEqual(self.values(), {"later"})
+        primary.until_logged("delete its volume claim")
+
+    def test_a_snapshot_without_nodes_conf_takes_no_slot_of_another_shard(self):
+        first, second, _ = self.install(replicas=0, save="3600 1")
+        first("SET", "{b}", "old")
+        first("SAVE")
+        slot = self.open_slot(first, second, "{b}")
+        for pod in (second, first):
+            pod("CLUSTER", "SETSLOT", slot, "NODE", second("CLUSTER", "MYID"))
+        second("SET", "{b}", "new")
+        self.lose_nodes_conf(first)
+        first.until_logged("gossamer-reconcile recover")
+        self.pods.run("recover")
+        self.assert_whole()
+        self.assertEqual(Load(*self.pods.entry())("GET", "{b}"), "new")
+
     def test_a_primary_that_crashed_in_another_mode_waits(self):
         primary, *_ = self.install(save="3600 1")
         primary.configure(appendonly="yes")
@@ -443,6 +572,84 @@ class Valkey(Case):
         self.pods.program = scripts_test.SERVER
         self.change_persistence("aof")
         self.assertEqual(set(self.for_all_keys("GET")), {"later"})
+
+
+class Evictions(Case):
+    """A pod without persistence ends while a slot moves key by key. The replicas of Redis 7 do not know of such a slot."""
+
+    CONFIG = {"save": '""', "cluster-node-timeout": 15000}
+    KEYS = [f"{{b}}{i}" for i in range(10)]
+
+    def setUp(self):
+        super().setUp()
+        self.pods.program = scripts_test.PEER
+
+    def add_shard(self):
+        """Returns the primary with all slots, and a new one."""
+        source, _ = self.install(shards=1)
+        self.start([1], **self.CONFIG)
+        self.form(2, REBALANCE="no")
+        for pod in self.pods.pods:
+            pod.until_ready()
+        return source, self.pods.pods[2]
+
+    def evict(self, pod):
+        pod.stop()
+        pod.start()
+        pod.until_ready()
+        self.assertEqual(self.values(), {"kept"})
+
+    def test_the_target_of_a_first_slot(self):
+        source, target = self.add_shard()
+        self.open_slot(source, target, *self.KEYS[:5])
+        self.evict(target)
+
+    def test_a_target_that_cannot_finish_its_first_slot(self):
+        self.pods.environment["HANDOVER_S"] = "2"
+        source, target = self.add_shard()
+        self.open_slot(source, target, *self.KEYS[:5])
+        target("CONFIG", "SET", "maxmemory", 1)
+        self.evict(target)
+
+    def test_a_target_that_has_no_time_for_its_first_slot(self):
+        self.pods.environment["HANDOVER_S"] = "1"
+        source, target = self.add_shard()
+        source("EVAL", "for i = 1, 300000 do redis.call('SET', KEYS[1] .. i, '') end", 1, "{b}more")
+        until(lambda: offset_of(self.pods.pods[1]) == offset_of(source), "the replica to have the keys")
+        self.open_slot(source, target, *self.KEYS[:5])
+        self.evict(target)
+        self.assertIn("run out of time", target.log())
+        self.assertEqual(source("DBSIZE") + target("DBSIZE"), 300000 + len(self.KEYS))
+
+    def test_the_source(self):
+        source, target = self.add_shard()
+        self.open_slot(source, target, *self.KEYS[:5])
+        self.evict(source)
+
+    def test_both_sides_of_a_last_slot(self):
+        source, target = self.add_shard()
+        slot = self.open_slot(source, target, *self.KEYS)
+        for pod in (target, source):
+            pod("CLUSTER", "SETSLOT", slot, "NODE", target("CLUSTER", "MYID"))
+        self.open_slot(target, source, *self.KEYS[:5])
+        with concurrent.futures.ThreadPoolExecutor() as pool:
+            list(pool.map(lambda pod: pod.stop(), (source, target)))
+        self.pods.pods.reverse()
+        self.assertEqual(self.values(), {"kept"})
+
+    def test_both_sides_while_a_job_moves_slots(self):
+        self.KEYS = [f"key:{i}" for i in range(5000)]
+        source, target = self.add_shard()
+        with concurrent.futures.ThreadPoolExecutor() as pool:
+            job = pool.submit(self.form, 2)
+            for pod in (target, source):
+                moved = sum(one("DBSIZE") for one in self.pods.pods[2:])
+                until(lambda: sum(one("DBSIZE") for one in self.pods.pods[2:]) > moved + 20, "keys to move")
+                pod.stop()
+                pod.start()
+                pod.until_ready()
+            self.assertIn("is terminating", job.result())
+        self.assertEqual((self.shares(), self.values()), ([8192, 8192], {"kept"}))
 
 
 class SyncLosses(Losses):
