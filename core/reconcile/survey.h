@@ -16,6 +16,8 @@ namespace gossamer::reconcile {
 
 inline bool Overlap(SlotSet a, const SlotSet& b) { return !(a &= b).empty(); }
 bool HaveSameRecord(const Node& a, const Node& b);
+// Returns the first of the replicas with the highest offset.
+const Node* MostAdvanced(const std::vector<const Node*>& replicas);
 
 class Survey {
  public:
@@ -38,7 +40,10 @@ class Survey {
   std::string WhySilent(const Address& address) const;
   const Shard* ShardOf(const std::string& hostname) const;
   bool AllAnswer(const Shard& shard) const;
-  // Returns the pod that claims slots; of several, the one with the latest epoch.
+  // Says whether the node knows no other, but claims slots that a cluster has assigned to another
+  // ID. Valkey claims the slots of its keys when it starts without nodes.conf.
+  bool IsStray(const Node& node) const;
+  // Returns the pod that claims slots and is no stray; of several, the one with the latest epoch.
   const Node* OwnerOf(const Shard& shard) const;
   std::vector<const Node*> ReplicasOf(const std::string& id) const;
 
@@ -60,7 +65,7 @@ class Survey {
   // if clients would also find it.
   std::string WhyNotInSync(const Node& node) const;
   std::string WhyNoSuccessor(const Node& node) const;
-  const Node* BestSuccessor(const std::vector<const Node*>& replicas) const;
+  const Node* BestSuccessor(std::vector<const Node*> replicas) const;
 
  private:
   const Wanted& wanted_;
@@ -84,6 +89,8 @@ Step Meet(const Node& node, const Node& peer);
 Step FailOver(const Node& replica, const std::string& option = "");
 // Adds an independent step to `all`. Commands take precedence over waiting.
 void Combine(MaybeStep step, MaybeStep* all);
+// Makes the step begin with these commands, and go on only if they succeed.
+void Prepend(const std::vector<Command>& commands, Step* step);
 // Makes the step begin with a copy of the Lua libraries, since only replicas inherit them.
 void CopyFunctions(const Node& from, const Node& to, Step* step);
 Arguments WithRanges(Arguments arguments, const SlotSet& slots);
@@ -103,10 +110,14 @@ MaybeStep ResumeShard(const Survey& survey, const Node& node);
 
 // start_and_stop.cc
 Step AwaitSuccessor(const Survey& survey);
+// Returns nothing once no replica of the restarted `primary` can lose writes to a full sync.
+MaybeStep ProtectReplicas(const Survey& survey, const Node& primary);
 Step StepDown(const Survey& survey);
 
 // move_slots.cc
 MaybeStep SettleSlots(const Survey& survey);
+// Finishes one slot that the primary is importing or migrating key by key.
+MaybeStep CloseSlotOf(const Survey& survey, const Node& node);
 // Drains `leaving` or, without any, evens the shares out. REQUIRES: the slots are settled.
 MaybeStep MoveSlots(const Survey& survey, const std::vector<const Node*>& leaving);
 

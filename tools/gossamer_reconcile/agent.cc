@@ -16,6 +16,7 @@
 #include <utility>
 #include <vector>
 
+#include "core/base/integer_text.h"
 #include "core/base/strings.h"
 #include "core/reconcile/step_run.h"
 #include "core/storage/snapshot_header.h"
@@ -137,9 +138,27 @@ class Agent {
     }
   }
 
-  void CarryOut(const Step& step) {
+  void CarryOut(const Step& step, std::optional<Instant> deadline = std::nullopt) {
     LogChange(step.text, &last_step_);
-    LogChange(connections_.Run(step.commands), &last_error_);
+    LogChange(connections_.Run(step.commands, deadline), &last_error_);
+  }
+
+  void TrackFullSyncs(const Node& self) {
+    if (!self.holds_full_syncs()) {
+      ::unlink(crash_path_.c_str());
+      return;
+    }
+    const std::string settings = FileText(PathOf("sync-settings"));
+    const std::vector<std::string_view> arguments = SplitWords(settings, " \n");
+    wanted_.sync_settings.assign(arguments.begin(), arguments.end());
+    wanted_.crash_offset = ParseInteger(FileText(crash_path_));
+  }
+
+  // After a second crash, an absent replica still has to be compared with the first snapshot.
+  void RecordCrash() const {
+    if (ParseInteger(FileText(crash_path_))) return;
+    const int64_t offset = SnapshotAt(PathOf("snapshot")).value_or(SavedSnapshot()).offset;
+    Log(server::WriteFileAtomically(crash_path_, std::to_string(offset), /*fsync=*/true));
   }
 
   // Returns when to do it again.
@@ -147,9 +166,8 @@ class Agent {
     wanted_.goal = Goal::kHeal;
     ++memory_.rounds;
     const Observation observed = connections_.Observe(wanted_, memory_);
-    const std::string settings = FileText(PathOf("sync-settings"));
-    const std::vector<std::string_view> arguments = SplitWords(settings, " \n");
-    wanted_.sync_settings.assign(arguments.begin(), arguments.end());
+    const absl::StatusOr<Node>& self = observed.nodes.at(wanted_.self);
+    if (self.ok()) TrackFullSyncs(*self);
     if (!connections_.TimedOut(wanted_.self)) {
       ::unlink(PathOf("unresponsive").c_str());
     } else if (!Has("unresponsive")) {
@@ -160,7 +178,7 @@ class Agent {
     ready_until_us_ = why.empty() ? (server::MonotonicNow() + kVerdictLifetime).us : 0;
     LogChange(why.empty() ? "ready" : "not ready: " + why, &last_verdict_);
     CarryOut(step);
-    if (const auto& self = observed.nodes.at(wanted_.self); self.ok() && !name_is_current_) {
+    if (self.ok() && !name_is_current_) {
       const absl::StatusOr<Node> named = by_name_.ObserveOne(wanted_.self);
       name_is_current_ = named.ok() && named->self.id == self->self.id;
       if (name_is_current_) return {};
@@ -175,10 +193,12 @@ class Agent {
     wanted_.goal = goal;
     while (goal == Goal::kStop || !Has("stopping")) {
       wanted_.is_last_attempt = server::MonotonicNow() >= deadline;
-      if (goal == Goal::kStart) wanted_.snapshot = SnapshotAt(PathOf("snapshot"));
+      if (goal == Goal::kStart && wanted_.is_last_attempt)
+        wanted_.snapshot = SnapshotAt(PathOf("snapshot"));
       const Step step = Decide();
       const bool is_last = std::exchange(wanted_.is_last_attempt, false);
-      CarryOut(step);
+      // A large slot must not take the time of the last attempt.
+      CarryOut(step, step.migration ? std::optional(deadline) : std::nullopt);
       if (is_last && step.kind == Step::Kind::kWait) Log("timed out: " + step.text);
       if (is_last || step.kind == Step::Kind::kDone) return true;
       Sleep(kRequestPoll);
@@ -191,6 +211,7 @@ class Agent {
     if (HadReplicas(FileText(options_.data_directory + "/nodes.conf"))) {
       Log("the last run ended without saving: a replica has " +
           std::to_string(options_.failover_timeout.ms() / 1000) + " s to take over");
+      RecordCrash();
       if (!Pursue(Goal::kStart, server::MonotonicNow() + options_.failover_timeout)) return;
     }
     ::unlink(PathOf("starting").c_str());
@@ -215,6 +236,7 @@ class Agent {
 
   Wanted wanted_;
   const AgentOptions& options_;
+  const std::string crash_path_ = options_.data_directory + "/crash-offset";
   Connections connections_;
   Connections by_name_;
   const int requests_ = ::inotify_init1(IN_CLOEXEC);
