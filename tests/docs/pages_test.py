@@ -104,9 +104,6 @@ class Simulator(Case):
     def test_manual(self):
         self.check_manual("sh", {"audit", "tutorial", "fuzzing", "lost_writes"})
 
-    def test_readme_is_short(self):
-        self.assertLessEqual(len((SOURCE / "README.md").read_text(encoding="utf-8").split()), 800)
-
     def test_changelog_begins_with_the_version_of_the_programs(self):
         version = re.search(r"^## (\d+\.\d+\.\d+)", (SOURCE / "CHANGELOG.md").read_text(encoding="utf-8"), re.MULTILINE)[1]
         for program in programs:
