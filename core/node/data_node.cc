@@ -164,10 +164,9 @@ void DataNode::Open() {
     env_.log.Warning({DataEventType::kKeysLoadedWithoutSlots},
                      "This node has loaded " + std::to_string(data_.keys.size()) +
                          " keys but owns no hash slots, so it cannot serve them. For a standalone "
-                         "server, restart "
-                         "with 'cluster-enabled no' or '--defaults valkey'. For a cluster of one "
-                         "node, run CLUSTER "
-                         "ADDSLOTSRANGE 0 16383.");
+                         "server, restart with 'cluster-enabled no' or '--defaults valkey'. For a "
+                         "cluster of one node, run CLUSTER ADDSLOTSRANGE 0 16383"
+                         " (see runbook.md#a-node-has-keys-without-slots)");
   }
   // What has expired since the files were written begins to go before a client can count it.
   Cron();

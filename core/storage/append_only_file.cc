@@ -79,7 +79,8 @@ absl::Status AppendOnlyFile::Begin() {
     if (!marker_.empty()) {
       storage_.Warning({DataEventType::kAofOutdated},
                        "The append-only file in " + options_.aof_directory +
-                           " was not loaded because of appendonly no; it may have newer data");
+                           " was not loaded because of appendonly no; it may have newer data"
+                           " (see runbook.md#writes-may-be-missing)");
     }
     return absl::OkStatus();
   }
@@ -288,7 +289,8 @@ bool AppendOnlyFile::NoteLeftOut(int64_t end) {
 
 void AppendOnlyFile::Fail(DataEventType type, const std::string& what, const absl::Status& why) {
   const std::string cause(why.message());
-  if (std::exchange(data_.aof.error, cause) != cause) storage_.Warning({type}, what + ": " + cause);
+  if (std::exchange(data_.aof.error, cause) != cause)
+    storage_.Warning({type}, what + ": " + cause + " (see runbook.md#data-cannot-be-saved)");
   // Until the first rewrite has ended, only memory has the data, and an exit would lose them.
   if (options_.append_fsync != AppendFsync::kAlways || anew_) return;
   // No reply may say that the write is safe.
@@ -523,7 +525,8 @@ void AppendOnlyFile::OnRewritten(absl::Status status) {
   }
   data_.Mark(RarePath::kAofRewriteFailed);
   storage_.Warning({DataEventType::kAofRewriteFailed, EventVariant(status.code())},
-                   "Background AOF rewrite failed: " + std::string(status.message()));
+                   "Background AOF rewrite failed: " + std::string(status.message()) +
+                       " (see runbook.md#data-cannot-be-saved)");
   // While the file is off, a later attempt could replace the files of another server.
   facts_.scheduled = on_;
   ++facts_.failures;

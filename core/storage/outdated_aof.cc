@@ -141,7 +141,8 @@ void AppendOnlyFile::WatchForMissedWrites() {
   if (marker.ok()) return;
   storage_.Warning({DataEventType::kAofOutdated, 1},
                    "The unused append-only file cannot be marked as outdated; remove it: " +
-                       std::string(marker.status().message()));
+                       std::string(marker.status().message()) +
+                       " (see runbook.md#data-cannot-be-saved)");
 }
 
 void AppendOnlyFile::MarkIfOutdated() {
@@ -170,7 +171,8 @@ absl::Status AppendOnlyFile::ReplaceIfOutdated() {
   }
   storage_.Remove(old.MarkerPath());
   storage_.Warning({DataEventType::kAofOutdated, EventVariant(3, superseded_)},
-                   "The append-only file lacks the writes made while it was off. " + outcome);
+                   "The append-only file lacks the writes made while it was off. " + outcome +
+                       " (see runbook.md#writes-may-be-missing)");
   return absl::OkStatus();
 }
 
@@ -183,7 +185,8 @@ void AppendOnlyFile::KeepSnapshotIfAhead(int64_t offset) {
   storage_.Warning(
       {DataEventType::kAofOutdated, EventVariant(4, kept.ok())},
       dump + " may have writes that the loaded append-only file lacks. " +
-          (kept.ok() ? "It is kept as " + copy : "Copy it: " + std::string(kept.message())));
+          (kept.ok() ? "It is kept as " + copy : "Copy it: " + std::string(kept.message())) +
+          " (see runbook.md#writes-may-be-missing)");
 }
 
 }  // namespace gossamer

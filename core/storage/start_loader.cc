@@ -133,7 +133,7 @@ absl::Status StartLoader::End(const StartFile& file) {
     storage_.Warning({DataEventType::kAofCommandsSkipped},
                      file.path + ": " + std::to_string(replay_->failures()) +
                          " writes failed and were skipped. The first was " +
-                         replay_->first_failure());
+                         replay_->first_failure() + " (see runbook.md#writes-may-be-missing)");
   }
   if (replay_ && (replay_->commands() != 0 || replay_->stream_position())) {
     position_ = replay_->stream_position();

@@ -203,7 +203,7 @@ int Serve(HostConfig* config, Supervision* supervision, LogFile& log) {
   data.Join();
   if (bus != nullptr) bus->Stop();
   if (!started.ok()) {
-    log.Warning(ToStd(started.message()));
+    log.Warning(std::string(started.message()) + " (see runbook.md#a-server-does-not-start)");
     return Fail(started, kEnvironment);
   }
   log.Notice("Gossamer is now ready to exit, bye bye...");

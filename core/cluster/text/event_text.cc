@@ -48,7 +48,7 @@ std::string HealthText(const NamedEvent& w) {
     case EventType::kStateChanged:
       return StateText(w.event);
     case EventType::kPersistFailed:
-      return "Cannot save nodes.conf";
+      return "Cannot save nodes.conf (see runbook.md#nodesconf-cannot-be-saved)";
     case EventType::kClaimWithdrawn:
       return StrCat("Claim to ", w.event.value,
                     " slots withdrawn: nodes.conf was not saved in time");
@@ -117,7 +117,8 @@ std::string FailoverText(const NamedEvent& w) {
     case EventType::kStandstill:
       return StrCat("Standstill: ", w.event.subject.valid() ? w.subject : "another node",
                     " may be serving this node's slots, and too few primaries can vote to "
-                    "rule that out. If it is down, send CLUSTER FAILOVER TAKEOVER to this node");
+                    "rule that out. If it is down, send CLUSTER FAILOVER TAKEOVER to this node"
+                    " (see runbook.md#a-primary-reports-a-standstill)");
     case EventType::kReplicaMigrated:
       return StrCat("Migrating to the orphaned primary ", w.subject, WithOther(w, " from "));
     default:
@@ -138,7 +139,8 @@ std::string DataCheckText(const NamedEvent& w) {
     case EventType::kDataCheckFailed:
       return StrCat("Serving data that may lack acknowledged writes: ",
                     w.event.value != 0 ? "a newer replica could be neither elected nor copied"
-                                       : "a replica has not answered in time");
+                                       : "a replica has not answered in time",
+                    " (see runbook.md#writes-may-be-missing)");
     default:
       return "";
   }

@@ -67,7 +67,8 @@ void StateLog::Note(const State& s, Instant now, Log* log) {
   if (before != reason && before != StateReason::kNone && reason != StateReason::kNone) {
     log->Warning({DataEventType::kStateReasonChanged, EventVariant(reason, before)},
                  "Cluster state is still fail (" + std::string(StateReasonName(reason)) +
-                     "); the previous reason was " + std::string(StateReasonName(before)));
+                     "); the previous reason was " + std::string(StateReasonName(before)) +
+                     " (see runbook.md#slots-are-not-served)");
   }
   if (log->Shows(LogLevel::kDebug)) NoteReports(s, now, log);
 }

@@ -65,7 +65,8 @@ ClusterUpdate Member::EndTurn(const ClusterNode& node, Now now) {
     next_save_warning_ = now.mono + kSaveWarningInterval;
     save_warned_ = true;
     log_.Warning({DataEventType::kNodesConfStalled},
-                 "Cluster configuration not saved: the disk has stalled; votes are held back");
+                 "Cluster configuration not saved: the disk has stalled; votes are held back"
+                 " (see runbook.md#nodesconf-cannot-be-saved)");
   }
   AddPause();
   if (const Instant end = node.lease_end(); std::exchange(lease_end_, end) != end) {
@@ -98,7 +99,8 @@ void Member::NoteSave(std::string_view error, Instant now) {
       {DataEventType::kNodesConfSaveFailed, EventVariant(config_.cluster.best_effort_saves)},
       "Cluster configuration not saved: " + std::string(error) +
           (config_.cluster.best_effort_saves ? "; a restart would lose votes and claims"
-                                             : "; messages that depend on it are held back"));
+                                             : "; messages that depend on it are held back") +
+          " (see runbook.md#nodesconf-cannot-be-saved)");
 }
 
 void Member::BeginPause(Now now) {

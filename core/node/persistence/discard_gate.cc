@@ -153,12 +153,14 @@ void DiscardGate::EndBackup(const std::string& path, std::string_view cause,
   if (error.empty() || gives_up) saved_ = saving_;
   // Two backups must not get the same name.
   next_attempt_ = data_.now.mono + (error.empty() ? Millis(10) : Seconds(5));
-  std::string outcome = "The dataset was saved to " + path;
+  std::string outcome =
+      "The dataset was saved to " + path + " (see runbook.md#writes-may-be-missing)";
   if (!error.empty()) {
     outcome =
         "The dataset could not be saved: " + error +
         (gives_up ? ". It is discarded all the same, since persistence is off"
-                  : ". Nothing is discarded until that succeeds, or cluster-discard-backups is 0");
+                  : ". Nothing is discarded until that succeeds, or cluster-discard-backups is 0") +
+        " (see runbook.md#data-cannot-be-saved)";
   }
   env_.log.Warning({DataEventType::kReplicaBackupEnded, EventVariant(error.empty(), holds_slots())},
                    std::string(cause) + ". " + outcome);

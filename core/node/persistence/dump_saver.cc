@@ -66,7 +66,9 @@ void DumpSaver::OnWritten(const std::string& error) {
   data_.save.last_seconds = (env_.clock.Read().mono - began_).us / 1'000'000;
   if (!error.empty()) {
     failed_at_ = data_.now.mono;
-    return log_.Warning({DataEventType::kSnapshotFailed}, "Background saving error: " + error);
+    return log_.Warning(
+        {DataEventType::kSnapshotFailed},
+        "Background saving error: " + error + " (see runbook.md#data-cannot-be-saved)");
   }
   NoteSaved(changes_at_cut_);
   log_.Notice({DataEventType::kSnapshotFinished}, "Background saving terminated with success");
@@ -132,7 +134,8 @@ std::string DumpSaver::SaveNow(Duration delay) {
   std::string failure = WriteNow(delay);
   data_.save.last_ok = failure.empty();
   if (!failure.empty()) {
-    log_.Warning({DataEventType::kSaveFailed}, "Failed saving the DB: " + failure);
+    log_.Warning({DataEventType::kSaveFailed},
+                 "Failed saving the DB: " + failure + " (see runbook.md#data-cannot-be-saved)");
     return failure;
   }
   NoteSaved(data_.stats.changes);

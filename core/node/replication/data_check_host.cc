@@ -144,7 +144,8 @@ bool DataCheckHost::RefuseSync(Call& call, bool saves, bool followed,
                "Replica " + call.session.address +
                    " has writes that this primary lost when it restarted" +
                    (saves ? "; it must save its dataset before the full sync"
-                          : "; the full sync will discard them"));
+                          : "; the full sync will discard them") +
+                   " (see runbook.md#writes-may-be-missing)");
   if (saves) call.reply.Error(kNewerDataError);
   return saves;
 }

@@ -31,7 +31,8 @@ void ClaimInheritedSlots(const SlotSet& claimable, const Environment& env, DataS
                         " unassigned slots that have keys here (the first is " +
                         std::to_string(doubtful.Ranges().front().first) +
                         "), since a silent or forgotten node may own them. If they belong to this "
-                        "shard, send CLUSTER ADDSLOTS before its old primary returns");
+                        "shard, send CLUSTER ADDSLOTS before its old primary returns"
+                        " (see runbook.md#a-node-has-keys-without-slots)");
   }
   ClusterCommand command;
   command.words = {"ADDSLOTS"};

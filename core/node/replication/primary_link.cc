@@ -350,9 +350,9 @@ void PrimaryLink::OnBytes(std::string_view bytes) {
 }
 
 void PrimaryLink::OnRefusedData(const std::string& problem) {
-  log_.Warning(
-      {DataEventType::kOutOfSync, EventVariant(loading())},
-      "This replica is out of sync and cannot be elected until it has synced again: " + problem);
+  log_.Warning({DataEventType::kOutOfSync, EventVariant(loading())},
+               "This replica is out of sync and cannot be elected until it has synced again: " +
+                   problem + " (see runbook.md#a-replica-does-not-sync)");
   // A snapshot that failed at its very end does not make the old data fresh.
   down_since_ = kLongBefore;
   End();

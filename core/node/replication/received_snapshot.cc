@@ -63,7 +63,8 @@ absl::Status ReceivedSnapshot::OnDiskError(std::string_view error) {
       "The RDB snapshot of the full sync could not be saved to disk: " + std::string(error) +
           (HasRoomForTwo() ? ". The next attempt loads it beside the old dataset"
                            : ". The old dataset stays, as maxmemory has no room for both; see "
-                             "repl-diskless-load"));
+                             "repl-diskless-load") +
+          " (see runbook.md#data-cannot-be-saved)");
   return absl::ResourceExhaustedError("its RDB snapshot cannot be stored");
 }
 
@@ -133,7 +134,8 @@ absl::Status ReceivedSnapshot::OnDumpEnd() {
     }
     env_.log.Warning(
         {DataEventType::kFullSyncLoadedUnstored},
-        "The RDB snapshot of the full sync was loaded but could not be saved to disk: " + error);
+        "The RDB snapshot of the full sync was loaded but could not be saved to disk: " + error +
+            " (see runbook.md#data-cannot-be-saved)");
   }
   if (KeepsNoFile()) env_.disk.Remove(path_);
   data_.stats.changes += std::max<uint64_t>(data_.keys.size(), 1);

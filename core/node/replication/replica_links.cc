@@ -311,9 +311,9 @@ bool ReplicaLinks::Output(std::string bytes, const std::vector<Connection*>& rea
   } else if (dump_->spill == nullptr) {
     for (Connection* reader : readers) Give(reader, bytes);
   } else if (const absl::Status written = dump_->spill->Append(bytes); !written.ok()) {
-    log_.Warning(
-        {DataEventType::kFullSyncWriteFailed},
-        "The snapshot for replicas could not be written: " + std::string(written.message()));
+    log_.Warning({DataEventType::kFullSyncWriteFailed},
+                 "The snapshot for replicas could not be written: " +
+                     std::string(written.message()) + " (see runbook.md#data-cannot-be-saved)");
     file_failed_ = true;
     Cancel();
   }
@@ -344,7 +344,8 @@ void ReplicaLinks::SendFile(const std::string& error) {
   file_failed_ = !error.empty();
   if (file_failed_)
     log_.Warning({DataEventType::kFullSyncWriteFailed},
-                 "The snapshot for replicas could not be written: " + error);
+                 "The snapshot for replicas could not be written: " + error +
+                     " (see runbook.md#data-cannot-be-saved)");
   for (const uint64_t id : dump->readers) {
     const auto feed = feeds_.find(id);
     Connection* connection = clients_.Find(id);

@@ -72,7 +72,8 @@ void SyncLoader::End(const absl::Status& status) {
     data_.primary.error = "cannot read the RDB file of the full sync";
     env_.log.Warning(
         {DataEventType::kFullSyncLoadFailed, EventVariant(status.code())},
-        "Loading the RDB file of the full sync failed: " + std::string(status.message()));
+        "Loading the RDB file of the full sync failed: " + std::string(status.message()) +
+            " (see runbook.md#a-replica-does-not-sync)");
     // A primary would pass its empty dataset on to its replicas. A restart reads the file again.
     if (needed_ || !data_.replica) env_.disk.Halt();
   }

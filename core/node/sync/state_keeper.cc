@@ -45,7 +45,8 @@ bool StateKeeper::SaveMode(const sync_replication::SavedMode& saved) {
   const absl::Status written = env_.disk.WriteAtomically(ModePath(), SavedModeText(saved));
   if (written.ok()) return true;
   env_.log.Warning({DataEventType::kSyncStateSaveFailed},
-                   "Cannot save " + ModePath() + ": " + std::string(written.message()));
+                   "Cannot save " + ModePath() + ": " + std::string(written.message()) +
+                       " (see runbook.md#data-cannot-be-saved)");
   return false;
 }
 
@@ -141,7 +142,8 @@ void StateKeeper::SetDataTerm(const std::string& shard, uint64_t term) {
   const absl::Status written = env_.disk.WriteAtomically(DataTermPath(), DataTermText(*data_term_));
   if (!written.ok())
     env_.log.Warning({DataEventType::kDataTermSaveFailed},
-                     "Cannot save " + DataTermPath() + ": " + std::string(written.message()));
+                     "Cannot save " + DataTermPath() + ": " + std::string(written.message()) +
+                         " (see runbook.md#data-cannot-be-saved)");
 }
 
 bool StateKeeper::HasAbandonedData() const {

@@ -39,7 +39,9 @@ void StateWriter::BeginQueued() {
 void StateWriter::End(uint64_t number, const std::string& error) {
   ended_ = number;
   if (std::exchange(last_error_, error) != error && !error.empty()) {
-    env_.log.Warning({DataEventType::kSyncStateSaveFailed}, "Cannot save " + path_ + ": " + error);
+    env_.log.Warning(
+        {DataEventType::kSyncStateSaveFailed},
+        "Cannot save " + path_ + ": " + error + " (see runbook.md#data-cannot-be-saved)");
   }
   on_end_(error.empty());
 }

@@ -189,9 +189,9 @@ void SyncHost::LogStatus() {
   if (now.empty()) return Notice({DataEventType::kSyncRecovered}, "Nothing is missing any more");
   const sync_replication::Status full = status();
   const std::string& text = full.missing.empty() ? full.warning : full.missing;
-  env_.log.Warning(
-      {DataEventType::kSyncDegraded, DegradationOf(full)},
-      (full.down ? "Sync replication: the shard is down: " : "Sync replication: ") + text);
+  env_.log.Warning({DataEventType::kSyncDegraded, DegradationOf(full)},
+                   (full.down ? "Sync replication: the shard is down: " : "Sync replication: ") +
+                       text + " (see runbook.md#sync_missing-is-not-empty)");
 }
 
 void SyncHost::UpdateDataTerm() {

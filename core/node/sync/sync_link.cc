@@ -118,7 +118,7 @@ void SyncLink::Refuse(const std::string& why) {
   const std::string problem = "node " + AddressText(host_, port_) + " takes no part, as " + why;
   if (std::exchange(logged_problem_, problem) != problem)
     log_.Warning({DataEventType::kSyncPeerRefused, EventVariant(authenticating_, asking_)},
-                 "Sync replication: " + problem);
+                 "Sync replication: " + problem + " (see runbook.md#a-committee-lacks-seats)");
   OnLost("");
   problem_ = problem;
 }

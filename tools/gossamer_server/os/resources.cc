@@ -58,7 +58,7 @@ void ClaimResources(ServerConfig* config, Log* log) {
     ::getrlimit(RLIMIT_NOFILE, &limit);
     log->Warning("maxclients lowered from " + std::to_string(config->max_clients) + " to " +
                  std::to_string(room) + ": the open file limit is " +
-                 std::to_string(limit.rlim_cur));
+                 std::to_string(limit.rlim_cur) + " (see runbook.md#clients-are-rejected)");
     config->max_clients = room;
   }
   if (!config->cpu_list.empty()) SetAffinity(config->cpu_list, log);
