@@ -224,8 +224,8 @@ std::string RangesText(const std::vector<int64_t>& slots) {
   return text;
 }
 
-// SOURCE: tools/manual/server/backup.md, "Restore one lost shard". The clients' writes stand for
-// the restored keys.
+// SOURCE: tools/manual/server/runbook.md, "A shard has lost every copy". The clients' writes stand
+// for the restored keys.
 void RestoreLostShard(Runbook* r) {
   TimelineBuilder& b = r->builder();
   b.scenario().config["cluster-blacklist-ttl"] = "5";
@@ -243,7 +243,7 @@ void RestoreLostShard(Runbook* r) {
   r->Act(kRestart, NodeList(lost.members)).delay = Seconds(b.Pick<int64_t>({3, 8, 14}));
 }
 
-// SOURCE: tools/manual/server/sync_replication.md, "When a shard stays down". Here the slot returns
+// SOURCE: tools/manual/server/runbook.md, "A slot handover is stuck". Here the slot returns
 // to its owner.
 void ReassignSlot(Runbook* r) {
   const Shard& shard = r->AnyShard();

@@ -1,7 +1,7 @@
 #!/usr/bin/env python3
 """Runs the commands of the README and the manual, and compares the output that they quote.
 
-usage: pages_test.py <gossamer-sim> <gossamer-server> [Simulator|Studies|Binaries|Catalog|Server]
+usage: pages_test.py <gossamer-sim> <gossamer-server> [Simulator|Guarantees|Studies|Binaries|Catalog|Server]
 
 Code blocks marked `sh` run in order, in a directory that looks like a built checkout. A command must exit with 0 unless its comment says
 "exit code N". A quotation must appear in the output of the block before it. A YAML block is saved if the text before it says "as `NAME`:".
@@ -104,11 +104,47 @@ class Simulator(Case):
     def test_manual(self):
         self.check_manual("sh", {"audit", "tutorial", "fuzzing", "lost_writes"})
 
+    def test_architecture_names_every_entry_of_tools(self):
+        section = (SOURCE / "core/ARCHITECTURE.md").read_text(encoding="utf-8").split("## The tools directory\n")[1].split("\n## ")[0]
+        named = {name for cell in re.findall(r"^\| (`.*?) \|", section, re.MULTILINE) for name in re.findall(r"`(\w+)/?`", cell)}
+        self.assertEqual(named, {entry.name for entry in (SOURCE / "tools").iterdir() if entry.name.isidentifier()} - {"__pycache__"})
+
     def test_changelog_begins_with_the_version_of_the_programs(self):
         version = re.search(r"^## (\d+\.\d+\.\d+)", (SOURCE / "CHANGELOG.md").read_text(encoding="utf-8"), re.MULTILINE)[1]
         for program in programs:
             self.assertEqual(self.shell(f"{program.name} --version").split()[:2], [program.name, version])
         self.assertIn(f"\nappVersion: {version}\n", (SOURCE / "tools/kubernetes/chart/Chart.yaml").read_text(encoding="utf-8"))
+
+
+class Guarantees(unittest.TestCase):
+    """Simulates each cell of the table of guarantees. The judge must permit the outcome, and the cell must describe it."""
+
+    PERSISTENCE = {"no persistence": ["none"], "snapshots": ["dumps"], "appendfsync no$": ["aof-no"], "appendfsync always": ["aof-always"],
+                   "appendfsync everysec": ["aof-everysec"], "no or everysec": ["aof-no", "aof-everysec"]}
+    EVENTS = ({"action": "failover", "target": {"node": 3}},
+              {"fault": "partition", "target": {"node": 0}, "for": "4s"},
+              *({"fault": fault, "target": {"shard": 0}, "for": "500ms"} for fault in ("shutdown", "kill", "host-loss")))
+
+    def outcome(self, synchronous: bool, persistence: str, event: dict) -> str:
+        scenario = {"version": 1, "name": "cell", "duration": "12s", "timeline": [{"at": "3900ms", **event}],
+                    "cluster": {"shards": 3, "replicas_per_shard": 1, "config": {"cluster-node-timeout": "1s"}},
+                    "workload": {"clients": 10, "rate": 100, "reads": "0%", "persistence": persistence,
+                                 "server": {"sync-replication": "yes" if synchronous else "no"}},
+                    "expect": [{"invariant": "all"}, {"state": "served", "by": "end"}]}
+        done = subprocess.run([programs[0], "run", "-", "--json"], input=json.dumps(scenario), capture_output=True, text=True, check=False)
+        report = json.loads(done.stdout)
+        self.assertEqual(report["violations"], [])
+        if report["expectations"][1]["verdict"] == "fail":
+            return "Stays down"
+        return "a loss" if report["clients"]["lost"] else "Nothing"
+
+    def test_table(self) -> None:
+        for configuration, *cells in table("server/data_safety.md", "Guarantees"):
+            [presets] = [presets for pattern, presets in self.PERSISTENCE.items() if re.search(pattern, configuration.lower())]
+            for preset in presets:
+                with self.subTest(configuration, persistence=preset):
+                    self.assertEqual([self.outcome(configuration.startswith("Synchronous"), preset, event) for event in self.EVENTS],
+                                     [cell if cell in ("Nothing", "Stays down") else "a loss" for cell in cells])
 
 
 class Studies(Case):

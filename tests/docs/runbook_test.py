@@ -414,6 +414,7 @@ class Synchronous(Case):
         shard = self.shard(2, 1, min_sync_replicas=1, sync_replica_timeout=1000)
         primary, replica = shard.members
         replica.kill()
+        until_sync(primary, down=1)
         self.until_warned(primary, "fewer replicas are in sync")
         self.assertRaisesRegex(Reply, "^NOSYNCREPLICAS", primary, "SET", "key", 1)
         self.assertIn("sync_missing:fewer replicas are in sync", self.next_block(node=primary))
@@ -427,6 +428,7 @@ class Synchronous(Case):
         shard = self.shard(2, 1, cluster_replica_no_failover="yes")
         primary, replica = shard.members
         primary.kill()
+        until_missing(replica, "makes it take over")
         self.until_warned(replica, "makes it take over")
         self.assertIn("makes it take over", self.next_block(node=replica))
         self.next_block(replica=replica)
@@ -494,7 +496,7 @@ class Synchronous(Case):
         source.primary("CLUSTER", "MIGRATESLOTS", "SLOTSRANGE", slot, slot, "NODE", target.primary.id)
         return slot
 
-    @follows("a-slot-handover-is-stuck", 0)
+    @follows("a-slot-handover-is-stuck", 0, 2)
     def test_the_target_is_lost_before_it_answers(self):
         source, target = self.form(1, 1, spares=3)
         self.write(source)
@@ -511,16 +513,25 @@ class Synchronous(Case):
         until_missing(source.primary, "has not said whether it has taken")
         self.assertRaisesRegex(Reply, "^TRYAGAIN", source.primary, "GET", source.tag)
         self.next_block(source=source.primary)
+        self.next_block(source=source.primary, key=source.tag)
         self.assert_keys(source.primary, source)
 
-    @follows("a-slot-handover-is-stuck", 1)
-    def test_the_target_is_lost_with_the_slots(self):
-        source, target = self.form(1, 1, spares=3)
+    @follows("a-slot-handover-is-stuck", 1, 2)
+    def test_the_target_is_lost_before_it_claims_the_slots(self):
+        source, target = self.form(1, 1, spares=3, enable_debug_command="yes")
         self.write(source)
+        others, all_packets, no_packets = [source.primary, *self.spares], -2, -1
+        for node in others:
+            node("DEBUG", "DROP-CLUSTER-PACKET-FILTER", all_packets)
         slot = self.migrate(source, target)
-        self.assert_keys(target.primary, source)
+        until_missing(source.primary, "another shard has taken 1 slots but has not claimed them")
         target.primary.kill()
+        until(lambda: not any(target.primary.id in link for node in others for link in node("CLUSTER", "LINKS") if "from" in link),
+              "the target's last messages to be dropped")
+        for node in others:
+            node("DEBUG", "DROP-CLUSTER-PACKET-FILTER", no_packets)
         self.next_block(source=source.primary, first_slot=slot, last_slot=slot)
+        self.next_block(source=source.primary, key=source.tag)
         self.assert_keys(source.primary, source, None)
         self.write(source, "again")
         self.assert_keys(source.primary, source, "again")
