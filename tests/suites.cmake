@@ -1,5 +1,5 @@
 # Tests that get a label by their name. BUILD.md says which command runs which label.
-set(GOSSAMER_SUITES basic asan tsan long)
+set(GOSSAMER_SUITES basic data asan tsan slow long)
 
 # Besides tests/core and the small scenarios. These need neither root nor any package but redis-tools.
 set(GOSSAMER_SUITE_basic
@@ -11,6 +11,17 @@ set(GOSSAMER_SUITE_basic
   interop_sync_failover
   released_simulator
   scenario_library_test)
+
+# Slow tests that check on real processes that no data is lost. CI always runs them.
+set(GOSSAMER_SUITE_data
+  docs_runbook
+  interop_durable_failover
+  interop_durable_faults_1_shards
+  interop_durable_mixed
+  interop_durable_operations
+  interop_durable_partition
+  interop_durable_recovery
+  interop_durable_stalls)
 
 # Short tests of both programs.
 set(GOSSAMER_SUITE_asan
@@ -33,6 +44,13 @@ set(GOSSAMER_SUITE_tsan
   interop_durable_replies
   interop_threads
   interop_waiting)
+
+# Costly tests of benchmarks and packaging. Other slow tests get that label where they are defined.
+set(GOSSAMER_SUITE_slow
+  bench_costs
+  bench_fuzz
+  bench_server
+  package_deb)
 
 # Slow tests that take too long for the rotation in CI.
 set(GOSSAMER_SUITE_long

@@ -23,6 +23,12 @@ function(gossamer_interop_slow name subject)
   set_tests_properties(interop_${name} PROPERTIES RUN_SERIAL TRUE)
 endfunction()
 
+# gossamer_interop_data(<subject> <cost>): a slow test of the suite `data`. These mostly wait, so they run beside each other.
+function(gossamer_interop_data subject cost)
+  gossamer_interop_slow(${subject} ${subject})
+  set_tests_properties(interop_${subject} PROPERTIES RUN_SERIAL FALSE COST ${cost})
+endfunction()
+
 gossamer_program(decode_capture SOURCES decode_capture.cc DEPS gossamer::bus)
 
 # Tests preload it into servers; see machine_faults.py.
@@ -67,16 +73,17 @@ gossamer_interop(threads 6)
 gossamer_interop(tls 12)
 gossamer_interop(waiting 4)
 
+gossamer_interop_data(durable_failover 190)
+gossamer_interop_data(durable_mixed 135)
+gossamer_interop_data(durable_operations 85)
+gossamer_interop_data(durable_partition 20)
+gossamer_interop_data(durable_recovery 160)
+gossamer_interop_data(durable_stalls 50)
+
 gossamer_interop_slow(applications applications)
 gossamer_interop_slow(audit audit)
 gossamer_interop_slow(audit_commands audit_commands)
 gossamer_interop_slow(audit_judge audit_judge)
-gossamer_interop_slow(durable_failover durable_failover)
-gossamer_interop_slow(durable_mixed durable_mixed)
-gossamer_interop_slow(durable_operations durable_operations)
-gossamer_interop_slow(durable_partition durable_partition)
-gossamer_interop_slow(durable_recovery durable_recovery)
-gossamer_interop_slow(durable_stalls durable_stalls)
 gossamer_interop_slow(incident_kinds incident Kinds)
 gossamer_interop_slow(presets presets)
 gossamer_interop_slow(memory_limit memory_limit)
@@ -119,4 +126,5 @@ set_tests_properties(real_run_timed PROPERTIES RUN_SERIAL TRUE)
 
 # No test's command names the library.
 add_dependencies(tests_basic machine_faults)
+add_dependencies(tests_data machine_faults)
 add_dependencies(tests_interop machine_faults)

@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""What a shard with synchronous replication survives, and when it stays down. The node timeout is short, so this needs a quiet machine.
+"""What a shard with synchronous replication survives, and when it stays down. The node timeout is short, so the machine must not be busy.
 
 usage: durable_failover_test.py <gossamer-server> <gossamer-sim> [unittest arguments]
 """

@@ -72,11 +72,16 @@ test_quick() {
   run_ctest release -L '^quick$'
 }
 
+test_data() {
+  build_tests tests_data
+  jobs=$((3 * jobs)) run_ctest release -L '^data$'
+}
+
 # test_slow <minutes>: runs slow tests one at a time. The commit selects the first, so that successive commits cover them all.
 test_slow() {
   local end_s=$((SECONDS + 60 * 10#$1)) names name first left_s count code status=0
   build_tests
-  mapfile -t names < <(list_tests release -L '^slow$' -LE '^long$')
+  mapfile -t names < <(list_tests release -L '^slow$' -LE '^(data|long)$')
   first=$(git rev-list --count HEAD 2>/dev/null || echo 0)
   for ((count = 0; count < ${#names[@]} && (left_s = end_s - SECONDS) > 0; ++count)); do
     name=${names[(first + count) % ${#names[@]}]}
@@ -151,6 +156,7 @@ command_test() {
     --full) with_summary test_full slow ;;
     --rest) with_summary test_full 'slow|basic' ;;
     --quick) with_summary test_quick ;;
+    --data) with_summary test_data ;;
     --asan) with_summary test_asan unit determinism ;;
     --asan-server) with_summary test_asan server ;;
     --asan-programs) with_summary test_asan_programs ;;
@@ -159,7 +165,7 @@ command_test() {
     --all) with_summary test_all ;;
     *)
       [[ $* =~ ^--slow\ ([0-9]+)$ ]] || fail "test: unexpected arguments '$*', expected none or one of --full, --rest, --quick," \
-        "--slow MINUTES, --asan, --asan-server, --asan-programs, --tsan, --arm64, --all"
+        "--data, --slow MINUTES, --asan, --asan-server, --asan-programs, --tsan, --arm64, --all"
       with_summary test_slow "${BASH_REMATCH[1]}"
       ;;
   esac

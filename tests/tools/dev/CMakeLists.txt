@@ -8,4 +8,5 @@ if(GOSSAMER_BENCH AND CMAKE_GENERATOR STREQUAL "Ninja")
 endif()
 
 gossamer_add_ctest(dev_arguments_test COMMAND "${Python3_EXECUTABLE}" "${CMAKE_CURRENT_SOURCE_DIR}/arguments_test.py" LABELS tools)
+gossamer_add_ctest(dev_ci_test COMMAND "${Python3_EXECUTABLE}" "${CMAKE_CURRENT_SOURCE_DIR}/ci_test.py" LABELS tools)
 gossamer_add_ctest(dev_summary_test COMMAND "${Python3_EXECUTABLE}" "${CMAKE_CURRENT_SOURCE_DIR}/summary_test.py" LABELS tools)

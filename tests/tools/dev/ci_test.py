@@ -1,0 +1,63 @@
+""".ci/run runs its required steps whatever time is left, and only the time limit excuses another step.
+
+ci_test.py [unittest arguments]. Scripts stand in for tools/dev and for timeout.
+"""
+
+import os
+import pathlib
+import shutil
+import subprocess
+import tempfile
+import unittest
+
+SOURCE = pathlib.Path(__file__).resolve().parents[3]
+DEV = """#!/bin/sh
+echo "$*" >>calls
+if [ "$*" = "$FAILING" ]; then echo '1/1 Test #1: one ***Failed'; exit 1; fi
+"""
+TIMEOUT = """#!/bin/sh
+shift 3
+"$@"
+code=$?
+if [ "$*" = "tools/dev $STOPPED" ]; then exit 124; fi
+exit $code
+"""
+REQUIRED = ["test", "install-deps", "test --data", "test --rest", "tidy --commits 1"]
+
+
+class Steps(unittest.TestCase):
+    def run_ci(self, code, minutes=50, failing="none", stopped="none"):
+        """Returns the arguments of each call of tools/dev, and the summary."""
+        root = pathlib.Path(self.enterContext(tempfile.TemporaryDirectory()))
+        shutil.copytree(SOURCE / ".ci", root / ".ci")
+        for name, text in (("tools/dev", DEV), ("bin/timeout", TIMEOUT), ("bin/git", "#!/bin/sh\necho 1\n")):
+            (root / name).parent.mkdir(exist_ok=True)
+            (root / name).write_text(text)
+            (root / name).chmod(0o755)
+        environment = {"PATH": f"{root}/bin:{os.environ['PATH']}", "CI_MINUTES": str(minutes), "FAILING": failing, "STOPPED": stopped}
+        done = subprocess.run([root / ".ci/run"], env=environment, capture_output=True, text=True, check=False)
+        self.assertEqual(done.returncode, code, done.stdout + done.stderr)
+        return (root / "calls").read_text().splitlines(), done.stdout.split("##### summary")[1]
+
+    def test_with_enough_time_all_steps_run(self):
+        calls, _ = self.run_ci(0)
+        self.assertEqual(calls[:-1], [*REQUIRED, "test --tsan", "test --asan-programs", "test --asan-server"])
+
+    def test_without_time_the_required_steps_run(self):
+        calls, summary = self.run_ci(0, minutes=0)
+        self.assertEqual(calls, [*REQUIRED, "test --slow 0"])
+        self.assertIn("asan-programs DID NOT RUN", summary)
+
+    def test_a_failure_of_any_step_fails_the_run(self):
+        for failing in ("test --data", "test --asan-programs"):
+            self.run_ci(1, failing=failing)
+
+    def test_a_stopped_step_is_reported_and_hides_no_failure(self):
+        stopped = "test --asan-programs"
+        self.assertIn("asan-programs WAS STOPPED", self.run_ci(0, stopped=stopped)[1])
+        self.assertIn("asan-programs FAILED", self.run_ci(1, stopped=stopped, failing=stopped)[1])
+        self.run_ci(1, stopped=stopped, failing="test --data")
+
+
+if __name__ == "__main__":
+    unittest.main(verbosity=2)
