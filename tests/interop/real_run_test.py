@@ -239,7 +239,7 @@ class Untimed(Case):
         other = (victim + 1) % 3
         self.assertEqual(self.ask(other, "CONFIG", "GET", "gossamer-failover-without-data")[1], "no")
         self.assertIn("master_link_status:up", self.ask(other + 3, "INFO", "replication"))
-        self.assertNotIn("gossamer_version", self.ask(other + 3, "INFO", "server"))
+        self.assertEqual(["server_name:gossamer" in self.ask(node, "INFO", "server") for node in (other, other + 3)], [True, False])
         self.until_replaced(victim)
         process.send_signal(signal.SIGINT)
         output, _ = process.communicate(timeout=PATIENCE)

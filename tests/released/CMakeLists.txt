@@ -1,7 +1,12 @@
 # README.md says what these hold.
 gossamer_add_ctest(released_simulator
-  COMMAND "${Python3_EXECUTABLE}" "${CMAKE_CURRENT_SOURCE_DIR}/simulator_test.py" $<TARGET_FILE:gossamer-sim>
+  COMMAND "${Python3_EXECUTABLE}" "${CMAKE_CURRENT_SOURCE_DIR}/simulator_test.py" $<TARGET_FILE:gossamer-sim> Names StoredFiles
   LABELS unit)
+if(TARGET gossamer_guest AND NOT GOSSAMER_SANITIZE)
+  gossamer_add_ctest(released_binary_findings
+    COMMAND "${Python3_EXECUTABLE}" "${CMAKE_CURRENT_SOURCE_DIR}/simulator_test.py" $<TARGET_FILE:gossamer-sim> BinaryFindings
+    LABELS interop)
+endif()
 gossamer_add_ctest(released_scenarios
   COMMAND "${Python3_EXECUTABLE}" "${CMAKE_CURRENT_SOURCE_DIR}/scenarios_test.py" $<TARGET_FILE:gossamer-sim>
   LABELS scenario)

@@ -14,7 +14,11 @@ import sys
 import tempfile
 import unittest
 
-from releases import for_each
+from releases import HERE, for_each
+
+sys.path.insert(0, str(HERE.parent / "interop"))
+
+from servers import find_valkey  # noqa: E402
 
 # For each file in keys/, the commands that together print its keys.
 JSON_COMMANDS = {
@@ -60,7 +64,7 @@ class Names(unittest.TestCase):
         self.assertEqual(missing, [])
 
 
-class StoredFiles(unittest.TestCase):
+class Case(unittest.TestCase):
     def sim(self, file, command, codes=(0,), stdin=""):
         """Runs a command in a copy of stored/ of the release that has `file`. Returns out.json if it writes that, or else its output."""
         with tempfile.TemporaryDirectory() as directory:
@@ -70,6 +74,18 @@ class StoredFiles(unittest.TestCase):
             written = pathlib.Path(directory, "out.json")
             return written.read_text() if written.exists() else done.stdout
 
+    def violations(self, file, options="", text=None):
+        report = json.loads(self.sim(file, f"run - --json {options}", codes=(0, 1, 3), stdin=text or file.read_text()))
+        return {violation["invariant"] for violation in report["violations"]}
+
+    def assert_reproduces(self, file, seeds, options=""):
+        """The finding violates the invariant that it names. A change of the model may move that to another seed."""
+        invariant = re.search(r"^about: '(\w+):", file.read_text(), re.MULTILINE)[1]
+        attempts = ["", *(f"--seed {seed}" for seed in range(1, seeds + 1))]
+        self.assertTrue(any(invariant in self.violations(file, f"{options} {seed}") for seed in attempts), f"no seed violates {invariant}")
+
+
+class StoredFiles(Case):
     def assert_shows_median(self, out, prefix, rows):
         """The number after `prefix` is the stored runs' median of `covered`, to the digits shown."""
         shown = re.search(prefix + r"(\d+\.(\d+))", out)
@@ -96,12 +112,14 @@ class StoredFiles(unittest.TestCase):
         reports = [json.loads(self.sim(file, command, codes)) for command in JSON_COMMANDS[file.stem]]
         self.assertEqual(set(file.read_text().splitlines()) - key_paths(reports), set())
 
-    @for_each("stored/finding-*.yaml")
-    def test_finding(self, file):
-        # A change of the model may hide a planted bug from one seed, so the fuzzer's findings only have to run.
-        # That of a binary runs on the model here, where one of its steps may hit no node.
-        codes = {"finding-audit": (1,), "finding-binary": (0, 1, 3)}.get(file.stem, (0, 1))
-        self.sim(file, f"run {file.name}", codes)
+    @for_each("stored/finding-audit.yaml")
+    def test_finding_of_an_audit(self, file):
+        self.assertIn("shard 0 is lost, 5461 slots", self.sim(file, f"run {file.name}", codes=(1,)))
+
+    @for_each("stored/finding-[ds]*.yaml")
+    def test_finding_of_a_planted_bug(self, file):
+        self.assert_reproduces(file, seeds=10)
+        self.assertEqual(self.violations(file, text=re.sub(r"(?m)^rules: .*", "rules: gossamer", file.read_text())), set())
 
     @for_each("stored/*.rec")
     def test_recording(self, file):
@@ -143,6 +161,16 @@ class StoredFiles(unittest.TestCase):
         scenario = "{version: 1, name: own, cluster: {start: {nodes_conf: server-nodes.conf}}, duration: 30s}"
         # One of its primaries is marked as failed.
         self.assertIn("3 nodes (3 shards of 1)", self.sim(file, "run -", codes=(1,), stdin=scenario))
+
+
+class BinaryFindings(Case):
+    def setUp(self):
+        self.valkey = pathlib.Path(shutil.which(find_valkey(program))).absolute()
+
+    @for_each("stored/finding-binary.yaml")
+    def test_finding_of_valkey(self, file):
+        # The stored seed holds only for the build that found it, so the other seeds may be needed.
+        self.assert_reproduces(file, seeds=100, options=f"--binary {self.valkey}")
 
 
 if __name__ == "__main__":

@@ -120,10 +120,19 @@ TEST(LoaderTest, AMomentMayBeARange) {
 
 // The first incident comes at 50 s at the latest, whatever the other draws.
 TEST(LoaderTest, WithinCountsFromTheLatestFirstMoment) {
-  Load(
+  const std::string up_to_limit =
+      "duration: 60s\n"
       "timeline: [{at: [30s, 59s], fault: kill, target: {node: 0}},\n"
       "  {at: [40s, 50s], fault: kill, target: {node: 1}}]\n"
-      "expect: [{state: ok, within: 10s}]\n");
+      "expect: [{state: ok, within: ";
+  const Scenario s = Load(up_to_limit + "10s}]\n");
+  ASSERT_EQ(s.expect.size(), 1u);
+  EXPECT_EQ(s.expect[0].within, Seconds(10));
+
+  std::vector<Diagnostic> errors;
+  EXPECT_FALSE(LoadScenario("version: 1\nname: x\n" + up_to_limit + "11s}]\n", "x.yaml", &errors));
+  ASSERT_EQ(errors.size(), 1u) << Render(errors);
+  EXPECT_EQ(errors[0].message, "the run ends at 60s, before 61s");
 }
 
 TEST(LoaderTest, EverySettingOfTheCluster) {
