@@ -143,7 +143,7 @@ class Nodes(Asynchronous):
         dead.kill()
         new = self.start(sync_replication="no")
         self.next_block(primary=primary, new=new, dead_id=dead.id)
-        self.assertFalse([node.port for node in self.fleet.servers if node is not dead and dead.id in node.nodes()])
+        until(lambda: all(node is dead or dead.id not in node.nodes() for node in self.fleet.servers), "all to forget the dead node")
         self.assertRegex(self.next_block(primary=primary), rf"(?s){address(primary)} [^\n]* 1 slaves.*All 16384 slots covered")
         self.assert_keys(new, shard)
 
@@ -325,7 +325,8 @@ class Failovers(Asynchronous):
         self.assertRaises(Reply, voter, "CLUSTER", "SAVECONFIG")
         obstacle.rmdir()
         self.next_block(node=voter)
-        self.assertRegex(pathlib.Path(voter.directory, "nodes.conf").read_text(encoding="ascii"), rf"{replica.id} \S+ master")
+        saved = pathlib.Path(voter.directory, "nodes.conf")
+        until(lambda: re.search(rf"{replica.id} \S+ master", saved.read_text(encoding="ascii")), "the new primary to be saved")
 
 
 class Data(Asynchronous):
