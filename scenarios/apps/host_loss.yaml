@@ -3,7 +3,7 @@
 # Try the programs beside this file, or your own:
 #
 #   gossamer-sim run host_loss.yaml --app 'python3 worker.py'
-#   gossamer-sim run host_loss.yaml --app 'python3 worker.py' --app-env TIMEOUT=1
+#   gossamer-sim run host_loss.yaml --app 'python3 worker.py' --app-env TIMEOUT=0.2
 #
 # Fails with: winner-without-quorum
 version: 1

@@ -51,6 +51,9 @@ struct ApplicationOutcome {
 struct OutputLine {
   Instant at;
   std::string text;
+  // How often the same line followed, and when it last did.
+  uint64_t repeats = 0;
+  Instant last_at = {};
 };
 
 struct OutputMatches {

@@ -48,7 +48,7 @@ struct Pace {
   // If commands come at random times, a gap is m times as long as the longest of k others with a
   // probability of 1 / C(m + k, k). With a regular pace it is less likely still.
   bool RulesOut(Duration silence) const {
-    constexpr int64_t kOdds = 10'000;
+    constexpr int64_t kOdds = 100'000;
     const int64_t m = std::min(silence.us / std::max<int64_t>(longest_gap.us, 1), kOdds);
     int64_t odds = 1;
     for (int64_t k = 1; k <= gaps && odds < kOdds; ++k) odds = odds * (m + k) / k;
@@ -99,8 +99,9 @@ class Judge {
     if (log_.end && !log_.end->failure.empty())
       return {State::kFailed, log_.end->failure + "; at " + TimeText(end_)};
     if (successes_.empty()) return Undecided("too little traffic; no command with a key succeeded");
-    for (const auto& [shard, times] : successes_) JudgeShard(shard, times);
+    // The first trouble that has lasted is reported, and hanging commands explain a silence.
     AddHangs();
+    for (const auto& [shard, times] : successes_) JudgeShard(shard, times);
     AddFailingCommands();
     AddFailingConnects();
     verdict_.state = log_.end ? JudgeExit() : JudgeEnd();
@@ -191,7 +192,8 @@ class Judge {
     } else if (StopsAtIncident(last, pace)) {
       troubles_.push_back(
           {last, "its commands stop",
-           absl::StrCat("none to ", ShardText(shard), " has succeeded since ", TimeText(last))});
+           absl::StrCat("none", shard == kAllShards ? "" : " to " + ShardText(shard),
+                        " has succeeded since ", TimeText(last))});
     } else if (shard == kAllShards) {
       idle_since_ = last;
     }

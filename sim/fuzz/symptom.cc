@@ -68,6 +68,9 @@ std::vector<Symptom> SymptomsOf(const RunReport& report) {
   for (const ExpectationResult& result : report.expectations) {
     if (result.verdict != Verdict::kFail) continue;
     const std::string& rule = report.scenario.expect[result.index].name;
+    const bool of_state = rule == "app-unrecovered" || rule == "app-failures";
+    if (of_state && report.app && !report.app->outcome.passes())
+      return {Symptom{rule, report.app->outcome.problem}};
     // Outages are of one kind if they have one cause, whichever nodes it lists in parentheses.
     const std::string& cause = report.unserved_cause;
     const bool has_cause = rule == "served" && !cause.empty();

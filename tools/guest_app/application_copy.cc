@@ -206,6 +206,11 @@ void ApplicationCopy::OnLog(uint32_t /*machine*/, std::string_view line) {
   for (auto& [text, matches] : world_.log->matches) {
     if (line.find(text) != std::string_view::npos && matches.count++ == 0) matches.first = kept;
   }
+  if (!log_.last_output.empty() && log_.last_output.back().text == kept.text) {
+    ++log_.last_output.back().repeats;
+    log_.last_output.back().last_at = now();
+    return;
+  }
   log_.last_output.push_back(kept);
   if (log_.last_output.size() > sim::app::CopyLog::kOutputLines) log_.last_output.pop_front();
 }

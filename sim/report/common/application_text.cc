@@ -63,6 +63,10 @@ std::vector<std::string> ApplicationOutput(const RunReport& report) {
   for (const OutputLine& line : report.app->last_output) {
     lines.push_back(
         absl::StrFormat("%8s s  %s", SecondsText(line.at - Instant{}), EscapeBytes(line.text)));
+    if (line.repeats == 0) continue;
+    lines.push_back(absl::StrFormat("%8s s  (the same line %s more)",
+                                    SecondsText(line.last_at - Instant{}),
+                                    Plural(line.repeats, "time")));
   }
   return lines;
 }

@@ -160,6 +160,11 @@ void SetStatus(const SeedsReport& seeds, Brief* brief) {
   const std::optional<DamageKind> worst = runs.Headline();
   const bool severe = worst && IsSevere(*worst);
   brief->status = WordsOf(worst).status;
+  const auto has_failed = [](const SeedImpact& seed) {
+    return ApplicationIs(seed.impact, ApplicationState::kFailed);
+  };
+  if (worst == DamageKind::kClientsStuck && std::ranges::any_of(seeds.impacts, has_failed))
+    brief->status = "Application fails";
   const bool also_down = std::ranges::all_of(seeds.impacts, [&](const SeedImpact& seed) {
     const Damage damage = DamageOf(seed.impact);
     return damage.Headline() != worst || damage.Has(DamageKind::kDown);

@@ -50,6 +50,7 @@ void ApplicationFields(const RunReport& run, JsonFields& out) {
            [](const OutputLine& line, JsonFields& one) {
              one.Add("at_us", line.at, "time from the start of the run");
              one.Add("text", EscapeBytes(line.text), "one line");
+             one.Add("repeats", line.repeats, "how often the same line followed");
            });
   out.Add("not_simulated", app.ignored_calls,
           "system calls and options that failed or had no effect");

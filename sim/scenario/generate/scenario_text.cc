@@ -380,7 +380,7 @@ std::string WorkloadText(const WorkloadSpec& w) {
   }
   map.AddIf(w.reads != standard.reads, "reads", FormatShare(w.reads));
   number("value_size", w.value_bytes, standard.value_bytes);
-  AddPolicy(w.policy, FindLibrary(w.library).policy, &map);
+  if (w.clients > 0) AddPolicy(w.policy, FindLibrary(w.library).policy, &map);
   map.AddIf(w.read_from != standard.read_from, "read_from",
             WordAt(Section::kWorkload, "read_from", w.read_from));
   number("wait", w.wait_replicas, standard.wait_replicas);

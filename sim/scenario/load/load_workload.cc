@@ -89,6 +89,7 @@ void RemoveClients(const MapReader& workload, WorkloadSpec* spec) {
             std::string(info.key) + " has no effect with clients: 0");
   }
   spec->keys = 0;
+  spec->policy = {};
 }
 
 void LoadMixed(const TreeNode& node, const LoadContext& context, MixedSpec* spec) {

@@ -120,7 +120,7 @@ class Verdicts(Case):
     def test_the_example_needs_its_timeout(self):
         arguments = ("run", EXAMPLES / "host_loss.yaml", "--app", shlex.join([PYTHON, str(EXAMPLES / "worker.py")]))
         self.assertIn("never recovers", self.sim(*arguments, code=1).stdout)
-        self.assertIn("The application recovers", " ".join(self.sim(*arguments, "--app-env", "TIMEOUT=1").stdout.split()))
+        self.assertIn("The application recovers", " ".join(self.sim(*arguments, "--app-env", "TIMEOUT=0.2").stdout.split()))
 
 
 class Messages(Case):
@@ -137,7 +137,7 @@ time.sleep(6)
 assert ips("valkey") == sorted(nodes[1:])
 print(os.environ["GIVEN"], os.environ["APP_COPY"], "\\x1b[31m")"""
         app = self.application(script(code), "--app-env", "GIVEN=a b=c", code=3)
-        self.assertEqual(app["last_output"], [{"at_us": app["ended_at_us"], "text": "a b=c 0 \\x1b[31m"}])
+        self.assertEqual(app["last_output"], [{"at_us": app["ended_at_us"], "text": "a b=c 0 \\x1b[31m", "repeats": 0}])
 
     def test_other_services(self):
         self.assertIn("connects to 127.0.0.1:6379, which is no node", self.refusal(script("socket.create_connection(('localhost', 6379))")))
@@ -188,13 +188,14 @@ class Commands(Case):
         for options in (("--app", client("no-refresh"), client()), ("--app", client("no-refresh"), "--app", client())):
             self.sim("compare", "s.json", *options, "--seeds", "1..2", "--json", "c.json", code=1)
             figures = {one["figure"]: one for one in json.loads((self.work / "c.json").read_text())["figures"]}
-            self.assertEqual([figures["app_unrecovered"][side]["mean"] for side in "ab"], [1, 0])
+            self.assertEqual([figures["app_unrecovered"][f"median_{side}"] for side in "ab"], [1, 0])
 
     def test_sweep_does_not_mix_applications(self):
         self.sim("sweep", "s.json", "--app", client(), "--seeds", "1..2", "--out", "r.jsonl")
-        self.sim("sweep", "s.json", "--app", client("no-refresh"), "--seeds", "1..2", "--out", "r.jsonl", code=1)
+        other = ("sweep", "s.json", "--app", client("no-refresh"), "--seeds", "1..2", "--out", "r.jsonl")
+        self.assertIn("another application", self.sim(*other, code=2).stderr)
         runs = [json.loads(line) for line in (self.work / "r.jsonl").read_text().splitlines()]
-        self.assertEqual([run["figures"]["app_unrecovered"] for run in runs], [0, 0, 1, 1])
+        self.assertEqual([run["figures"]["app_unrecovered"] for run in runs], [0, 0])
 
 
 if __name__ == "__main__":

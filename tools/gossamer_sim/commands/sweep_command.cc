@@ -284,9 +284,9 @@ class Sweep : public RunListener {
             ExitCode::kUsage,
             path_ + ":" + std::to_string(i + 1) + ": a run of seed " +
                 std::to_string(lines[i].seed) +
-                (cell == by_cell.end()
-                     ? " of a cell that the study has not"
-                     : " of another scenario, other rules or another cpu, or with another end") +
+                (cell == by_cell.end() ? " of a cell that the study has not"
+                                       : " of another scenario, other rules or another cpu, or "
+                                         "with another end or another application") +
                 "; --out names another file, --fresh starts this one anew");
       }
       const auto seed = std::lower_bound(seeds_.begin(), seeds_.end(), lines[i].seed);

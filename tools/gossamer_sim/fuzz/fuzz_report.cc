@@ -114,7 +114,7 @@ ExitCode PrintFuzzReport(const FuzzPlan& plan, const FuzzBlock& found, const std
   std::printf("%s of %.0f virtual seconds; %zu points reached, %s kept\n",
               sim::Plural(found.runs, "run").c_str(), static_cast<double>(found.virtual_us) / 1e6,
               found.points.count(), sim::Plural(found.kept, "schedule").c_str());
-  if (!brief) PrintShares(found);
+  if (!brief && plan.application.empty()) PrintShares(found);
   if (!brief && plan.programs.empty() && plan.application.empty()) PrintUnreachedPaths(found);
   plan.application.empty() ? PrintIdleCheckers(plan, found) : PrintJudgedApplication(found);
   PrintRunCounts("Known bugs, which are no findings (see evidence/bugs.md in the manual):",
