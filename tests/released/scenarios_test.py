@@ -3,6 +3,7 @@
 scenarios_test.py <gossamer-sim> [unittest arguments]
 """
 
+import json
 import pathlib
 import re
 import subprocess
@@ -13,22 +14,31 @@ import unittest
 from releases import HERE
 
 SYNC_DELAY = ("persistence: all}", "persistence: all, server: {repl-diskless-sync-delay: 5}}")
-# These depend on behavior that has changed on purpose. Each has its exit code as shipped, and a replacement with which it passes.
+# Each of these misses one expectation as shipped. It has the reason that the report gives, and a replacement with which it passes.
 OUTDATED = {
-    # It expects a manual failover to time out, which succeeds when the partition ends.
-    "358e2e1/operators/failover_again": (1, "timeout: 5s}", "timeout: 5s, cluster-manual-failover-timeout: 3s}"),
-    # It expects a loss that the data check of a restarted primary prevents.
-    "402731e/clients/quick_restart": (1, "timeout: 15s}", "timeout: 15s, cluster-data-check-timeout: 0s}"),
-    # Both need a replica that waits 5 s for its full sync.
-    "402731e/operators/forced_heir": (1, *SYNC_DELAY),
-    "402731e/regression/foreign_heir": (1, *SYNC_DELAY),
-    # It expects lost writes, but a successor that cannot save its claim accepts none.
-    "cbe9d7f/leases/forced_successor_unheard": (1, "22.1s, for: 14s, fault: disk-full", "22.3s, for: 14s, fault: partition, mode: bus"),
-    # Node 2 has the longer log and takes over, so the second partition would separate it from itself.
-    "cbe9d7f/sync/one_shard": (3, "{role: primary}, {node: 2}", "{role: primary}, {node: 1}"),
-    # It destroys all copies of two shards, so it cannot show that no write is lost.
-    "f7496e9/sync/without_voters": (3, "invariant: no_lost_write", "invariant: all"),
+    # These expect a defect that Gossamer no longer has, so a pass would be a regression.
+    # A manual failover timed out although its partition ended in time.
+    "358e2e1/operators/failover_again": ("manual-failover-timed-out never happened",
+                                         "timeout: 5s}", "timeout: 5s, cluster-manual-failover-timeout: 3s}"),
+    # A restarted primary overwrote its replica's newer data.
+    "402731e/clients/quick_restart": ("client-lost-writes is 0", "timeout: 15s}", "timeout: 15s, cluster-data-check-timeout: 0s}"),
+    # A successor that could not save its claim accepted writes, and lost them.
+    "cbe9d7f/leases/forced_successor_unheard": ("client-lost-writes is 0",
+                                                "22.1s, for: 14s, fault: disk-full", "22.3s, for: 14s, fault: partition, mode: bus"),
+
+    # These no longer reach the situation that they test, so a pass would prove nothing.
+    # Both need a replica without data, but a full sync does not wait 5 s any more.
+    "402731e/operators/forced_heir": ("client-lost-writes is 0", *SYNC_DELAY),
+    "402731e/regression/foreign_heir": ("promoted happened once", *SYNC_DELAY),
+    # It needs the replica that was cut off to take over, as in 0.3.0. The one with the longer log does, so the second partition would
+    # separate node 2 from itself. scenarios/sync/one_shard.yaml forces the original order.
+    "cbe9d7f/sync/one_shard": ("hit no node", "{role: primary}, {node: 2}", "{role: primary}, {node: 1}"),
+
+    # Its pass was wrong: it kills all copies of two shards, whose acknowledged writes no client can read again.
+    "f7496e9/sync/without_voters": ("a shard that is down at the end has lost writes", "invariant: no_lost_write", "invariant: all"),
 }
+# Valkey still behaves as these expect.
+PASS_AS_VALKEY = ("358e2e1/operators/failover_again", "402731e/clients/quick_restart", "402731e/operators/forced_heir")
 program = ""
 
 
@@ -74,12 +84,20 @@ class Scenarios(unittest.TestCase):
                 else:
                     self.assert_exit_code(0, text, "run", "--brief")
 
-    def test_outdated_scenarios_break_no_invariant_and_pass_with_one_edit(self):
-        for name, (code, old, new) in OUTDATED.items():
+    def test_outdated_scenarios_miss_only_the_stated_expectation_and_pass_with_one_edit(self):
+        for name, (reason, old, new) in OUTDATED.items():
             with self.subTest(name):
                 text = self.released[name]
-                self.assertNotIn("fail invariant", self.assert_exit_code(code, text, "run").lower())
+                done = subprocess.run([program, "run", "--json", "-"], input=text, capture_output=True, text=True, check=False)
+                report = json.loads(done.stdout)
+                self.assertEqual(report["violations"], [])
+                self.assertEqual([reason in one for one in report["reasons"]], [True], report["reasons"])
                 self.assert_exit_code(0, text.replace(old, new), "run", "--brief")
+
+    def test_some_outdated_scenarios_pass_unchanged_with_the_rules_of_valkey(self):
+        for name in PASS_AS_VALKEY:
+            with self.subTest(name):
+                self.assert_exit_code(0, self.released[name], "run", "--brief", "--rules", "valkey-9.1")
 
 
 if __name__ == "__main__":
