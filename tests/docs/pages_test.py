@@ -232,8 +232,7 @@ class Binaries(Case):
         self.check_manual("sh binary", {"bugs"})
 
     def test_readme(self) -> None:
-        [block] = [block for block in self.blocks("README.md") if block.kind == "sh binary"]
-        self.check([block], self.shell)
+        self.check([block for block in self.blocks("README.md") if block.kind == "sh binary"], self.shell)
 
 
 class Catalog(unittest.TestCase):

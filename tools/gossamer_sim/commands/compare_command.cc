@@ -67,9 +67,8 @@ std::string ReadFigures(const Arguments& arguments, const std::vector<std::strin
 // has; adding all of them would weaken the test of each.
 Comparison CompareWithHarms(const Arguments& arguments, const std::vector<RunPair>& pairs,
                             std::vector<SweepFigure> figures) {
-  for (const char* name :
-       {"emptied_shards", "needless_failovers", "client_waiting", "app_recovery_us", "app_errors",
-        "app_waiting", "app_unrecovered", "app_failures"}) {
+  for (const char* name : {"emptied_shards", "needless_failovers", "client_waiting",
+                           "app_recovery_us", "app_waiting", "app_unrecovered", "app_failures"}) {
     const bool any = std::any_of(pairs.begin(), pairs.end(), [&](const RunPair& pair) {
       return HasAny(pair.a, name) || HasAny(pair.b, name);
     });

@@ -1,0 +1,88 @@
+#!/usr/bin/env python3
+"""--app with real client libraries: a known bug is found, a sound client raises no alarm, and runs repeat exactly.
+
+usage: app_libraries_test.py <gossamer-server> <gossamer-sim> [unittest arguments]. A library that cannot be installed is reported as
+skipped.
+"""
+
+import json
+import pathlib
+import re
+import shlex
+import subprocess
+import tempfile
+import unittest
+
+import case
+from clients_test import PYTHON
+from preset_libraries import fetch, program_of
+
+EXAMPLES = pathlib.Path(case.HERE).parents[1] / "scenarios/apps"
+
+# SOURCE: https://github.com/redis/redis-py/issues/2555
+ASYNCIO_WORKER = """
+import asyncio
+from redis.asyncio import RedisCluster
+
+async def work():
+    cluster = RedisCluster("valkey", 6379)
+    while True:
+        try:
+            print(await cluster.incr("counter"))
+        except Exception as error:
+            print(repr(error))
+        await asyncio.sleep(0.2)
+
+asyncio.run(work())
+"""
+
+
+class Applications(unittest.TestCase):
+    def setUp(self):
+        directory = tempfile.TemporaryDirectory()
+        self.addCleanup(directory.cleanup)
+        self.work = pathlib.Path(directory.name)
+
+    def sim(self, *arguments, code=0):
+        done = subprocess.run([case.programs["simulator"], *map(str, arguments)], cwd=self.work, capture_output=True, text=True, check=False)
+        self.assertEqual(done.returncode, code, done.stdout + done.stderr)
+        return done.stdout
+
+    def scenario(self, cluster, duration, fault):
+        text = {"version": 1, "name": "s", "cluster": cluster, "duration": duration, "timeline": [fault]}
+        (self.work / "s.json").write_text(json.dumps(text))
+
+    def asyncio_worker(self, version):
+        fetch("pip", "install", "-q", "--target", self.work / version, f"redis=={version}.*", "async-timeout")
+        (self.work / "worker.py").write_text(ASYNCIO_WORKER)
+        return f"PYTHONPATH={version} {PYTHON} worker.py"
+
+    def test_a_short_outage_breaks_only_the_old_redis_py(self):
+        self.scenario({"shards": 1, "replicas_per_shard": 0}, "20s", {"at": "3s", "fault": "kill", "target": {"all": True}, "for": "2s"})
+        self.assertIn("never recovers", self.sim("run", "s.json", "--app", self.asyncio_worker("5.3"), code=1))
+        self.sim("run", "s.json", "--app", self.asyncio_worker("7.4"))
+
+    def test_fuzz_finds_that_ioredis_needs_a_refresh(self):
+        app = ("--app", f"node {shlex.quote(str(EXAMPLES / 'worker.js'))}", "--app-env",
+               "NODE_PATH=" + program_of("ioredis-5").environment["NODE_PATH"])
+        found = self.sim("fuzz", *app, "--seeds", "1..32", "--fail-fast", code=1)
+        shrink = shlex.split(re.search(r"^  gossamer-sim (shrink .*)", found, re.MULTILINE)[1])
+        self.assertRegex(self.sim(*shrink, code=1), r" and 1 event, in ")
+        self.assertIn("Nothing broke", self.sim("fuzz", *app, "--app-env", "REFRESH=2", "--seeds", "1..32"))
+
+    def test_runs_repeat_exactly(self):
+        self.scenario({"shards": 3, "config": {"cluster-node-timeout": "500ms"}}, "4s", {"at": "1s", "fault": "kill", "target": {"node": 0}})
+        for preset in ("redis-py-5", "ioredis-5", "valkey-glide-2", "go-redis-9"):
+            with self.subTest(preset):
+                program = program_of(preset)
+                command = [case.programs["simulator"], "run", "s.json", "--seeds", "1..20", "--digest-only", "--app",
+                           shlex.join([*program.arguments, "20"]), *(f"--app-env={name}={value}" for name, value in program.environment.items())]
+                # More jobs than cores make the machine busy.
+                digests = [subprocess.run([*command, "--jobs", jobs], cwd=self.work, capture_output=True, text=True, check=False).stdout
+                           for jobs in ("2", "8")]
+                self.assertEqual(len(set(digests[0].splitlines())), 20)
+                self.assertEqual(digests[0], digests[1])
+
+
+if __name__ == "__main__":
+    case.main()
