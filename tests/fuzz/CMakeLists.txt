@@ -83,6 +83,9 @@ if(TARGET gossamer_guest)
   gossamer_fuzz(guest_output
     SOURCES guest_output_fuzz.cc
     DEPS gossamer_guest_cluster)
+  gossamer_fuzz(guest_input
+    SOURCES guest_input_fuzz.cc
+    DEPS gossamer_guest)
 endif()
 
 gossamer_fuzz(snapshot

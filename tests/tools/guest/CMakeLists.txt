@@ -12,11 +12,22 @@ target_link_libraries(portable_guest PRIVATE gossamer_flags)
 gossamer_test_flags(portable_guest)
 
 gossamer_test(guest_test
-  SOURCES executable_test.cc file_system_test.cc machine_test.cc observation_test.cc portable_test.cc test_world.h
+  SOURCES application_test.cc command_test.cc executable_test.cc file_system_test.cc machine_test.cc observation_test.cc
+    portable_test.cc scratch_directory.h test_world.h
   DEPS gossamer_guest_cluster)
 target_compile_definitions(guest_test PRIVATE "TEST_GUEST=\"$<TARGET_FILE:test_guest>\""
   "PORTABLE_GUEST=\"$<TARGET_FILE:portable_guest>\"")
 add_dependencies(guest_test portable_guest test_guest)
+
+# Some distributions package the static C library separately.
+execute_process(COMMAND "${CMAKE_CXX_COMPILER}" -print-file-name=libc.a OUTPUT_VARIABLE static_libc OUTPUT_STRIP_TRAILING_WHITESPACE)
+if(IS_ABSOLUTE "${static_libc}")
+  add_executable(static_guest static_guest.cc)
+  target_link_options(static_guest PRIVATE -static -pthread)
+  set_target_properties(static_guest PROPERTIES POSITION_INDEPENDENT_CODE OFF)
+  target_compile_definitions(guest_test PRIVATE "STATIC_GUEST=\"$<TARGET_FILE:static_guest>\"")
+  add_dependencies(guest_test static_guest)
+endif()
 
 gossamer_test(guest_servers_test SOURCES servers_test.cc test_world.h DEPS gossamer_guest LABELS interop)
 target_compile_definitions(guest_servers_test PRIVATE "GOSSAMER_SERVER=\"$<TARGET_FILE:gossamer-server>\"")

@@ -104,7 +104,7 @@ TEST(MachineTest, AHangIsReportedWithABacktrace) {
 TEST(MachineTest, WhatIsNotSimulatedIsNamedAndIsNoFaultOfTheGuest) {
   for (const auto& [mode, text] :
        {std::pair("unknown-call", "system call 425 is not simulated"),
-        std::pair("unknown-option", "setsockopt with option 3 of level 6 is not simulated"),
+        std::pair("unknown-option", "setsockopt with TCP_CORK is not simulated"),
         std::pair("count-for-thread", "preemption is not simulated")}) {
     const Failure failure = FailureOf(mode);
     EXPECT_EQ(failure.kind, Failure::Kind::kUnsupported) << mode;

@@ -3,16 +3,21 @@
 // only its working directory and the loopback interface.
 #include <arpa/inet.h>
 #include <fcntl.h>
+#include <netinet/tcp.h>
 #include <poll.h>
 #include <sys/epoll.h>
 #include <sys/eventfd.h>
 #include <sys/file.h>
+#include <sys/ioctl.h>
 #include <sys/resource.h>
+#include <sys/select.h>
 #include <sys/socket.h>
 #include <sys/stat.h>
+#include <sys/un.h>
 #include <sys/wait.h>
 #include <unistd.h>
 
+#include <algorithm>
 #include <cerrno>
 #include <csignal>
 #include <cstdint>
@@ -200,12 +205,94 @@ void Fork() {
   Print("wait", wait(&status));
 }
 
+int64_t Select(int reads, int writes) {
+  fd_set sets[2] = {};
+  if (reads >= 0) FD_SET(reads, &sets[0]);
+  if (writes >= 0) FD_SET(writes, &sets[1]);
+  timeval timeout = {0, 1000};
+  const int count = select(std::max(reads, writes) + 1, &sets[0], &sets[1], nullptr, &timeout);
+  return count == 1 && reads >= 0 && FD_ISSET(reads, &sets[0]) ? 100 : count;
+}
+
+void UnixSockets() {
+  int ends[2];
+  if (socketpair(AF_UNIX, SOCK_STREAM | SOCK_NONBLOCK, 0, ends) != 0) return;
+  Print("nothing to read", Select(ends[0], -1));
+  Print("only writable", Select(ends[0], ends[0]));
+  Write(ends[1], "abc");
+  Print("readable", Select(ends[0], -1));
+  int unread = 0;
+  ioctl(ends[0], FIONREAD, &unread);
+  Print("unread", unread);
+  close(ends[1]);
+  Print("select a closed one", Select(ends[1], -1));
+  Print("read", Read(ends[0]));
+  Print("end", Read(ends[0]));
+  Print("write", send(ends[0], "x", 1, MSG_NOSIGNAL));
+
+  const sockaddr_un address = {AF_UNIX, "socket"};
+  const auto* const name = reinterpret_cast<const sockaddr*>(&address);
+  const int listener = socket(AF_UNIX, SOCK_STREAM, 0);
+  const int client = socket(AF_UNIX, SOCK_STREAM, 0);
+  Print("no file", connect(client, name, sizeof address));
+  Print("bind", bind(listener, name, sizeof address));
+  Print("same name", bind(client, name, sizeof address));
+  Print("no listener", connect(client, name, sizeof address));
+  listen(listener, 1);
+  Print("connect", connect(client, name, sizeof address));
+  Write(client, "ab");
+  Print("accepted", Read(accept(listener, nullptr, nullptr)));
+}
+
+void Links() {
+  mkdir("d", 0755);
+  mkdir("d/e", 0755);
+  Write(open("d/a", O_CREAT | O_WRONLY, 0644), "123");
+  Print("symlink", symlink("d/e", "link"));
+  Print("parent of its target", SizeOf("link/../a"));
+  char target[16];
+  Print("readlink", readlink("link", target, sizeof target));
+  Print("no link", readlink("d", target, sizeof target));
+  Print("no follow", open("link", O_RDONLY | O_NOFOLLOW));
+  Print("symlink to itself", symlink("loop", "loop"));
+  Print("loop", open("loop", O_RDONLY));
+  Print("unlink", unlink("link"));
+  Print("target stays", rmdir("d/e"));
+}
+
+int64_t SetAndGet(int fd, int level, int name, int value) {
+  socklen_t length = sizeof value;
+  if (setsockopt(fd, level, name, &value, length) != 0) return -1;
+  value = 0;
+  return getsockopt(fd, level, name, &value, &length) != 0 ? -1 : value;
+}
+
+void Options() {
+  Listener listener;
+  for (const int linger_s : {0, 5}) {
+    const int client = listener.Connect();
+    const int server = listener.Accept();
+    const linger option = {1, linger_s};
+    setsockopt(client, SOL_SOCKET, SO_LINGER, &option, sizeof option);
+    Print("close", close(client));
+    Await(server, POLLIN);
+    Print("peer", Read(server));
+  }
+  const int fd = listener.Connect();
+  Print("user timeout", SetAndGet(fd, IPPROTO_TCP, TCP_USER_TIMEOUT, 1500));
+  Print("negative", SetAndGet(fd, IPPROTO_TCP, TCP_USER_TIMEOUT, -1));
+  Print("probes", SetAndGet(fd, IPPROTO_TCP, TCP_KEEPCNT, 127));
+  Print("too many", SetAndGet(fd, IPPROTO_TCP, TCP_KEEPCNT, 128));
+  Print("keepalive", SetAndGet(fd, SOL_SOCKET, SO_KEEPALIVE, 7));
+}
+
 }  // namespace
 
 int main(int argc, char** argv) {
   const std::map<std::string, void (*)()> modes = {
       {"--version", [] {}}, {"contents", Contents},       {"names", Names}, {"epoll", Epoll},
-      {"sockets", Sockets}, {"descriptors", Descriptors}, {"fork", Fork}};
+      {"sockets", Sockets}, {"descriptors", Descriptors}, {"fork", Fork},   {"unix", UnixSockets},
+      {"links", Links},     {"options", Options}};
   if (argc != 2) return EXIT_FAILURE;
   modes.at(argv[1])();
 }

@@ -2,8 +2,10 @@
 #include <gtest/gtest.h>
 
 #include <cstdio>
+#include <filesystem>
 #include <string>
 
+#include "tests/tools/guest/scratch_directory.h"
 #include "tests/tools/guest/test_world.h"
 
 namespace gossamer::guest {
@@ -20,12 +22,26 @@ std::string OutputOnLinux(const std::string& mode) {
   return output;
 }
 
-void ExpectOnBothKernels(const std::string& mode, const std::string& expected) {
-  EXPECT_EQ(OutputOnLinux(mode), expected);
+void ExpectOfServer(const std::string& mode, const std::string& expected) {
   TestWorld world(1);
   world.Start(0, PORTABLE_GUEST, {mode});
   world.RunFor(Seconds(10));
   EXPECT_EQ(world.nodes[0].log, expected);
+}
+
+void ExpectOfApplication(const std::string& mode, const std::string& expected) {
+  const ScratchDirectory directory;
+  TestWorld world(1);
+  world.StartApplication("'" PORTABLE_GUEST "' " + mode);
+  world.RunFor(Seconds(10));
+  EXPECT_EQ(world.application_node.log, expected);
+  EXPECT_TRUE(std::filesystem::is_empty(directory.path()));
+}
+
+void ExpectOnBothKernels(const std::string& mode, const std::string& expected) {
+  EXPECT_EQ(OutputOnLinux(mode), expected);
+  if (mode != "unix" && mode != "links") ExpectOfServer(mode, expected);
+  if (mode != "fork") ExpectOfApplication(mode, expected);
 }
 
 TEST(PortableTest, Contents) {
@@ -97,6 +113,50 @@ TEST(PortableTest, Descriptors) {
 create EMFILE
 size ENOENT
 still queued 31
+)");
+}
+
+TEST(PortableTest, UnixSocketsAndSelect) {
+  ExpectOnBothKernels("unix", R"(nothing to read 0
+only writable 1
+readable 100
+unread 3
+select a closed one EBADF
+read 3
+end 0
+write EPIPE
+no file ENOENT
+bind 0
+same name EADDRINUSE
+no listener ECONNREFUSED
+connect 0
+accepted 2
+)");
+}
+
+TEST(PortableTest, SymbolicLinks) {
+  ExpectOnBothKernels("links", R"(symlink 0
+parent of its target 3
+readlink 3
+no link EINVAL
+no follow ELOOP
+symlink to itself 0
+loop ELOOP
+unlink 0
+target stays 0
+)");
+}
+
+TEST(PortableTest, SocketOptions) {
+  ExpectOnBothKernels("options", R"(close 0
+peer ECONNRESET
+close 0
+peer 0
+user timeout 1500
+negative EINVAL
+probes 127
+too many EINVAL
+keepalive 1
 )");
 }
 

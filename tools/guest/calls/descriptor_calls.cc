@@ -63,7 +63,7 @@ Result WriteParts(Call& call) {
 
 // With SO_LINGER, close waits for the acknowledgement, also if the socket does not block.
 Result Linger(Call& call, const std::shared_ptr<TcpSocket>& socket) {
-  socket->Shutdown(SHUT_WR);
+  if (!call.thread.wait) socket->Shutdown(SHUT_WR);
   if (!socket->has_unacknowledged_output()) return 0;
   if (call.Polling(call.BlockOnFile(Seconds(socket->options().linger_s.value_or(0)), 0))) return 0;
   // No event marks an acknowledgement.

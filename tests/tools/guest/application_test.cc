@@ -1,0 +1,272 @@
+// Runs applications as guests.
+#include <gmock/gmock.h>
+#include <gtest/gtest.h>
+
+#include <csignal>
+#include <filesystem>
+#include <fstream>
+#include <iterator>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "tests/tools/guest/scratch_directory.h"
+#include "tests/tools/guest/test_world.h"
+#include "tools/guest/host/core_binding.h"
+
+namespace gossamer::guest {
+namespace {
+
+using ::testing::AllOf;
+using ::testing::Contains;
+using ::testing::ElementsAre;
+using ::testing::EndsWith;
+using ::testing::HasSubstr;
+using ::testing::IsEmpty;
+using ::testing::IsSupersetOf;
+using ::testing::Optional;
+
+// With its output and its digest, in a world of its own.
+std::string RecordOf(const std::string& command, uint64_t seed) {
+  TestWorld world(1, seed);
+  world.StartApplication(command);
+  world.RunFor(Seconds(100));
+  EXPECT_THAT(world.application_node.wait_status, Optional(0)) << world.application_node.log;
+  return world.application_node.log + std::to_string(world.digest);
+}
+
+void ExpectExactRepeats(const std::string& command, const std::string& part_of_output) {
+  const CoreBinding core;
+  const std::string first = RecordOf(command, 1);
+  EXPECT_THAT(first, HasSubstr(part_of_output));
+  EXPECT_EQ(RecordOf(command, 1), first);
+  EXPECT_NE(RecordOf(command, 2), first);
+}
+
+TEST(ApplicationTest, AStaticProgramRunsAndWritesEachLineAtOnce) {
+#ifdef STATIC_GUEST
+  TestWorld world(1);
+  world.StartApplication("'" STATIC_GUEST "' 'a b'");
+  world.RunFor(Seconds(1));
+  EXPECT_EQ(world.application_node.log, "2 a b\n");
+  world.RunFor(Seconds(3600));
+  EXPECT_EQ(world.application_node.log, "2 a b\n1800003600\n");
+  EXPECT_THAT(world.application_node.wait_status, Optional(0));
+#else
+  GTEST_SKIP() << "the C library has no static form here";
+#endif
+}
+
+TEST(ApplicationTest, NodeRepeatsExactly) {
+  if (!ResolveCommand("node", {}).ok()) GTEST_SKIP() << "node is not in PATH";
+  const ScratchDirectory directory;
+  directory.Write("main.js", R"(
+const net = require('net'), os = require('os');
+console.log(Math.random(), require('crypto').randomUUID(), process.pid, process.memoryUsage());
+const server = net.createServer((socket) => socket.pipe(socket)).listen(80, () => {
+  const client = net.connect(80, 'localhost').end(os.networkInterfaces().eth0[0].address);
+  client.on('data', (data) => setTimeout(() => console.log(`${data} at`, new Date()), 60000));
+  client.on('close', () => server.close());
+});)");
+  ExpectExactRepeats("node main.js", "10.1.0.0 at 2027-01-15T08:01:00");
+}
+
+class PythonTest : public testing::Test {
+ protected:
+  void SetUp() override {
+    if (access(kPython, X_OK) != 0) GTEST_SKIP() << kPython << " is missing";
+  }
+
+  // Returns the command. `attempt` prints the result or the error of a call, and the seconds.
+  std::string Script(const std::string& text) {
+    directory_.Write("main.py", R"(import errno, os, sys, time
+from socket import *
+SERVER = "10.0.0.1", 7000
+def attempt(call, *arguments):
+    began = time.time()
+    try: result = call(*arguments)
+    except OSError as error: result = errno.errorcode.get(error.errno, type(error).__name__)
+    print(result, round(time.time() - began, 1))
+)" + text);
+    return std::string(kPython) + " -S main.py";
+  }
+  void Run(const std::string& text, Duration time = Seconds(100)) {
+    world_.StartApplication(Script(text));
+    world_.RunFor(time);
+  }
+  // Node 0 accepts `s`, and is cut off one second before the text goes on.
+  void RunInPartition(const std::string& options, const std::string& text) {
+    world_.Start(0, TEST_GUEST, {"receive"});
+    world_.StartApplication(
+        Script("s = socket()\n" + options + "\ns.connect(SERVER)\ntime.sleep(2)\n" + text), 1);
+    world_.RunFor(Seconds(1));
+    world_.isolated = {0};
+    world_.RunFor(Seconds(2000));
+  }
+  std::string failure() const { return result_.failure.value_or(Failure{}).text; }
+
+  static constexpr char kPython[] = "/usr/bin/python3";
+  const CoreBinding core_;
+  const ScratchDirectory directory_;
+  TestWorld world_{2};
+  const TestWorld::Node& result_ = world_.application_node;
+};
+
+TEST_F(PythonTest, ThreadsRepeatExactly) {
+  ExpectExactRepeats(Script(R"(
+import random, threading
+def work():
+    time.sleep(random.random())
+    os.write(1, f"{threading.get_native_id()} {hash('a')} {id(object())} {time.time()}\n".encode())
+print("machine", os.getpid(), os.cpu_count(), gethostname(), sorted(os.listdir("/sys")))
+for _ in range(20): threading.Thread(target=work).start()
+)"),
+                     "machine 100 1 guest ['devices']");
+}
+
+TEST_F(PythonTest, ChangesOfFilesStayInTheGuest) {
+  directory_.Write("kept", "host");
+  directory_.Write("removed", "");
+  directory_.Write("unread", "");
+  Run(R"(
+with open("kept", "a") as file: file.write(" guest")
+os.rename("kept", "moved")
+os.remove("removed")
+os.mkdir("new")
+print(open("moved").read(), os.listdir("."), os.path.exists("removed"))
+)");
+  EXPECT_EQ(result_.log, "host guest ['main.py', 'moved', 'new', 'unread'] False\n");
+  EXPECT_EQ(std::filesystem::file_size("kept"), 4);
+  EXPECT_EQ(std::distance(std::filesystem::directory_iterator("."), {}), 4);
+
+  const std::vector<std::string> read = world_.application->HostFilesRead();
+  EXPECT_THAT(read, AllOf(Contains(std::filesystem::canonical(kPython).string()),
+                          Contains(HasSubstr("/libc")), Contains(EndsWith("/kept"))));
+  const uint64_t hash = HashHostFiles(read);
+  directory_.Write("unread", "other");
+  EXPECT_EQ(HashHostFiles(read), hash);
+  directory_.Write("kept", "other");
+  EXPECT_NE(HashHostFiles(read), hash);
+}
+
+TEST_F(PythonTest, NamesAreResolvedAtEachLookup) {
+  world_.names = {{"valkey", {0x0a000001, 0x0a000002}}, {"down", {}}};
+  Run(R"(
+def addresses(name): return sorted({one[4][0] for one in getaddrinfo(name, 1)})
+for name in "Valkey", "localhost", "down", "db.example": attempt(addresses, name)
+time.sleep(2)
+attempt(addresses, "valkey")
+)",
+      Seconds(1));
+  world_.names[0].ips = {0x0a000007};
+  world_.RunFor(Seconds(2));
+  EXPECT_EQ(result_.log,
+            "['10.0.0.1', '10.0.0.2'] 0.0\n['127.0.0.1'] 0.0\ngaierror 0.0\ngaierror 0.0\n"
+            "['10.0.0.7'] 0.0\n");
+  EXPECT_THAT(result_.events,
+              AllOf(Contains("unknown db.example"), testing::Each("unknown db.example")));
+}
+
+TEST_F(PythonTest, AnyPortReachesASimulatedNodeAndTheTapSeesEachConnection) {
+  world_.streams().Listen(0, [](sim::SocketPtr socket) { socket->WriteAll("hello"); });
+  Run(R"(
+with create_connection(("10.0.0.1", 6379)) as s: print(s.makefile().read())
+attempt(create_connection, ("10.0.0.2", 6379))
+attempt(create_connection, ("127.0.0.1", 5432))
+)");
+  EXPECT_EQ(result_.log, "hello\nECONNREFUSED 0.0\nECONNREFUSED 0.0\n");
+  EXPECT_THAT(result_.events, ElementsAre("connect 10.0.0.1:6379", "open", "ended", "closed",
+                                          "connect 10.0.0.2:6379", "ended", "closed",
+                                          "connect 127.0.0.1:5432", "ended", "closed"));
+}
+
+TEST_F(PythonTest, ItTakesNoPortOfTheNodeBesideIt) {
+  world_.Start(0, TEST_GUEST, {"receive"});
+  world_.StartApplication(Script("create_server(SERVER).close()\nprint('listened')"), 0);
+  world_.RunFor(Seconds(1));
+  world_.Start(1, TEST_GUEST, {"send"});
+  world_.RunFor(Seconds(5));
+  EXPECT_EQ(result_.log, "listened\n");
+  EXPECT_THAT(world_.nodes[1].log, HasSubstr("received 5000000"));
+  EXPECT_THAT(result_.events, IsEmpty());
+}
+
+TEST_F(PythonTest, WithoutOptionsAPartitionEndsAConnectionAfterFifteenMinutes) {
+  RunInPartition("", "s.send(b'x')\nattempt(s.recv, 1)");
+  EXPECT_THAT(result_.log, testing::StartsWith("ETIMEDOUT 924."));
+}
+
+TEST_F(PythonTest, TheUserTimeoutEndsRetransmissionsAndConnects) {
+  RunInPartition("s.setsockopt(IPPROTO_TCP, TCP_USER_TIMEOUT, 5000)", R"(
+s.send(b"x")
+attempt(s.recv, 1)
+s = socket()
+s.setsockopt(IPPROTO_TCP, TCP_USER_TIMEOUT, 2500)
+attempt(s.connect, SERVER)
+)");
+  EXPECT_EQ(result_.log, "ETIMEDOUT 5.2\nETIMEDOUT 2.5\n");
+}
+
+TEST_F(PythonTest, TheUserTimeoutReplacesTheNumberOfKeepaliveProbes) {
+  RunInPartition(R"(s.setsockopt(SOL_SOCKET, SO_KEEPALIVE, 1)
+for option in (TCP_KEEPIDLE, 10), (TCP_KEEPINTVL, 4), (TCP_KEEPCNT, 1), (TCP_USER_TIMEOUT, 20000):
+    s.setsockopt(IPPROTO_TCP, *option))",
+                 "attempt(s.recv, 1)");
+  EXPECT_EQ(result_.log, "ETIMEDOUT 20.0\n");
+}
+
+TEST_F(PythonTest, CloseLingersForUnacknowledgedData) {
+  RunInPartition("s.setsockopt(SOL_SOCKET, SO_LINGER, bytes([1, 0, 0, 0, 3, 0, 0, 0]))",
+                 "s.send(b'x')\nattempt(s.close)");
+  EXPECT_EQ(result_.log, "None 3.0\n");
+}
+
+TEST_F(PythonTest, ABlockedReadKeepsItsFileWhenTheDescriptorIsReused) {
+  Run(R"(
+import threading
+old, writer = os.pipe()
+threading.Thread(target=attempt, args=(os.read, old, 9)).start()
+time.sleep(1)
+new = os.pipe()
+os.dup2(new[0], old)
+os.write(new[1], b"new")
+time.sleep(1)
+os.write(writer, b"old")
+)");
+  EXPECT_EQ(result_.log, "b'old' 2.0\n");
+}
+
+TEST_F(PythonTest, LibrariesMayProbeTheMachineButNoOtherSubprocessStarts) {
+  Run(R"(
+import subprocess
+attempt(subprocess.run, ["uname", "-p"])
+print(os.system("ldconfig -p") >> 8)
+socket().setsockopt(SOL_SOCKET, SO_RCVBUF, 1)
+socket(AF_INET, SOCK_DGRAM).sendto(b"x", ("10.0.0.1", 8125))
+subprocess.run(["touch", "made"])
+)");
+  EXPECT_EQ(result_.log, "ENOENT 0.0\n127\n");
+  EXPECT_THAT(result_.events,
+              IsSupersetOf({"ignored subprocess uname", "ignored subprocess ldconfig",
+                            "ignored setsockopt with SO_RCVBUF", "ignored UDP to 10.0.0.1:8125"}));
+  EXPECT_THAT(failure(), HasSubstr("starts the subprocess 'touch'"));
+  EXPECT_FALSE(std::filesystem::exists("made"));
+}
+
+TEST_F(PythonTest, AForkStopsTheMachine) {
+  for (const std::string text : {"os.fork()", "os.fork(); time.sleep(1)"}) {
+    world_.application_node = {};
+    Run(text);
+    EXPECT_THAT(failure(), HasSubstr("with fork")) << text;
+    EXPECT_EQ(result_.wait_status, std::nullopt);
+  }
+}
+
+TEST_F(PythonTest, ACrashEndsWithItsSignal) {
+  Run("os.abort()");
+  EXPECT_THAT(result_.wait_status, Optional(SIGABRT));
+}
+
+}  // namespace
+
+}  // namespace gossamer::guest
