@@ -23,7 +23,7 @@ using Arguments = std::vector<std::string>;
 
 // The replica-priority of a node whose pod is terminating. Only Sentinel gives it a meaning.
 inline constexpr char kTerminatingPriority[] = "2147483647";
-// The repl-diskless-sync-delay with which start.sh keeps replicas from copying a new node.
+// The repl-diskless-sync-delay with which start.sh keeps replicas from copying a node.
 inline constexpr char kEndlessSyncDelay[] = "2147483647";
 
 struct Address {
@@ -75,11 +75,19 @@ struct Node {
   const Entry* Find(const std::string& id) const;
   SlotSet AssignedSlots() const;
   bool owns_slots() const { return !self.is_replica && !self.slots.empty(); }
+  // Says whether it has slots, but is neither a whole cluster nor a part of one.
+  bool may_be_stray() const {
+    return owns_slots() && table.size() == 1 && Number("cluster_slots_assigned") < kSlots;
+  }
+  bool has_open_slots() const {
+    return !self.is_replica && !(importing.empty() && migrating.empty());
+  }
   bool has_record() const { return !Field("sync_record_id").empty(); }
   bool saves_at_shutdown() const { return !Field("save").empty(); }
   // Says whether it is Valkey, Redis or a release that had no synchronous replication yet.
   bool lacks_sync_mode() const { return Field("sync_enabled").empty(); }
   bool is_terminating() const { return Field("replica-priority") == kTerminatingPriority; }
+  bool holds_full_syncs() const { return Field("repl-diskless-sync-delay") == kEndlessSyncDelay; }
 };
 
 // What Kubernetes says of a pod.

@@ -78,9 +78,11 @@ class Targets {
     const bool stops = wanted_.goal == Goal::kStop;
     std::vector<Entry> silent;
     for (const auto& [id, entry] : self->table) {
-      if (stops ? entry.primary == self->self.id : id == self->self.primary) Add(entry);
+      if (entry.primary == self->self.id && (stops || self->holds_full_syncs())) Add(entry);
+      if (id == self->self.primary && !stops) Add(entry);
       if (entry.silent) silent.push_back(entry);
     }
+    if (stops && self->has_open_slots()) AddForJob();
     if (stops) return;
     AddSample(silent);
     if (FormsCluster(survey_)) AddForJob();
@@ -88,7 +90,8 @@ class Targets {
     const Node& leader = primary != nullptr ? *primary : *self;
     if (shard != nullptr && (leader.Number("sync_down") == 1 || survey_.HasLostCommittee(leader)))
       Add(*shard);
-    if (!missing_.empty() || shard == nullptr || self->owns_slots()) return;
+    if (!missing_.empty() || shard == nullptr || (self->owns_slots() && !self->may_be_stray()))
+      return;
     if (primary != nullptr && primary->owns_slots()) return;
     Add(*shard);
     // Its primary may be too new to know its former ID.

@@ -18,7 +18,9 @@ bool Mentions(std::string_view text, std::string_view part) {
 }
 
 bool IsHarmless(const Command& command, const std::string& error) {
-  if (command.kind == Command::Kind::kBestEffort) return true;
+  // An operator may have disabled CONFIG.
+  if (command.kind == Command::Kind::kBestEffort || command.kind == Command::Kind::kCheckStaying)
+    return true;
   const bool checks = command.kind == Command::Kind::kCheckRemoval;
   const bool forgets = command.arguments.size() > 1 && command.arguments[1] == "FORGET";
   // Gossip may have been faster.
@@ -31,6 +33,17 @@ bool IsHarmless(const Command& command, const std::string& error) {
   };
   return Mentions(Lower(error), "unknown subcommand") ||
          (!error.empty() && std::ranges::all_of(SplitWords(error, ";"), is_wanted));
+}
+
+// Returns why a reply that is no error ends the command's sequence, or an empty string.
+std::string Objection(const Command& command, const resp::Reply& reply) {
+  if (command.kind == Command::Kind::kCheckNoWrites &&
+      !Mentions(reply.text, "rdb_changes_since_last_save:0\r"))
+    return "has accepted a write";
+  if (command.kind == Command::Kind::kCheckStaying && !reply.items.empty() &&
+      reply.items.back().text == kTerminatingPriority)
+    return "its pod is terminating";
+  return "";
 }
 
 }  // namespace
@@ -64,7 +77,7 @@ void StepRun::OnReply(const resp::Reply* reply) {
     if (++polls_ == kPromotionPolls) Finish("is still a replica");
   } else if (command.kind != Command::Kind::kMoveKeys) {
     last_reply_ = reply->text;
-    Finish("");
+    Finish(Objection(command, *reply));
   } else if (!keys_.empty()) {
     keys_.clear();
   } else {

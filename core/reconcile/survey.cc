@@ -28,6 +28,11 @@ bool HaveSameRecord(const Node& a, const Node& b) {
                              [&](const char* name) { return a.Field(name) == b.Field(name); });
 }
 
+const Node* MostAdvanced(const std::vector<const Node*>& replicas) {
+  const auto offset = [](const Node* node) { return node->Number("slave_repl_offset"); };
+  return replicas.empty() ? nullptr : *std::ranges::max_element(replicas, {}, offset);
+}
+
 Survey::Survey(const Wanted& wanted, const Observation& observed, const Memory& memory)
     : wanted_(wanted), observed_(observed), memory_(memory) {
   for (const Shard& shard : wanted.shards) {
@@ -105,11 +110,18 @@ bool Survey::AllAnswer(const Shard& shard) const {
   return std::ranges::all_of(shard, [this](const Address& pod) { return At(pod) != nullptr; });
 }
 
+bool Survey::IsStray(const Node& node) const {
+  return node.may_be_stray() && std::ranges::any_of(nodes_, [&node](const Node* other) {
+           return other->table.size() > 1 && other->Find(node.self.id) == nullptr &&
+                  Overlap(node.self.SlotsAsSet(), other->AssignedSlots());
+         });
+}
+
 const Node* Survey::OwnerOf(const Shard& shard) const {
   const Node* owner = nullptr;
   for (const Address& pod : shard) {
     const Node* const node = At(pod);
-    if (node == nullptr || !node->owns_slots()) continue;
+    if (node == nullptr || !node->owns_slots() || IsStray(*node)) continue;
     if (owner == nullptr || node->self.epoch > owner->self.epoch) owner = node;
   }
   return owner;
@@ -176,10 +188,13 @@ bool Survey::HasLostCommittee(const Node& node) const {
 }
 
 std::string Survey::WhyNotInSync(const Node& node) const {
-  if (node.self.is_replica && node.Field("master_link_status") != "up")
-    return "the replica has not synced yet";
-  if (node.Number("sync_enabled") == 0) return "";
   const Node* const primary = node.self.is_replica ? WithId(node.self.primary) : &node;
+  if (node.self.is_replica && node.Field("master_link_status") != "up") {
+    return primary != nullptr && primary->holds_full_syncs()
+               ? primary->address.Text() + " holds back full syncs; its agent logs why"
+               : "the replica has not synced yet";
+  }
+  if (node.Number("sync_enabled") == 0) return "";
   if (primary == nullptr) return "its primary does not answer";
   // A replica that was away may hold an outdated record.
   if (node.Number("sync_is_in_sync") == 1 && primary->Field("sync_state") == "serving" &&
@@ -199,14 +214,9 @@ std::string Survey::WhyNoSuccessor(const Node& node) const {
   return cached ? "DNS caches may still have its old address" : "";
 }
 
-const Node* Survey::BestSuccessor(const std::vector<const Node*>& replicas) const {
-  const Node* best = nullptr;
-  for (const Node* node : replicas) {
-    if (!WhyNoSuccessor(*node).empty()) continue;
-    if (best == nullptr || node->Number("slave_repl_offset") > best->Number("slave_repl_offset"))
-      best = node;
-  }
-  return best;
+const Node* Survey::BestSuccessor(std::vector<const Node*> replicas) const {
+  std::erase_if(replicas, [this](const Node* node) { return !WhyNoSuccessor(*node).empty(); });
+  return MostAdvanced(replicas);
 }
 
 // ---- Steps ----
@@ -245,13 +255,16 @@ void Combine(MaybeStep step, MaybeStep* all) {
   }
 }
 
+void Prepend(const std::vector<Command>& commands, Step* step) {
+  step->commands.front().needs_previous = true;
+  step->commands.insert(step->commands.begin(), commands.begin(), commands.end());
+}
+
 void CopyFunctions(const Node& from, const Node& to, Step* step) {
   if (from.Number("number_of_libraries") == 0) return;
-  const std::vector<Command> copy = {
-      {from.address, {"FUNCTION", "DUMP"}},
-      {to.address, {"FUNCTION", "RESTORE"}, true, Command::Kind::kRestoreFunctions}};
-  step->commands.front().needs_previous = true;
-  step->commands.insert(step->commands.begin(), copy.begin(), copy.end());
+  Prepend({{from.address, {"FUNCTION", "DUMP"}},
+           {to.address, {"FUNCTION", "RESTORE"}, true, Command::Kind::kRestoreFunctions}},
+          step);
 }
 
 Arguments WithRanges(Arguments arguments, const SlotSet& slots) {

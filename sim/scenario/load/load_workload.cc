@@ -44,6 +44,12 @@ void LoadPolicy(const MapReader& workload, ClientPolicy* policy) {
   workload.Read("shared_retry_budget", &policy->shared_retry_budget);
   workload.Read("follow_unknown_addresses", &policy->follow_unknown_addresses);
   workload.Read("reads_skip_disconnected", &policy->reads_skip_disconnected);
+  workload.Read("tcp_user_timeout", &policy->tcp_user_timeout);
+  workload.Read("pool_size", &policy->pool_size);
+  workload.Read("pool_timeout", &policy->pool_timeout);
+  workload.Read("wait_for_pool", &policy->wait_for_pool);
+  workload.Read("moved_promotes_replica", &policy->moved_promotes_replica);
+  workload.Read("queue_while_down", &policy->queue_while_down);
   ReadWord(workload, "refresh_from", &policy->refresh_from);
   ReadWord(workload, "map_source", &policy->map_source);
   ReadWord(workload, "on_removed_node", &policy->on_removed_node);
@@ -70,6 +76,20 @@ void CheckLength(const MapReader& workload, const WorkloadSpec& spec, const Load
   ErrorAt(workload.sink(), workload.KeyNode("rate"),
           "a run has at most 10 million requests; these are " + std::to_string(spec.rate) +
               " a second for " + FormatDuration(duration));
+}
+
+// Without clients, only the keys that configure the nodes have an effect.
+void RemoveClients(const MapReader& workload, WorkloadSpec* spec) {
+  constexpr std::string_view kOfNodes[] = {
+      "clients",       "persistence",           "server",
+      "socket_buffer", "min_replicas_to_write", "min_replicas_max_lag"};
+  for (const KeyInfo& info : SchemaSection(Section::kWorkload).keys) {
+    if (!workload.Has(info.key) || std::ranges::count(kOfNodes, info.key) > 0) continue;
+    ErrorAt(workload.sink(), workload.KeyNode(info.key),
+            std::string(info.key) + " has no effect with clients: 0");
+  }
+  spec->keys = 0;
+  spec->policy = {};
 }
 
 void LoadMixed(const TreeNode& node, const LoadContext& context, MixedSpec* spec) {
@@ -129,7 +149,7 @@ void LoadWorkload(const MapReader& root, LoadContext* context) {
     ErrorAt(context->sink, root.KeyNode("workload"),
             "replication.write_rate models writes in scenarios without a workload: remove it");
   }
-  CheckLength(workload, spec, *context);
+  spec.clients == 0 ? RemoveClients(workload, &spec) : CheckLength(workload, spec, *context);
   context->scenario->workload = std::move(spec);
 }
 

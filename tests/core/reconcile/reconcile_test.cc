@@ -14,7 +14,9 @@
 namespace gossamer::reconcile {
 namespace {
 
+using ::testing::EndsWith;
 using ::testing::HasSubstr;
+using ::testing::StartsWith;
 
 Address Pod(size_t i) { return {"pod" + std::to_string(i) + ".db", 6379}; }
 std::string Id(size_t i) { return "id" + std::to_string(i); }
@@ -156,6 +158,36 @@ TEST_F(ReconcileTest, AShardIsRecreatedOnlyOnRequestAndIfNoCopyCanExist) {
   EXPECT_EQ(Commands(2) + Commands(2, Goal::kApply), "");
 }
 
+TEST_F(ReconcileTest, AStrayIsAdoptedByItselfOnlyWithTheOnlyKeysOfItsFormerSlots) {
+  table_[Id(4)].epoch = 7;
+  LoseVolume(0);
+  LoseVolume(1);
+  nodes_[0].has_keys = true;
+  nodes_[0].self.slots = {{0, 9}};
+  EXPECT_EQ(
+      Commands(0),
+      "CLUSTER SET-CONFIG-EPOCH 8, CLUSTER ADDSLOTSRANGE 10 5460, CLUSTER MEET 10.0.0.2 6379 0");
+  nodes_[1].has_keys = true;
+  EXPECT_EQ(Commands(0), "");
+  nodes_[1].has_keys = false;
+  nodes_[0].self.slots.push_back({6000, 6000});
+  EXPECT_EQ(Commands(0), "");
+  wanted_.accepts_loss = true;
+  EXPECT_THAT(Commands(0, Goal::kApply), HasSubstr("DELSLOTSRANGE 6000 6000"));
+  Cut(1);
+  EXPECT_EQ(Commands(0, Goal::kApply), "");
+}
+
+TEST_F(ReconcileTest, AStrayNeitherServesNorBlocksAReplicaWithACopy) {
+  wanted_.sync_settings = {"repl-diskless-sync-delay", "5"};
+  LoseVolume(0);
+  nodes_[0].has_keys = true;
+  nodes_[0].self.slots = {{0, 9}};
+  nodes_[0].fields["repl-diskless-sync-delay"] = kEndlessSyncDelay;
+  EXPECT_EQ(Commands(0), "");
+  EXPECT_EQ(Commands(1), "CLUSTER FAILOVER FORCE, ROLE");
+}
+
 TEST_F(ReconcileTest, AReplicaWaitsOutTheDnsCaches) {
   wanted_.dns_cache = Seconds(30);
   EXPECT_EQ(Commands(0, Goal::kStop), "CLUSTER FAILOVER, ROLE");
@@ -171,6 +203,51 @@ TEST_F(ReconcileTest, TheLastAttemptIgnoresDnsCachesButNotATerminatingPod) {
   EXPECT_EQ(Commands(0, Goal::kStop), "CLUSTER FAILOVER, ROLE");
   nodes_[1].fields["replica-priority"] = kTerminatingPriority;
   EXPECT_EQ(Commands(0, Goal::kStop), "");
+}
+
+TEST_F(ReconcileTest, ATerminatingPrimaryFinishesItsOpenSlotFirst) {
+  nodes_[0].migrating[0] = Id(2);
+  nodes_[2].importing[0] = Id(0);
+  nodes_[0].fields["replica-priority"] = "100";
+  EXPECT_EQ(Commands(0, Goal::kStop), "CONFIG SET replica-priority 2147483647");
+  nodes_[0].fields["replica-priority"] = kTerminatingPriority;
+  for (const size_t i : {0U, 2U})
+    EXPECT_THAT(Commands(i, Goal::kStop), StartsWith("CLUSTER SETSLOT 0 IMPORTING id0"));
+  nodes_[1].migrating = nodes_[0].migrating;
+  EXPECT_EQ(Commands(0, Goal::kStop), "CLUSTER FAILOVER, ROLE");
+  wanted_.is_last_attempt = true;
+  EXPECT_EQ(Commands(2, Goal::kStop), "CLUSTER FAILOVER, ROLE");
+  nodes_[2].self.slots.clear();
+  table_[Id(2)].slots.clear();
+  EXPECT_EQ(Commands(2, Goal::kStop), "CONFIG SET save 3600 1");
+  wanted_.is_last_attempt = false;
+  EXPECT_THAT(Commands(2, Goal::kStop), EndsWith("CLUSTER SETSLOT 0 NODE id2"));
+  // Without a successor, finishing would only add to what is lost.
+  nodes_[3].fields["master_link_status"] = "down";
+  EXPECT_EQ(Commands(2, Goal::kStop), "CONFIG SET save 3600 1");
+}
+
+TEST_F(ReconcileTest, ASuccessorHasToKnowWhichSlotsHaveMoved) {
+  nodes_[0].self.slots = {{1, 5460}};
+  EXPECT_EQ(Commands(0, Goal::kStop), "");
+  table_[Id(0)].slots = nodes_[0].self.slots;
+  EXPECT_EQ(Commands(0, Goal::kStop), "CLUSTER FAILOVER, ROLE");
+}
+
+TEST_F(ReconcileTest, AJobOpensNoSlotOfATerminatingPod) {
+  wanted_.rebalances = true;
+  table_[Id(0)].slots = nodes_[0].self.slots = {{0, 999}};
+  table_[Id(2)].slots = nodes_[2].self.slots = {{1000, 10921}};
+  ASSERT_THAT(Commands(0, Goal::kApply), HasSubstr("SETSLOT 1000 IMPORTING"));
+  for (const std::string priority : {"100", kTerminatingPriority}) {
+    StepRun run(NextStep(wanted_, Observe(), {}).commands, "");
+    const resp::Reply reply{
+        resp::Reply::Kind::kArray, "", 0, {{}, {resp::Reply::Kind::kBulk, priority, 0, {}}}};
+    run.OnReply(&reply);
+    EXPECT_EQ(run.Next().has_value(), priority == "100");
+  }
+  nodes_[2].fields["replica-priority"] = kTerminatingPriority;
+  EXPECT_EQ(Commands(0, Goal::kApply), "");
 }
 
 TEST_F(ReconcileTest, ACrashedPrimaryPromotesOnlyAnUnprotectedReplicaThatIsAhead) {
@@ -204,6 +281,77 @@ TEST_F(ReconcileTest, ACrashedPrimaryPromotesNobodyWhileAMajorityMayHaveElectedA
   EXPECT_EQ(Commands(0, Goal::kStart), "CLUSTER FAILOVER TAKEOVER, ROLE");
   Cut(4);
   EXPECT_EQ(Commands(0, Goal::kStart), "");
+}
+
+// The first primary has started from a snapshot with offset 99, and its replica is at 100.
+class RestartedPrimaryTest : public ReconcileTest {
+ protected:
+  static constexpr char kPromotes[] =
+      "CLIENT PAUSE 10000 WRITE, INFO persistence, CLUSTER FAILOVER FORCE, ROLE";
+  static constexpr char kAllows[] = "CONFIG SET repl-diskless-sync-delay 5";
+
+  RestartedPrimaryTest() {
+    wanted_.sync_settings = {"repl-diskless-sync-delay", "5"};
+    wanted_.crash_offset = 99;
+    nodes_[0].fields.insert({{"repl-diskless-sync-delay", kEndlessSyncDelay},
+                             {"master_replid", "after"},
+                             {"second_repl_offset", "100"},
+                             {"server_time_usec", "1100000000"},
+                             {"rdb_last_save_time", "1000"}});
+    nodes_[1].fields.insert({{"master_replid", "before"}, {"slave_repl_offset", "100"}});
+  }
+};
+
+TEST_F(RestartedPrimaryTest, AllowsFullSyncsOnlyIfNoReplicaCanBeAhead) {
+  EXPECT_EQ(Commands(0), kPromotes);
+  nodes_[1].fields["master_replid"] = "after";
+  EXPECT_EQ(Commands(0), kAllows);
+  nodes_[1].fields["master_replid"] = "before";
+  nodes_[1].fields["slave_repl_offset"] = "99";
+  EXPECT_EQ(Commands(0), kAllows);
+  Cut(1);
+  EXPECT_EQ(Commands(0), "");
+  LoseVolume(1);
+  EXPECT_EQ(Commands(0), kAllows);
+}
+
+TEST_F(RestartedPrimaryTest, KeepsBothCopiesOnceItHasAcceptedWrites) {
+  const Node unchanged = nodes_[0];
+  for (const char* field :
+       {"rdb_changes_since_last_save", "rdb_last_save_time", "second_repl_offset"}) {
+    nodes_[0] = unchanged;
+    nodes_[0].fields[field] = "1050";
+    EXPECT_EQ(Commands(0), "") << field;
+  }
+  wanted_.crash_offset = 0;
+  EXPECT_EQ(Commands(0), "");
+  nodes_[0].has_keys = false;
+  EXPECT_EQ(Commands(0), kPromotes);
+}
+
+TEST_F(RestartedPrimaryTest, AnUpgradeSparesTheReplicaThatWaits) {
+  wanted_.restarts_pods = true;
+  nodes_[1].fields["master_link_status"] = "down";
+  const auto deletes = [this] {
+    Observation observed = Observe();
+    observed.pods[Pod(1)] = PodStatus{.outdated = true};
+    return NextStep(wanted_, observed, {}).kind == Step::Kind::kDeletePod;
+  };
+  EXPECT_FALSE(deletes());
+  nodes_[0].fields["repl-diskless-sync-delay"] = "5";
+  EXPECT_TRUE(deletes());
+}
+
+TEST_F(RestartedPrimaryTest, AWriteJustBeforeThePauseCancelsTheFailover) {
+  ASSERT_EQ(Commands(0), kPromotes);
+  for (const std::string changes : {"0", "1"}) {
+    StepRun run(NextStep(wanted_, Observe(), {}).commands, "");
+    const resp::Reply reply{
+        resp::Reply::Kind::kBulk, "rdb_changes_since_last_save:" + changes + "\r\n", 0, {}};
+    run.OnReply(&reply);
+    run.OnReply(&reply);
+    EXPECT_EQ(run.Next().has_value(), changes == "0");
+  }
 }
 
 TEST_F(ReconcileTest, ACommitteeIsReplacedOnlyIfItIsLostAndNoLaterPrimaryCanExist) {
