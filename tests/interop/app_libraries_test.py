@@ -2,10 +2,11 @@
 """--app with real client libraries: a known bug is found, a sound client raises no alarm, and runs repeat exactly.
 
 usage: app_libraries_test.py <gossamer-server> <gossamer-sim> [unittest arguments]. A library that cannot be installed is reported as
-skipped.
+skipped. REPEATED_SEEDS in the environment sets how many seeds each runtime repeats.
 """
 
 import json
+import os
 import pathlib
 import re
 import shlex
@@ -15,9 +16,10 @@ import unittest
 
 import case
 from clients_test import PYTHON
-from preset_libraries import fetch, program_of
+from preset_libraries import Program, fetch, program_of
 
 EXAMPLES = pathlib.Path(case.HERE).parents[1] / "scenarios/apps"
+REPEATED_SEEDS = int(os.environ.get("REPEATED_SEEDS", "20"))
 
 # SOURCE: https://github.com/redis/redis-py/issues/2555
 ASYNCIO_WORKER = """
@@ -44,7 +46,8 @@ class Applications(unittest.TestCase):
         self.work = pathlib.Path(directory.name)
 
     def sim(self, *arguments, code=0):
-        done = subprocess.run([case.programs["simulator"], *map(str, arguments)], cwd=self.work, capture_output=True, text=True, check=False)
+        done = subprocess.run([case.programs["simulator"], *map(str, arguments)], cwd=self.work, capture_output=True, text=True,
+                              check=False)
         self.assertEqual(done.returncode, code, done.stdout + done.stderr)
         return done.stdout
 
@@ -52,15 +55,15 @@ class Applications(unittest.TestCase):
         text = {"version": 1, "name": "s", "cluster": cluster, "duration": duration, "timeline": [fault]}
         (self.work / "s.json").write_text(json.dumps(text))
 
-    def asyncio_worker(self, version):
-        fetch("pip", "install", "-q", "--target", self.work / version, f"redis=={version}.*", "async-timeout")
+    def asyncio_worker(self, library):
         (self.work / "worker.py").write_text(ASYNCIO_WORKER)
-        return f"PYTHONPATH={version} {PYTHON} worker.py"
+        return f"PYTHONPATH={shlex.quote(program_of(library).environment['PYTHONPATH'])} {PYTHON} worker.py"
 
     def test_a_short_outage_breaks_only_the_old_redis_py(self):
-        self.scenario({"shards": 1, "replicas_per_shard": 0}, "20s", {"at": "3s", "fault": "kill", "target": {"all": True}, "for": "2s"})
-        self.assertIn("never recovers", self.sim("run", "s.json", "--app", self.asyncio_worker("5.3"), code=1))
-        self.sim("run", "s.json", "--app", self.asyncio_worker("7.4"))
+        self.scenario({"shards": 1, "replicas_per_shard": 0}, "20s",
+                      {"at": "3s", "fault": "kill", "target": {"all": True}, "for": "2s"})
+        self.assertIn("never recovers", self.sim("run", "s.json", "--app", self.asyncio_worker("redis-py-5"), code=1))
+        self.sim("run", "s.json", "--app", self.asyncio_worker("redis-py-7"))
 
     def test_fuzz_finds_that_ioredis_needs_a_refresh(self):
         app = ("--app", f"node {shlex.quote(str(EXAMPLES / 'worker.js'))}", "--app-env",
@@ -70,18 +73,31 @@ class Applications(unittest.TestCase):
         self.assertRegex(self.sim(*shrink, code=1), r" and 1 event, in ")
         self.assertIn("Nothing broke", self.sim("fuzz", *app, "--app-env", "REFRESH=2", "--seeds", "1..32"))
 
-    def test_runs_repeat_exactly(self):
-        self.scenario({"shards": 3, "config": {"cluster-node-timeout": "500ms"}}, "4s", {"at": "1s", "fault": "kill", "target": {"node": 0}})
-        for preset in ("redis-py-5", "ioredis-5", "valkey-glide-2", "go-redis-9"):
-            with self.subTest(preset):
-                program = program_of(preset)
-                command = [case.programs["simulator"], "run", "s.json", "--seeds", "1..20", "--digest-only", "--app",
-                           shlex.join([*program.arguments, "20"]), *(f"--app-env={name}={value}" for name, value in program.environment.items())]
-                # More jobs than cores make the machine busy.
-                digests = [subprocess.run([*command, "--jobs", jobs], cwd=self.work, capture_output=True, text=True, check=False).stdout
-                           for jobs in ("2", "8")]
-                self.assertEqual(len(set(digests[0].splitlines())), 20)
-                self.assertEqual(digests[0], digests[1])
+    def assert_repeats(self, program):
+        self.scenario({"shards": 3, "config": {"cluster-node-timeout": "500ms"}}, "4s",
+                      {"at": "1s", "fault": "kill", "target": {"node": 0}})
+        variables = [f"--app-env={name}={value}" for name, value in program.environment.items()]
+        command = [case.programs["simulator"], "run", "s.json", "--seeds", f"1..{REPEATED_SEEDS}", "--digest-only", *variables,
+                   "--app", shlex.join([*program.arguments, "20"])]
+        # More jobs than cores make the machine busy.
+        digests = [subprocess.run([*command, "--jobs", jobs], cwd=self.work, capture_output=True, text=True, check=False).stdout
+                   for jobs in ("2", "8")]
+        self.assertEqual(len(set(re.findall(r"\b[0-9a-f]{32}\b", digests[0]))), REPEATED_SEEDS)
+        self.assertEqual(digests[0], digests[1])
+
+    def test_python_repeats_exactly(self):
+        self.assert_repeats(program_of("redis-py-5"))
+
+    def test_node_repeats_exactly(self):
+        self.assert_repeats(program_of("ioredis-5"))
+        self.assert_repeats(program_of("valkey-glide-2"))
+
+    def test_go_repeats_exactly(self):
+        self.assert_repeats(program_of("go-redis-9"))
+
+    def test_java_repeats_exactly(self):
+        fetch("javac", "-d", self.work, pathlib.Path(case.HERE, "clients/Counter.java"))
+        self.assert_repeats(Program(["java", "-cp", str(self.work), "Counter"], {}))
 
 
 if __name__ == "__main__":

@@ -57,10 +57,10 @@ def node_program(preset: str, directory: pathlib.Path) -> Program:
     return Program(["node", str(SOURCES / "load.cjs"), preset], {"NODE_PATH": str(directory / "node_modules")})
 
 
-def python_program(directory: pathlib.Path) -> Program:
-    prefix = directory / "redis-py-5.3"
+def python_program(version: str, directory: pathlib.Path) -> Program:
+    prefix = directory / f"redis-py-{version}"
     if not any(prefix.rglob("redis/backoff.py")):
-        fetch("micromamba", "create", "-y", "-q", "-p", prefix, "-c", "conda-forge", "--no-deps", "redis-py=5.3")
+        fetch("micromamba", "create", "-y", "-q", "-p", prefix, "-c", "conda-forge", "--no-deps", f"redis-py={version}")
     packages = next(prefix.rglob("redis/backoff.py")).parent.parent
     return Program([PYTHON, "-B", str(SOURCES / "load.py")], {"PYTHONPATH": str(packages)})
 
@@ -101,7 +101,8 @@ INSTALLERS = {
     "ioredis-5": functools.partial(node_program, "ioredis-5"),
     "node-redis-5": functools.partial(node_program, "node-redis-5"),
     "valkey-glide-2": functools.partial(node_program, "valkey-glide-2"),
-    "redis-py-5": functools.partial(python_program),
+    "redis-py-5": functools.partial(python_program, "5.3"),
+    "redis-py-7": functools.partial(python_program, "7.4"),  # not a preset
     "go-redis-9": functools.partial(go_program),
 }
 
