@@ -195,7 +195,8 @@ class Judge {
            absl::StrCat("none", shard == kAllShards ? "" : " to " + ShardText(shard),
                         " has succeeded since ", TimeText(last))});
     } else if (shard == kAllShards) {
-      idle_since_ = last;
+      doubt_ = "it has sent nothing since " + TimeText(last) +
+               ", without a fault or an error at that time";
     }
   }
 
@@ -287,8 +288,10 @@ class Judge {
     const auto since = RecurringSince(failures, QuietSince(), end_);
     if (!since || is_down_) return;
     const std::vector<Instant>& times = successes_.at(kAllShards);
+    const int64_t rate = LeastRate();
+    const auto expected_since = [&](Instant at) { return rate * (end_ - at).us / Seconds(1).us; };
     const auto shortfall_since = [&](Instant from) {
-      const int64_t expected = LeastRate() * (end_ - from).us / Seconds(1).us;
+      const int64_t expected = expected_since(from);
       const int64_t seen = times.end() - std::ranges::lower_bound(times, from);
       return seen * 5 < expected * 4 ? expected - seen : 0;
     };
@@ -298,6 +301,14 @@ class Judge {
     // A process that has just recovered falls short only in the earlier part.
     if (shortfall == 0 || shortfall > connects * kRequestsPerConnect ||
         shortfall_since(end_ - (end_ - from) / 4) == 0) {
+      return;
+    }
+    // Requests at random times fall short by three standard deviations only rarely.
+    const auto is_significant = [&](Instant at) {
+      return shortfall_since(at) * shortfall_since(at) >= 9 * expected_since(at);
+    };
+    if (!is_significant(from) && !is_significant(*since)) {
+      doubt_ = "connects keep failing, and it is not clear whether requests fail with them";
       return;
     }
     troubles_.push_back({*since, "connects keep failing",
@@ -328,10 +339,7 @@ class Judge {
     const std::string too_soon = absl::StrCat("the run ends too soon; it has ",
                                               SecondsText(service_.grace), " s to recover");
     if (!troubles_.empty()) return SetUndecided(too_soon + ", and " + troubles_.front().kind);
-    if (idle_since_) {
-      return SetUndecided("too little traffic; it has sent nothing since " +
-                          TimeText(*idle_since_) + ", without a fault or an error at that time");
-    }
+    if (doubt_) return SetUndecided("too little traffic; " + *doubt_);
     const std::set<int64_t>& hit = service_.hit_shards;
     const auto works = [this](int64_t shard) { return working_.contains(shard); };
     if (hit.empty() ? !works(kAllShards) : std::ranges::none_of(hit, works)) {
@@ -361,7 +369,7 @@ class Judge {
   std::map<int64_t, std::vector<Instant>> successes_;  // by shard; sorted
   std::set<int64_t> waiting_;  // shards on which a blocking command waits at the end
   std::set<int64_t> working_;
-  std::optional<Instant> idle_since_;
+  std::optional<std::string> doubt_;  // something that more traffic would decide
   std::vector<Trouble> troubles_;
   Duration recovery_;
   CopyVerdict verdict_;
