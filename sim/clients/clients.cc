@@ -68,10 +68,7 @@ void Clients::Handle(const TimedEvent& event) {
     case kind::kAnswer:
       return AnswerArrives(event.index);
     case kind::kTimeout:
-      if (Counts(event.index, event.data)) {
-        const bool refresh = RefreshesAfter(spec_.policy, requests_[event.index].errors + 1);
-        TryAgain(event.index, ClientError::kTimeout, {}, refresh);
-      }
+      if (Counts(event.index, event.data)) OnTimeout(event.index);
       return;
     case kind::kRetry:
       if (Counts(event.index, event.data)) Retry(event.index);
@@ -393,6 +390,17 @@ void Clients::OnClusterDown(uint32_t row, bool refresh) {
   }
   if (refresh) WantMap(requests_[row].client, {});
   Fail(row, ClientError::kClusterDown);
+}
+
+void Clients::OnTimeout(uint32_t row) {
+  using Contact = ClientNetwork::Contact;
+  const Request& request = requests_[row];
+  if (!spec_.policy.retry_unreachable && request.connected) {
+    const Contact contact = network_.Probe(request.client, request.address);
+    if (contact == Contact::kVacant || contact == Contact::kUnreachable)
+      return Fail(row, ClientError::kTimeout);
+  }
+  TryAgain(row, ClientError::kTimeout, {}, RefreshesAfter(spec_.policy, request.errors + 1));
 }
 
 void Clients::OnConnectionError(uint32_t row) {

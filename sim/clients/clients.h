@@ -153,6 +153,7 @@ class Clients {
 
   void Follow(uint32_t row, const DataReply& reply);
   void OnClusterDown(uint32_t row, bool refresh);
+  void OnTimeout(uint32_t row);
   void OnConnectionError(uint32_t row);
   void TryAgain(uint32_t row, ClientError why, Duration delay, bool refresh);
   void Retry(uint32_t row);

@@ -31,9 +31,8 @@ HANGS_AFTER_MS = 1000
 LEAST_SHARE = 0.2
 TOLERANCE_SHARE = 0.2
 TOLERANCE_REQUESTS = 10
-# The library may fail up to so many more requests. go-redis does not retry a request whose connect has timed out, while its preset
-# does. The limit is what the affected shards get in 15 s: the failover or the restarts, and the time until the next refresh.
-KNOWN_EXCESS = {("go-redis-9", "Host lost"): 15 * RATE // 3, ("go-redis-9", "New addresses"): 15 * RATE}
+# The manual lists these differences in the number of failed requests.
+KNOWN_DIFFERENCES = {("valkey-glide-2", "New addresses")}
 
 FAULTS = {
     "Primary killed": "fault: kill, target: {node: 1}",
@@ -149,8 +148,9 @@ class Faults(unittest.TestCase):
                 self.assertGreaterEqual(len(alike), LEAST_SHARE * PRESET_RUNS, "they disagree on recovery")
                 failed = statistics.median(one.failed for one in theirs if one.recovered == recovered)
                 least = min(alike) * (1 - TOLERANCE_SHARE) - TOLERANCE_REQUESTS
-                most = max(alike) * (1 + TOLERANCE_SHARE) + TOLERANCE_REQUESTS + KNOWN_EXCESS.get((preset, fault), 0)
-                self.assertTrue(least <= failed <= most, f"the library fails {failed} requests, and the preset {sorted(alike)}")
+                most = max(alike) * (1 + TOLERANCE_SHARE) + TOLERANCE_REQUESTS
+                self.assertEqual(least <= failed <= most, (preset, fault) not in KNOWN_DIFFERENCES,
+                                 f"the library fails {failed} requests, and the preset {sorted(alike)}")
 
     def test_ioredis(self):
         self.compare("ioredis-5")

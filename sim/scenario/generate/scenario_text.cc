@@ -353,6 +353,7 @@ void AddPolicy(const ClientPolicy& policy, const ClientPolicy& usual, Map* map) 
   boolean("wait_for_pool", &ClientPolicy::wait_for_pool);
   boolean("moved_promotes_replica", &ClientPolicy::moved_promotes_replica);
   boolean("queue_while_down", &ClientPolicy::queue_while_down);
+  boolean("retry_unreachable", &ClientPolicy::retry_unreachable);
 }
 
 std::string MixedText(const MixedSpec& mixed) {

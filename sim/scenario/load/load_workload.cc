@@ -50,6 +50,7 @@ void LoadPolicy(const MapReader& workload, ClientPolicy* policy) {
   workload.Read("wait_for_pool", &policy->wait_for_pool);
   workload.Read("moved_promotes_replica", &policy->moved_promotes_replica);
   workload.Read("queue_while_down", &policy->queue_while_down);
+  workload.Read("retry_unreachable", &policy->retry_unreachable);
   ReadWord(workload, "refresh_from", &policy->refresh_from);
   ReadWord(workload, "map_source", &policy->map_source);
   ReadWord(workload, "on_removed_node", &policy->on_removed_node);

@@ -220,6 +220,10 @@ inline constexpr KeyInfo kWorkloadKeys[] = {
      .type = ValueType::kBoolean,
      .about = "a client that has lost its connections to all nodes queues requests until a seed "
               "node gives it a slot map and the cluster is up"},
+    {.key = "retry_unreachable",
+     .type = ValueType::kBoolean,
+     .about = "a request is retried after a timeout with a machine that does not answer connects; "
+              "otherwise it fails"},
     {.key = "read_from",
      .type = ValueType::kWord,
      .about = "which nodes serve reads",

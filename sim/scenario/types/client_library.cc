@@ -162,6 +162,8 @@ constexpr ClientPolicy GoRedis9() {
   // ReadTimeout and one second. error.go: shouldRetry includes ErrPoolTimeout.
   p.pool_size = 20;
   p.pool_timeout = Seconds(4);
+  // The same function: a connect that times out has context.DeadlineExceeded.
+  p.retry_unreachable = false;
   return p;
 }
 

@@ -354,6 +354,7 @@ struct ClientPolicy {
   bool wait_for_pool = true;
   bool moved_promotes_replica = false;
   bool queue_while_down = false;
+  bool retry_unreachable = true;
 
   friend bool operator==(const ClientPolicy&, const ClientPolicy&) = default;
 };

@@ -308,6 +308,14 @@ TEST(ClientPresets, GlideGivesUpTheConnectionToALostHost) {
   EXPECT_GT(LastErrorS(Observe({glide + ", tcp_user_timeout: 0s", loss})), 19);
 }
 
+TEST(ClientPresets, GoRedisDoesNotRetryAfterALostHost) {
+  const std::string loss = "{at: 5s, fault: host-loss, target: {node: 1}}";
+  const uint64_t failed = Observe({"library: go-redis-9", loss, 30}).failed();
+  EXPECT_GT(failed, 20u);
+  EXPECT_LT(Observe({"library: go-redis-9, retry_unreachable: true", loss, 30}).failed() * 2,
+            failed);
+}
+
 constexpr char kKillAll[] = "{at: 5s, for: 5s, fault: kill, target: {all: true}}";
 
 // Restarted primaries answer CLUSTERDOWN for 2 s, which is longer than the retries last.
