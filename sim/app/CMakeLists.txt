@@ -5,6 +5,8 @@ gossamer_layer(sim_app
     connection_recorder.h
     evidence.cc
     evidence.h
+    flow.cc
+    flow.h
     judge_application.cc
     judge_application.h
     recovery.cc

@@ -29,8 +29,11 @@ struct Connection {
   bool failed() const { return !node && ended != kNever; }
 };
 
-// A command with a key. The commands of a transaction are one, its EXEC.
+// A command with a key, a PUBLISH, or a message that a subscriber has received. The commands of a
+// transaction are one, its EXEC.
 struct SentCommand {
+  static constexpr Slot kNoSlot = kSlots;  // of Pub/Sub
+
   enum class Result : uint8_t {
     kUnanswered,
     kOk,
@@ -39,17 +42,16 @@ struct SentCommand {
     kDropped,  // its connection ended first
   };
 
-  bool failed() const { return result == Result::kError || result == Result::kDropped; }
-
   Instant sent;
   Instant ended = kNever;
   std::string_view name;  // a constant
   uint32_t connection = 0;
+  uint32_t block_limit_ms = 0;  // the timeout argument of a blocking command; 0: none
   Slot slot = 0;
-  uint16_t error = 0;  // of kError: an index into CopyLog::errors
+  uint16_t error = 0;  // of kError and kRedirected: an index into CopyLog::errors
   Result result = Result::kUnanswered;
   bool blocks = false;   // such as BLPOP
-  bool retried = false;  // it failed, and the same command succeeded later
+  bool retried = false;  // the same command succeeded later, or followed its redirection
 };
 
 struct ErrorKind {
@@ -72,8 +74,9 @@ struct CopyLog {
   std::vector<SentCommand> commands;  // by `sent`
   std::vector<ErrorKind> errors;
   std::deque<OutputLine> last_output;
-  // The last moment at which a fault kept its machine from a running node.
+  // The last moment at which a fault kept its machine from a working primary.
   Instant cut_off_at;
+  std::set<uint32_t> out_of_reach;  // the nodes that its machine cannot reach at the end
   std::optional<ProgramEnd> end;
 };
 

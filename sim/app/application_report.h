@@ -42,9 +42,10 @@ struct ApplicationOutcome {
   // The longest time in which every slot was served, but the application was not back yet. Empty
   // unless it has recovered from every outage.
   std::optional<Duration> recovery;
-  // These count commands with a key. A client library may have retried one that failed.
+  // These count commands with a key, and Pub/Sub. A client library may have retried one that
+  // failed.
   uint64_t commands = 0;
-  uint64_t failed = 0;   // with an error other than a redirection, or by losing their connection
+  uint64_t failed = 0;   // by an error, a lost connection, or a redirection that was not followed
   uint64_t hanging = 0;  // at the end, for more than a second
 };
 

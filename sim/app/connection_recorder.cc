@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "absl/strings/numbers.h"
 #include "core/base/hash.h"
 #include "core/base/strings.h"
 #include "core/slots/key_slot.h"
@@ -15,9 +16,28 @@ using Result = SentCommand::Result;
 // Scripts can make up error codes without end. Further ones count as the last of these.
 constexpr size_t kMaxErrorKinds = 100;
 
-bool Blocks(const Command& command, std::span<const std::string_view> arguments) {
-  if (!command.name.starts_with("xread")) return command.Has(CommandFlag::kBlocking);
-  return std::ranges::any_of(arguments, [](std::string_view one) { return Lower(one) == "block"; });
+// Returns the timeout of a blocking command, where 0 stands for none.
+std::optional<uint32_t> BlockLimitMs(const Command& command,
+                                     std::span<const std::string_view> arguments) {
+  if (!command.Has(CommandFlag::kBlocking)) return std::nullopt;
+  std::string_view limit = command.name.ends_with("mpop") ? arguments[1] : arguments.back();
+  double unit_ms = 1000;
+  if (command.name.starts_with("xread")) {
+    const auto option =
+        std::ranges::find_if(arguments, [](std::string_view one) { return Lower(one) == "block"; });
+    if (arguments.end() - option < 2) return std::nullopt;
+    limit = option[1];
+    unit_ms = 1;
+  }
+  double value = 0;
+  const bool fits = absl::SimpleAtod(std::string(limit), &value) && value > 0 && value < 1e6;
+  return fits ? std::max(static_cast<uint32_t>(value * unit_ms), 1U) : 0;
+}
+
+void MarkRetried(uint64_t hash, std::map<uint64_t, std::vector<size_t>>* entries, CopyLog* log) {
+  const auto earlier = entries->extract(hash);
+  if (earlier.empty()) return;
+  for (const size_t entry : earlier.mapped()) log->commands[entry].retried = true;
 }
 
 // After these, replies no longer correspond to commands.
@@ -58,6 +78,7 @@ void ConnectionRecorder::OnCommand(std::span<const std::string_view> arguments, 
   pending.subscribes = name.ends_with("subscribe");
   has_subscribed_ = has_subscribed_ || pending.subscribes;
   std::optional<Slot> slot = of_module ? KeySlot(arguments[1]) : InspectKeys(*command, arguments);
+  if (name == "publish" && !in_transaction_) slot = SentCommand::kNoSlot;
   if (name == "exec" || name == "discard" || name == "reset") {
     slot = name == "exec" ? transaction_slot_ : std::nullopt;
     transaction_slot_.reset();
@@ -71,11 +92,13 @@ void ConnectionRecorder::OnCommand(std::span<const std::string_view> arguments, 
   pending.hash = *slot;
   for (const std::string_view argument : arguments) pending.hash = HashText(argument, pending.hash);
   pending.entry = context_.log->commands.size();
+  const auto block_limit_ms = of_module ? std::nullopt : BlockLimitMs(*command, arguments);
   context_.log->commands.push_back({.sent = now,
                                     .name = name,
                                     .connection = connection_,
+                                    .block_limit_ms = block_limit_ms.value_or(0),
                                     .slot = *slot,
-                                    .blocks = !of_module && Blocks(*command, arguments)});
+                                    .blocks = block_limit_ms.has_value()});
 }
 
 std::optional<Slot> ConnectionRecorder::InspectKeys(const Command& command,
@@ -105,6 +128,14 @@ void ConnectionRecorder::OnReply(const ScannedReply& reply, Instant now) {
   const bool is_push = reply.type == '>' || (reply.type == '*' && has_subscribed_ &&
                                              (confirms || reply.text.ends_with("message")));
   const uint16_t error = reply.is_error() ? CountError(reply.text) : 0;
+  if (is_push && reply.text.ends_with("message")) {
+    context_.log->commands.push_back({.sent = now,
+                                      .ended = now,
+                                      .name = "message",
+                                      .connection = connection_,
+                                      .slot = SentCommand::kNoSlot,
+                                      .result = Result::kOk});
+  }
   if (pending_.empty() || (is_push && !(confirms && pending_.front().subscribes))) return;
   const Pending pending = pending_.front();
   pending_.pop_front();
@@ -131,15 +162,14 @@ uint16_t ConnectionRecorder::CountError(const std::string& text) {
 }
 
 void ConnectionRecorder::Conclude(const Pending& pending, Result result, Instant now) {
-  std::vector<SentCommand>& commands = context_.log->commands;
-  SentCommand& command = commands[*pending.entry];
+  SentCommand& command = context_.log->commands[*pending.entry];
   command.result = result;
   command.ended = now;
-  if (command.failed()) return context_.failed[pending.hash].push_back(*pending.entry);
-  const auto earlier = context_.failed.find(pending.hash);
-  if (result != Result::kOk || earlier == context_.failed.end()) return;
-  for (const size_t entry : earlier->second) commands[entry].retried = true;
-  context_.failed.erase(earlier);
+  if (result == Result::kRedirected)
+    return context_.redirected[pending.hash].push_back(*pending.entry);
+  MarkRetried(pending.hash, &context_.redirected, context_.log);
+  if (result != Result::kOk) return context_.failed[pending.hash].push_back(*pending.entry);
+  MarkRetried(pending.hash, &context_.failed, context_.log);
 }
 
 void ConnectionRecorder::OnEndedByPeer(Instant now) {
@@ -160,8 +190,10 @@ void ConnectionRecorder::OnClosed(Instant now) {
 void ConnectionRecorder::StopFollowing() {
   follows_ = false;
   for (const Pending& pending : std::exchange(pending_, {})) {
-    if (pending.entry)
-      Conclude(pending, Result::kRedirected, context_.log->commands[*pending.entry].sent);
+    if (!pending.entry) continue;
+    SentCommand& command = context_.log->commands[*pending.entry];
+    Conclude(pending, Result::kRedirected, command.sent);
+    command.retried = true;
   }
 }
 

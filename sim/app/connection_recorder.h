@@ -1,5 +1,5 @@
 // A ConnectionRecorder pairs the commands on one connection of an application with their replies,
-// and enters those with a key into its log.
+// and enters those with a key, and Pub/Sub messages, into its log.
 //
 // Bytes are never trusted. A connection that cannot be followed, such as one after MONITOR, is left
 // out from then on. Thread safety: none.
@@ -33,8 +33,9 @@ struct RecorderContext {
   const class CommandTable table {
     {}
   };
-  // The failed commands that have not been repeated with success, by the hash of their arguments.
+  // The commands that are still to be repeated, by the hash of their arguments.
   std::map<uint64_t, std::vector<size_t>> failed = {};
+  std::map<uint64_t, std::vector<size_t>> redirected = {};
 };
 
 class ConnectionRecorder {

@@ -23,10 +23,13 @@ std::string AtText(Instant at) { return SecondsText(at - Instant{}) + " s"; }
 // Returns "10.0.0.1:6379 (node 0)", with the node that had the address last.
 std::string AddressText(const CopyLog& log, const std::string& address) {
   std::optional<uint32_t> node;
+  bool has_moved = false;
   for (const Connection& connection : log.connections) {
     if (connection.address == address && connection.node) node = connection.node;
+    if (node && connection.node == node) has_moved = connection.address != address;
   }
-  return node ? absl::StrCat(address, " (node ", *node, ")") : address;
+  if (!node) return address;
+  return absl::StrCat(address, has_moved ? " (the former address of node " : " (node ", *node, ")");
 }
 
 std::string CommandText(const CopyLog& log, const SentCommand& command) {

@@ -19,15 +19,15 @@ void CountTraffic(const CopyLog& log, const ServiceTimes& service, ApplicationRe
   ApplicationOutcome& outcome = report->outcome;
   RequestSeries& series = report->series;
   for (const SentCommand& command : log.commands) {
-    if (command.result == SentCommand::Result::kRedirected) continue;
+    const bool fails = Fails(command, log, service);
+    if (command.result == SentCommand::Result::kRedirected && !fails) continue;
     const bool hangs = Hangs(command, log, service);
     const bool has_ended = command.ended != kNever;
     ++outcome.commands;
     ++series.At(command.sent).sent;
-    outcome.failed += command.failed() ? 1 : 0;
+    outcome.failed += fails ? 1 : 0;
     outcome.hanging += hangs ? 1 : 0;
-    if (has_ended)
-      ++(command.failed() ? series.At(command.ended).errors : series.At(command.ended).ok);
+    if (has_ended) ++(fails ? series.At(command.ended).errors : series.At(command.ended).ok);
     const Instant hangs_from = command.sent + ClientResult::kHangsAfter;
     if (!hangs && (!has_ended || command.blocks || command.ended <= hangs_from)) continue;
     ++series.At(hangs_from).hanging_change;

@@ -3,11 +3,11 @@
 // A process is stuck if one of these lasts until the end, and for the grace period in which every
 // slot is served:
 //
-// - Silence: no command to a shard, or to any shard, succeeds. The silence began at a fault or an
-//   error, and is far too long for the pace of the earlier commands.
-// - Commands hang. A blocking command hangs only if its node is gone.
-// - Commands keep failing in a way in which they did not before the first fault, and are not
-//   repeated with success.
+// - Silence: a flow (see flow.h) has no success. The silence began at a fault or an error, is far
+//   too long for the flow's earlier pace, and other commands have not taken its place.
+// - Commands hang.
+// - Commands keep failing, far more often than before the first fault, and are not repeated with
+//   success.
 // - Connects keep failing, and fewer commands succeed than in any second before the first fault.
 //
 // It has recovered if none of these holds, and a shard that was down has answered it again.
@@ -36,7 +36,10 @@ struct CopyVerdict {
 CopyVerdict JudgeRecovery(const CopyLog& log, const ServiceTimes& service);
 
 // Says whether the command has had no reply for more than a second at the end, although it should.
+// A blocking command may wait until its own timeout, unless its node is gone or out of reach.
 bool Hangs(const SentCommand& command, const CopyLog& log, const ServiceTimes& service);
+// Says whether it got an error, lost its connection, or got a redirection that nothing followed.
+bool Fails(const SentCommand& command, const CopyLog& log, const ServiceTimes& service);
 
 }  // namespace gossamer::sim::app
 

@@ -37,7 +37,7 @@ std::vector<ClientLine> ApplicationLines(const RunReport& report) {
        EscapeBytes(report.application->command()) +
            (outcome.copies > 1 ? absl::StrCat(", ", outcome.copies, " copies") : "")},
       {"result", ApplicationClause(outcome)},
-      {"commands with a key",
+      {"commands",
        absl::StrCat(CountText(outcome.commands), ", of which ", CountText(outcome.failed),
                     " failed and ", CountText(outcome.hanging), " hang at the end")},
       {"connects", absl::StrCat(CountText(app.connections), ", of which ",

@@ -299,8 +299,10 @@ Tile RecoveryTile(const RunReport& run, const Outcome& o) {
             true};
   }
   if (o.application && o.application->state > ApplicationState::kUndecided) {
-    return {title, "None", "for the application",
-            o.down_at_end() ? "Slots are still down, too" : "Although every slot is served", true};
+    const char* const note = ApplicationIs(o, ApplicationState::kFailed) ? "The program has failed"
+                             : o.down_at_end() ? "Slots are still down, too"
+                                               : "Although every slot is served";
+    return {title, "None", "for the application", note, true};
   }
   if (damage.Has(DamageKind::kClientsStuck)) {
     return {

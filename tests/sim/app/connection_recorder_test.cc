@@ -76,9 +76,10 @@ TEST_P(ConnectionRecorderTest, MessagesOfASubscriptionAnswerNothing) {
   Write("SUBSCRIBE x y\r\nUNSUBSCRIBE\r\nGET a\r\n");
   for (const std::string kind : {"subscribe", "subscribe", "message", "unsubscribe", "unsubscribe"})
     Read("*3\r\n$" + std::to_string(kind.size()) + "\r\n" + kind + "\r\n$1\r\nx\r\n:1\r\n");
-  EXPECT_EQ(Results(), std::vector{Result::kUnanswered});
+  ASSERT_EQ(Results(), (std::vector{Result::kUnanswered, Result::kOk}));
+  EXPECT_EQ(log_.commands[1].name, "message");
   Read("$-1\r\n");
-  EXPECT_EQ(Results(), std::vector{Result::kOk});
+  EXPECT_EQ(log_.commands[0].result, Result::kOk);
 }
 
 TEST_P(ConnectionRecorderTest, XreadBlocksOnlyIfAskedTo) {
@@ -101,11 +102,22 @@ TEST_P(ConnectionRecorderTest, RecognizesARetryOnAnotherConnection) {
 
 TEST_P(ConnectionRecorderTest, CommandsWithoutRepliesDoNotHang) {
   Write("GET a\r\nCLIENT REPLY OFF\r\nSET a 1\r\n");
-  for (const SentCommand& command : log_.commands) {
-    EXPECT_NE(command.result, Result::kUnanswered);
-    EXPECT_FALSE(command.failed());
-  }
-  EXPECT_EQ(log_.commands.size(), 1U);
+  ASSERT_EQ(Results(), std::vector{Result::kRedirected});
+  EXPECT_TRUE(log_.commands[0].retried);
+}
+
+TEST_P(ConnectionRecorderTest, ARedirectionIsFollowedWhateverTheNextNodeReplies) {
+  Write("GET a\r\nGET b\r\nGET a\r\n");
+  Read("-MOVED 1 x\r\n-MOVED 2 x\r\n-WRONGTYPE\r\n");
+  EXPECT_TRUE(log_.commands[0].retried);
+  EXPECT_FALSE(log_.commands[1].retried);
+}
+
+TEST_P(ConnectionRecorderTest, FindsTheTimeoutOfABlockingCommand) {
+  Write("BLPOP a b 1.5\r\nBLMPOP 2 1 a LEFT\r\nXREAD BLOCK 300 STREAMS a 0\r\nBLPOP a 0\r\n");
+  std::vector<uint32_t> limits_ms;
+  for (const SentCommand& command : log_.commands) limits_ms.push_back(command.block_limit_ms);
+  EXPECT_EQ(limits_ms, (std::vector<uint32_t>{1500, 2000, 300, 0}));
 }
 
 }  // namespace

@@ -30,7 +30,7 @@ class RecoveryTest : public testing::Test {
     return log_.commands.emplace_back(
         SentCommand{.sent = at,
                     .ended = result == Result::kUnanswered ? kNever : at,
-                    .name = "get",
+                    .name = name_,
                     .connection = shard,
                     .slot = shard,
                     .result = result});
@@ -58,6 +58,7 @@ class RecoveryTest : public testing::Test {
     EXPECT_NE(verdict.problem.find(text), std::string::npos) << verdict.problem;
   }
 
+  std::string_view name_ = "get";  // of the next commands
   CopyLog log_;
   ServiceTimes service_{.end = AtMs(60'000),
                         .down = {{AtMs(10'000), AtMs(15'000)}},
@@ -77,7 +78,7 @@ TEST_F(RecoveryTest, CountsOnlyTheTimeAfterTheCluster) {
 
 TEST_F(RecoveryTest, SilenceOnOneShardIsAFailure) {
   RecoverAt(60'000);
-  ExpectVerdict(State::kStuck, "none to shard 0 has succeeded since 9.900 s");
+  ExpectVerdict(State::kStuck, "no command to shard 0 has succeeded since 9.900 s");
   EXPECT_EQ(Judge().recovery, std::nullopt);
 }
 
@@ -134,10 +135,17 @@ TEST_F(RecoveryTest, StuckThreadsFailAlthoughOthersWork) {
             "10.000 s");
 }
 
-TEST_F(RecoveryTest, ABlockingCommandHangsOnlyIfItsNodeIsGone) {
+TEST_F(RecoveryTest, ABlockingCommandHangsAfterItsTimeoutOrWithoutItsNode) {
   RecoverAt(15'000);
   Send(2, AtMs(1000), Result::kUnanswered).blocks = true;
   ExpectVerdict(State::kRecovered);
+  const CopyLog waiting = log_;
+  for (SentCommand& command : log_.commands) command.block_limit_ms = 1000;
+  ExpectVerdict(State::kStuck, "commands hang");
+  log_ = waiting;
+  log_.out_of_reach = {2};
+  ExpectVerdict(State::kStuck, "commands hang");
+  log_ = waiting;
   service_.gone_at[2] = AtMs(10'000);
   ExpectVerdict(State::kStuck, "commands hang");
 }
@@ -147,17 +155,115 @@ TEST_F(RecoveryTest, RecurringErrorsFailUnlessTheyAreUsualOrRetried) {
   SendAll(0, 10'000, 60'000, Result::kError, 1000);
   ExpectVerdict(State::kStuck, "commands keep failing");
   const CopyLog failing = log_;
-  for (SentCommand& command : log_.commands) command.retried = command.failed();
+  for (SentCommand& command : log_.commands) command.retried = command.result != Result::kOk;
   ExpectVerdict(State::kRecovered);
   log_ = failing;
-  Send(0, AtMs(5000), Result::kError);
+  SendAll(0, 0, 10'000, Result::kError, 5000);
   ExpectVerdict(State::kRecovered);
+  SendAll(0, 10'000, 60'000, Result::kError);
+  ExpectVerdict(State::kStuck, "commands keep failing");
+}
+
+TEST_F(RecoveryTest, RedirectionsFailUnlessTheyAreFollowed) {
+  RecoverAt(15'000);
+  SendAll(0, 15'000, 60'000, Result::kRedirected);
+  ExpectVerdict(State::kStuck, "commands keep failing");
+  for (SentCommand& command : log_.commands) command.retried = command.sent < AtMs(59'500);
+  ExpectVerdict(State::kRecovered);
+}
+
+TEST_F(RecoveryTest, AProducerDoesNotHideADeadConsumer) {
+  RecoverAt(15'000);
+  name_ = "lpop";
+  SendAll(0, 0, 10'000);
+  ExpectVerdict(State::kStuck, "no LPOP to shard 0 has succeeded since 9.900 s");
+  SendAll(0, 32'000, 60'000);
+  ExpectVerdict(State::kRecovered);
+  EXPECT_EQ(Judge().recovery, Seconds(17));
+}
+
+TEST_F(RecoveryTest, APublisherDoesNotHideADeadSubscriber) {
+  const auto send = [this](std::string_view name, uint32_t node, int64_t from_ms, int64_t to_ms) {
+    name_ = name;
+    for (int64_t ms = from_ms; ms < to_ms; ms += 100)
+      Send(SentCommand::kNoSlot, AtMs(ms)).connection = node;
+  };
+  send("publish", 1, 0, 60'000);
+  send("message", 0, 0, 10'000);
+  ExpectVerdict(State::kStuck, "no MESSAGE has succeeded");
+  send("message", 1, 15'000, 60'000);
+  ExpectVerdict(State::kRecovered);
+}
+
+TEST_F(RecoveryTest, AWaitingCommandDoesNotHideADeadLoop) {
+  SendAll(0, 0, 10'000);
+  name_ = "blpop";
+  SentCommand& waiting = Send(0, AtMs(15'000), Result::kUnanswered);
+  waiting.blocks = true;
+  waiting.connection = 1;
+  ExpectVerdict(State::kStuck, "no GET to shard 0");
+}
+
+TEST_F(RecoveryTest, ACommandThatEndsWithoutAnInterruptionIsNoFailure) {
+  RecoverAt(15'000);
+  name_ = "set";
+  SendAll(0, 0, 5000);
+  SendAll(1, 0, 10'000, Result::kOk, 500);
+  ExpectVerdict(State::kRecovered);
+}
+
+TEST_F(RecoveryTest, AJobThatEndsJustBeforeTheFaultIsUndecided) {
+  for (int64_t ms = 0; ms < 9850; ms += 50) Send(static_cast<Slot>(ms / 50 % 3), AtMs(ms));
+  ExpectVerdict(State::kUndecided, "it has sent nothing since 9.800 s");
+}
+
+TEST_F(RecoveryTest, KeysThatChangeWithTheTimeAreNoFailure) {
+  RecoverAt(15'000);
+  SendAll(2, 0, 10'000);
+  SendAll(1, 10'050, 60'000);
+  ExpectVerdict(State::kRecovered);
+  service_.hit_shards = {0, 2};
+  ExpectVerdict(State::kUndecided, "other commands have taken its place");
+}
+
+TEST_F(RecoveryTest, LessTrafficWithoutACauseIsUndecided) {
+  RecoverAt(15'000);
+  SendAll(0, 50, 10'000);
+  ExpectVerdict(State::kUndecided, "fewer commands succeed");
+}
+
+TEST_F(RecoveryTest, StallsCountUntilTheLastOne) {
+  SendAll(0, 0, 10'000);
+  for (const int64_t ms : {15'000, 20'000, 25'000}) SendAll(0, ms, ms + 2000);
+  SendAll(0, 30'000, 60'000);
+  FailConnects(10'000);
+  ExpectVerdict(State::kRecovered);
+  EXPECT_EQ(Judge().recovery, Seconds(15));
+  std::erase_if(log_.commands, [](const SentCommand& one) { return one.sent > AtMs(32'000); });
+  log_.connections.resize(3 + 44);
+  service_.end = AtMs(32'000);
+  EXPECT_GE(Judge().state, State::kUndecided);
+}
+
+TEST_F(RecoveryTest, ABlockingCommandIsServedFromWhenItIsSent) {
+  for (const int64_t ms : {0, 2000, 4000, 6000, 8000}) {
+    SentCommand& command = Send(0, AtMs(ms));
+    command.blocks = true;
+    command.ended = AtMs(ms + 1999);
+  }
+  for (int64_t ms = 15'010; ms < 58'000; ms += 2000) {
+    SentCommand& command = Send(0, AtMs(ms));
+    command.blocks = true;
+    command.ended = AtMs(ms + 1999);
+  }
+  EXPECT_EQ(Judge().recovery, Millis(10));
 }
 
 TEST_F(RecoveryTest, ErrorsThatHaveEndedAreARecovery) {
   RecoverAt(15'000);
   SendAll(0, 10'000, 55'000, Result::kError, 1000);
   ExpectVerdict(State::kRecovered);
+  EXPECT_EQ(Judge().recovery, Seconds(39));
 }
 
 TEST_F(RecoveryTest, FailedConnectsCountOnlyIfRequestsAreMissing) {
@@ -168,6 +274,10 @@ TEST_F(RecoveryTest, FailedConnectsCountOnlyIfRequestsAreMissing) {
   ExpectVerdict(State::kStuck, "connects keep failing");
   const ApplicationReport report = JudgeApplication({{log_}, {}, {}, {}}, service_);
   EXPECT_TRUE(report.evidence.at(0).starts_with("it keeps dialing 10.0.0.0:6379 (node 0): 100 "));
+  // A longer round trip explains it as well.
+  for (SentCommand& command : log_.commands)
+    command.ended = command.sent + Millis(command.sent < AtMs(10'000) ? 1 : 5);
+  ExpectVerdict(State::kUndecided, "fewer commands succeed");
 }
 
 TEST_F(RecoveryTest, TheExitCodeDecidesOnlyAfterTheFault) {
@@ -182,6 +292,12 @@ TEST_F(RecoveryTest, TheExitCodeDecidesOnlyAfterTheFault) {
   ExpectVerdict(State::kFailed, "exits with code 1");
 }
 
+TEST_F(RecoveryTest, AnExitWithCodeZeroDoesNotHideASilentShard) {
+  RecoverAt(60'000);
+  log_.end = {AtMs(60'000), ""};
+  ExpectVerdict(State::kUndecided, "before it has recovered: its commands stop");
+}
+
 TEST_F(RecoveryTest, RandomTrafficOfAnyRateRaisesNoFalseAlarm) {
   FailConnects(10'000);
   int recovered = 0;
@@ -191,6 +307,7 @@ TEST_F(RecoveryTest, RandomTrafficOfAnyRateRaisesNoFalseAlarm) {
     const double mean_us = 20'000.0 * std::pow(2, static_cast<double>(seed % 10));
     for (Instant at; at < service_.end;) {
       const auto shard = static_cast<Slot>(rng.Below(3));
+      name_ = rng.Chance(1, 10) ? "set" : "get";
       if (shard != 0 || at < AtMs(10'000) || at >= AtMs(15'000)) Send(shard, at);
       const double uniform = static_cast<double>(1 + rng.Below(1'000'000)) / 1e6;
       at = at + Micros(static_cast<int64_t>(-std::log(uniform) * mean_us));
