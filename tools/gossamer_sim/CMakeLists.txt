@@ -26,7 +26,9 @@ add_library(gossamer_sim_tool STATIC
   run/scenario_file.cc
   run/scenario_file.h
   run/thread_crew.cc
-  run/thread_crew.h)
+  run/thread_crew.h
+  run/trial_start.cc
+  run/trial_start.h)
 add_dependencies(gossamer_sim_tool gossamer_build_id)
 target_include_directories(gossamer_sim_tool PUBLIC "${PROJECT_SOURCE_DIR}")
 target_compile_definitions(gossamer_sim_tool PRIVATE "GOSSAMER_VERSION=\"${PROJECT_VERSION}\"")

@@ -11,6 +11,7 @@
 #include <string>
 #include <utility>
 
+#include "sim/report/common/application_text.h"
 #include "sim/report/common/run_command.h"
 #include "sim/text/text_format.h"
 #include "tools/gossamer_sim/commands/commands.h"
@@ -24,6 +25,7 @@
 #include "tools/gossamer_sim/run/progress.h"
 #include "tools/gossamer_sim/run/run_pool.h"
 #include "tools/gossamer_sim/run/scenario_file.h"
+#include "tools/gossamer_sim/run/trial_start.h"
 #include "tools/sweep/line_writer.h"
 
 namespace gossamer::tool {
@@ -121,6 +123,7 @@ class Fuzz {
 
   ExitCode Run() {
     if (const ExitCode code = ReportCrashes(); code != ExitCode::kPass) return code;
+    if (const ExitCode code = CheckApplication(); code != ExitCode::kPass) return code;
     if (!arguments_.fuzz.out.empty()) {
       const ExitCode code = OpenFile();
       if (code != ExitCode::kPass) return code;
@@ -141,6 +144,22 @@ class Fuzz {
   }
 
  private:
+  // A program that fails without any fault would make a finding of every run.
+  ExitCode CheckApplication() {
+    if (plan_.application.empty()) return ExitCode::kPass;
+    const Programs programs = arguments_.programs();
+    sim::Scenario scenario = sim::DrawScenario(0, plan_.wishes);
+    programs.Adapt(&scenario);
+    const RunOutcome trial = TryApplication(std::move(scenario), programs);
+    if (trial.report == nullptr) return trial.code;
+    const sim::ApplicationReport& app = *trial.report->app;
+    plan_.application_files = app.files.hash;
+    if (app.outcome.state != sim::ApplicationState::kFailed) return ExitCode::kPass;
+    std::string text = "without any fault, " + app.outcome.problem;
+    for (const std::string& line : sim::ApplicationOutput(*trial.report)) text += "\n" + line;
+    return Fail(ExitCode::kFinding, text);
+  }
+
   ExitCode ReportCrashes() {
     for (const std::string& command : base_ ? base_->crashes() : std::vector<std::string>()) {
       Fail(ExitCode::kPass, "warning: the base crashes or hangs at " + command);

@@ -27,6 +27,7 @@
 #include "tools/gossamer_sim/run/progress.h"
 #include "tools/gossamer_sim/run/run_pool.h"
 #include "tools/gossamer_sim/run/scenario_file.h"
+#include "tools/gossamer_sim/run/trial_start.h"
 #include "tools/sweep/line_writer.h"
 #include "tools/sweep/shard.h"
 #include "tools/sweep/sweep_cell.h"
@@ -60,8 +61,8 @@ class Sweep : public RunListener {
   explicit Sweep(const Arguments& arguments) : arguments_(arguments) {}
 
   ExitCode Run() {
-    for (const auto step :
-         {&Sweep::ReadOptions, &Sweep::ReadStudy, &Sweep::OpenPage, &Sweep::ReadLines}) {
+    for (const auto step : {&Sweep::ReadOptions, &Sweep::ReadStudy, &Sweep::IdentifyApplication,
+                            &Sweep::OpenPage, &Sweep::ReadLines}) {
       const ExitCode code = (this->*step)();
       if (code != ExitCode::kPass) return code;
     }
@@ -127,9 +128,7 @@ class Sweep : public RunListener {
       }
       const auto rules = programs != nullptr ? programs->Text() : arguments_.simulation.rules;
       const bool early = arguments_.sweep.end_when_covered;
-      uint64_t hash = early ? HashText("end when covered", cell.hash) : cell.hash;
-      if (const auto& application = arguments_.app.loaded[0])
-        hash = HashText(sim::ApplicationOptionsText(*application), hash);
+      const uint64_t hash = early ? HashText("end when covered", cell.hash) : cell.hash;
       hashes_.push_back(SweepHash(hash, rules, arguments_.simulation.cpu));
     }
     const auto& shard = arguments_.shard;
@@ -137,6 +136,18 @@ class Sweep : public RunListener {
     if (path_.empty()) {
       path_ = FileNameOf(study_.name) + ".sweep" + (shard ? "." + FileWord(*shard) : "") + ".jsonl";
     }
+    return ExitCode::kPass;
+  }
+
+  // Stored runs say nothing about a program that has been edited since.
+  ExitCode IdentifyApplication() {
+    const Programs programs = arguments_.programs();
+    if (programs.application == nullptr) return ExitCode::kPass;
+    const RunOutcome trial = TryApplication(study_.cells.front().scenario, programs);
+    if (trial.report == nullptr) return trial.code;
+    const uint64_t identity = HashText(sim::ApplicationOptionsText(*programs.application) +
+                                       trial.report->app->files.hash);
+    for (std::string& hash : hashes_) hash = absl::StrFormat("%016x", HashText(hash, identity));
     return ExitCode::kPass;
   }
 
@@ -286,7 +297,8 @@ class Sweep : public RunListener {
                 std::to_string(lines[i].seed) +
                 (cell == by_cell.end() ? " of a cell that the study has not"
                                        : " of another scenario, other rules or another cpu, or "
-                                         "with another end or another application") +
+                                         "with another end or another application, "
+                                         "or before its files changed") +
                 "; --out names another file, --fresh starts this one anew");
       }
       const auto seed = std::lower_bound(seeds_.begin(), seeds_.end(), lines[i].seed);

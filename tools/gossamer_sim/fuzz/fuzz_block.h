@@ -77,7 +77,8 @@ struct FuzzPlan {
   // The same of --against, if that names programs.
   std::string base;
   std::string base_binary;
-  std::string application;  // see sim::ApplicationOptionsText
+  std::string application;        // see sim::ApplicationOptionsText
+  std::string application_files;  // the hash of those that it reads at its start
 
   bool HasEnd() const { return last_seed != UINT64_MAX; }
   uint64_t blocks() const { return (last_seed - first_seed) / block_seeds + 1; }

@@ -65,10 +65,7 @@ class FuzzCampaign::Generation : public RunSeries {
     Trial& run = *(runs_[index] = std::make_unique<Trial>());
     run.scenario = run.drawn = campaign_.Invent(first_seed_ + index);
     const Programs& programs = campaign_.programs_;
-    if (programs.servers != nullptr) {
-      programs.servers->ApplyConfig(/*overrides=*/true, &run.scenario);
-      programs.servers->RemoveUnsupported(&run.scenario);
-    }
+    programs.Adapt(&run.scenario);
     RunRequest request = AllSymptomsRequest(run.scenario, programs);
     request.extras = {&run.coverage};
     // A finding is repeated when its folder is written.

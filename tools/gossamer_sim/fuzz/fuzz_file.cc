@@ -41,7 +41,8 @@ Json PlanJson(const FuzzPlan& plan) {
   if (!plan.programs.empty()) json.update({{"programs", plan.programs}, {"binary", plan.binary}});
   if (!plan.config_path.empty()) json["config"] = plan.config_path;
   if (!plan.base.empty()) json.update({{"base", plan.base}, {"base_binary", plan.base_binary}});
-  if (!plan.application.empty()) json["app"] = EscapeBytes(plan.application);
+  if (!plan.application.empty())
+    json.update({{"app", EscapeBytes(plan.application)}, {"app_files", plan.application_files}});
   if (plan.HasEnd()) json["last_seed"] = plan.last_seed;
   return json;
 }
@@ -69,6 +70,7 @@ bool ReadPlan(const Json& json, FuzzPlan* plan) {
   ReadField(json, "base", &plan->base);
   ReadField(json, "base_binary", &plan->base_binary);
   ReadField(json, "app", &plan->application);
+  ReadField(json, "app_files", &plan->application_files);
   ReadField(json, "last_seed", &plan->last_seed);
   return ReadField(json, "rules", &plan->wishes.rules) &&
          ReadField(json, "beyond", &plan->wishes.beyond) &&
@@ -268,9 +270,9 @@ absl::StatusOr<FuzzFile> ReadFuzzText(std::string_view text, const std::string& 
 std::string Difference(const FuzzPlan& plan, const FuzzPlan& expected) {
   const Json ours = PlanJson(plan);
   const Json theirs = PlanJson(expected);
-  for (const char* key : {"programs", "app", "base", "rules", "bugs", "beyond", "data", "sync",
-                          "protocol", "procedures", "errors", "against", "fail_fast", "min_nodes",
-                          "max_nodes", "block_seeds", "first_seed", "last_seed"}) {
+  for (const char* key : {"programs", "app", "app_files", "base", "rules", "bugs", "beyond", "data",
+                          "sync", "protocol", "procedures", "errors", "against", "fail_fast",
+                          "min_nodes", "max_nodes", "block_seeds", "first_seed", "last_seed"}) {
     Json absent = std::string_view(key) == "last_seed" ? "open" : "none";
     if (ours.value(key, theirs.value(key, absent)).is_boolean()) absent = false;
     const Json a = ours.value(key, absent);

@@ -17,6 +17,12 @@ struct Programs {
     options->programs = servers;
     options->application = application;
   }
+  // Makes a drawn scenario fit the servers.
+  void Adapt(sim::Scenario* scenario) const {
+    if (servers == nullptr) return;
+    servers->ApplyConfig(/*overrides=*/true, scenario);
+    servers->RemoveUnsupported(scenario);
+  }
 
   std::shared_ptr<const sim::GuestPrograms> servers = nullptr;    // --binary; null: the model
   std::shared_ptr<const sim::Application> application = nullptr;  // --app
