@@ -53,7 +53,7 @@ class ApplicationCopy::Tap final : public StreamTap {
     recorder_.OnEstablished(socket.peer_machine());
   }
   void OnWritten(std::string_view bytes) override {
-    // SOURCE: https://www.rfc-editor.org/rfc/rfc8446#section-5.1, a handshake record.
+    // A handshake record. SOURCE: https://www.rfc-editor.org/rfc/rfc8446#section-5.1
     if (!std::exchange(has_written_, true) && bytes.starts_with("\x16\x03")) {
       owner_.Abort(absl::StatusCode::kUnimplemented,
                    "begins a TLS handshake, but TLS is not simulated; turn it off for this test");
@@ -84,17 +84,16 @@ ApplicationCopy::ApplicationCopy(const sim::ApplicationWorld& world, uint32_t co
     recording_.on_write = std::bind_front(&ApplicationCopy::OnWrite, this);
 }
 
-void ApplicationCopy::Start(Executable executable) {
+void ApplicationCopy::Start(const Resolver& resolve) {
   std::vector<std::string> addresses;
   for (const sim::NodeInfo& info : *world_.nodes) {
     if (info.present) addresses.push_back(absl::StrCat(info.ip, ":", info.port));
   }
-  // The user's own variables come later, and take precedence.
-  executable.environment.insert(executable.environment.begin(), {"NODES=" + Joined(addresses, ","),
-                                                                 absl::StrCat("APP_COPY=", copy_)});
   log_.started = now();
-  if (const absl::Status status = machine_.Start(executable, {}); !status.ok())
-    Abort(status.code(), absl::StrCat("cannot start: ", status.message()));
+  const absl::StatusOr<Executable> executable = resolve(Joined(addresses, ","), copy_);
+  const absl::Status status =
+      executable.ok() ? machine_.Start(*executable, {}) : executable.status();
+  if (!status.ok()) Abort(status.code(), absl::StrCat("cannot start: ", status.message()));
   if (machine_.options().node != sim::kNoServer) WatchLinks();
 }
 
@@ -106,8 +105,12 @@ void ApplicationCopy::Stop() {
 void ApplicationCopy::WatchLinks() {
   if (stopped_ || log_.end) return;
   const uint32_t own = machine_.options().node;
-  for (uint32_t node = 0; node < servers().size(); ++node) {
-    if (servers().node(node) != nullptr && !streams().Passes(own, node)) log_.cut_off_at = now();
+  log_.out_of_reach.clear();
+  for (uint32_t i = 0; i < servers().size(); ++i) {
+    const ClusterNode* const node = servers().node(i);
+    if (node == nullptr || streams().Passes(own, i)) continue;
+    log_.out_of_reach.insert(i);
+    if (node->state().i_am_primary() && node->state().health.ok) log_.cut_off_at = now();
   }
   scheduler().At(now() + Millis(100), [this] { WatchLinks(); });
 }
@@ -196,7 +199,9 @@ void ApplicationCopy::OnCall(uint32_t /*machine*/, const CallRecord& call) {
 }
 
 void ApplicationCopy::OnIgnoredCall(uint32_t /*machine*/, std::string_view what) {
-  world_.log->ignored_calls.insert(EscapeBytes(what));
+  last_ignored_ = EscapeBytes(what);
+  last_ignored_at_ = now();
+  world_.log->ignored_calls.insert(last_ignored_);
 }
 
 void ApplicationCopy::OnLog(uint32_t /*machine*/, std::string_view line) {
@@ -225,6 +230,8 @@ void ApplicationCopy::OnExit(uint32_t /*machine*/, int wait_status) {
   } else if (WEXITSTATUS(wait_status) != 0) {
     log_.end->failure = absl::StrCat("exits with code ", WEXITSTATUS(wait_status));
   }
+  if (log_.end->failure.empty() || last_ignored_at_ != now()) return;
+  absl::StrAppend(&log_.end->failure, "; perhaps because this is not simulated: ", last_ignored_);
 }
 
 void ApplicationCopy::OnFailure(uint32_t /*machine*/, const Failure& failure) {

@@ -5,6 +5,7 @@
 #define GOSSAMER_TOOLS_GUEST_APP_APPLICATION_COPY_H_
 
 #include <cstdint>
+#include <functional>
 #include <memory>
 #include <optional>
 #include <string>
@@ -12,6 +13,7 @@
 #include <vector>
 
 #include "absl/status/status.h"
+#include "absl/status/statusor.h"
 #include "sim/app/connection_recorder.h"
 #include "sim/model/common/application.h"
 #include "tools/guest/machine.h"
@@ -20,11 +22,15 @@ namespace gossamer::guest {
 
 class ApplicationCopy final : private Environment {
  public:
+  // Returns the program for the values of NODES and APP_COPY, which a start script may use.
+  using Resolver =
+      std::function<absl::StatusOr<Executable>(const std::string& nodes, uint32_t copy)>;
+
   // `world` outlives it, and its log has an entry for this copy.
   ApplicationCopy(const sim::ApplicationWorld& world, uint32_t copy);
   ~ApplicationCopy() override { Stop(); }
 
-  void Start(Executable executable);
+  void Start(const Resolver& resolve);
   // Kills the process, and leaves its log as it is.
   void Stop();
   std::vector<std::string> HostFilesRead() const { return machine_.HostFilesRead(); }
@@ -57,6 +63,8 @@ class ApplicationCopy final : private Environment {
   const uint32_t copy_;
   sim::app::CopyLog& log_;
   sim::app::RecorderContext recording_;
+  std::string last_ignored_;
+  Instant last_ignored_at_ = kNever;
   bool has_connected_ = false;
   bool stopped_ = false;
   Machine machine_;  // comes last, since its taps use the rest

@@ -4,6 +4,9 @@
 #include <cstddef>
 #include <cstdint>
 #include <deque>
+#include <functional>
+#include <map>
+#include <mutex>
 #include <set>
 #include <string_view>
 #include <utility>
@@ -18,11 +21,13 @@
 namespace gossamer::guest {
 namespace {
 
+constexpr char kSampleNodes[] =
+    "10.0.0.1:6379,10.0.0.2:6379,10.0.0.3:6379,10.0.0.4:6379,10.0.0.5:6379,10.0.0.6:6379";
+
 class Copies final : public sim::RunningApplication {
  public:
-  // `executable` outlives it.
-  Copies(sim::ApplicationWorld world, const Executable* executable)
-      : world_(std::move(world)), executable_(*executable) {
+  Copies(sim::ApplicationWorld world, ApplicationCopy::Resolver resolve)
+      : world_(std::move(world)), resolve_(std::move(resolve)) {
     world_.log->copies.resize(static_cast<size_t>(world_.scenario->app->copies));
     for (uint32_t i = 0; i < world_.log->copies.size(); ++i) copies_.emplace_back(world_, i);
     for (const sim::Expectation& expected : world_.scenario->expect) {
@@ -57,11 +62,11 @@ class Copies final : public sim::RunningApplication {
       sim::Scheduler& scheduler = world_.streams->scheduler();
       return scheduler.At(scheduler.now() + Millis(100), [this] { StartWhenFormed(); });
     }
-    for (ApplicationCopy& copy : copies_) copy.Start(executable_);
+    for (ApplicationCopy& copy : copies_) copy.Start(resolve_);
   }
 
   const sim::ApplicationWorld world_;
-  const Executable& executable_;
+  const ApplicationCopy::Resolver resolve_;
   CoreBinding core_;
   std::deque<ApplicationCopy> copies_;
   bool stopped_ = false;
@@ -69,10 +74,21 @@ class Copies final : public sim::RunningApplication {
 
 class GuestApplication final : public sim::Application {
  public:
-  GuestApplication(std::string command, std::vector<std::string> variables, Executable executable)
-      : command_(std::move(command)),
-        variables_(std::move(variables)),
-        executable_(std::move(executable)) {}
+  GuestApplication(std::string command, std::vector<std::string> variables)
+      : command_(std::move(command)), variables_(std::move(variables)) {}
+
+  // A version manager's script takes longer than a short run, so the results are kept.
+  absl::StatusOr<Executable> Resolve(const std::string& nodes, uint32_t copy) const {
+    const std::scoped_lock lock(mutex_);
+    const auto [entry, is_new] = resolved_.try_emplace({nodes, copy});
+    if (is_new) {
+      // The user's own variables come later, and take precedence.
+      std::vector<std::string> all = {"NODES=" + nodes, absl::StrCat("APP_COPY=", copy)};
+      all.insert(all.end(), variables_.begin(), variables_.end());
+      entry->second = ResolveCommand(command_, all);
+    }
+    return entry->second;
+  }
 
   const std::string& command() const override { return command_; }
   const std::vector<std::string>& variables() const override { return variables_; }
@@ -81,22 +97,26 @@ class GuestApplication final : public sim::Application {
     return call != nullptr ? call->name : "one that is not simulated";
   }
   std::unique_ptr<sim::RunningApplication> Start(sim::ApplicationWorld world) const override {
-    return std::make_unique<Copies>(std::move(world), &executable_);
+    return std::make_unique<Copies>(std::move(world),
+                                    std::bind_front(&GuestApplication::Resolve, this));
   }
 
  private:
   const std::string command_;
   const std::vector<std::string> variables_;
-  const Executable executable_;
+  mutable std::mutex mutex_;
+  mutable std::map<std::pair<std::string, uint32_t>, absl::StatusOr<Executable>> resolved_;
 };
 
 }  // namespace
 
 absl::StatusOr<std::shared_ptr<const sim::Application>> LoadApplication(
     const std::string& command, const std::vector<std::string>& variables) {
-  absl::StatusOr<Executable> executable = ResolveCommand(command, variables);
-  if (!executable.ok()) return executable.status();
-  return std::make_shared<const GuestApplication>(command, variables, *std::move(executable));
+  const auto application = std::make_shared<const GuestApplication>(command, variables);
+  // A wrong command is reported before the first run.
+  const absl::Status status = application->Resolve(kSampleNodes, 0).status();
+  if (!status.ok()) return status;
+  return application;
 }
 
 }  // namespace gossamer::guest

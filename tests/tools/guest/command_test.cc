@@ -69,7 +69,6 @@ TEST_F(CommandTest, TheRestOfAShellsSyntaxIsRefused) {
     EXPECT_THAT(ErrorOf("guest " + rest), HasSubstr("needs a shell")) << rest;
   }
   EXPECT_THAT(ErrorOf("guest $UNSET"), HasSubstr("$UNSET, which is not one of"));
-  EXPECT_THAT(ErrorOf("guest $NODES"), HasSubstr("read it in the program"));
   EXPECT_THAT(ErrorOf("guest 'a"), HasSubstr("lacks a closing '"));
   EXPECT_THAT(ErrorOf("A=1"), HasSubstr("names no program"));
   EXPECT_THAT(ErrorOf("LD_PRELOAD= guest"), HasSubstr("sets LD_PRELOAD"));

@@ -110,6 +110,11 @@ class Verdicts(Case):
         self.assertEqual((app["state"], app["unrecovered"]), ("undecided", 0))
         self.assertGreater(app["failed_connects"], 0)
 
+    def test_a_hang_on_a_replaced_primary_behind_a_partition_fails(self):
+        self.scenario({**KILL, "fault": "partition"}, app={"beside": {"node": 1}}, expect=[{"invariant": "all"}])
+        self.assertEqual(self.application(client("no-timeout"), code=1)["state"], "never")
+        self.assertEqual(self.application(client())["state"], "recovered")
+
     def test_expectations(self):
         self.scenario(KILL, app={"copies": 2}, expect=[
             {"output": "order lost", "never": True}, {"output": "ok b"}, {"metric": "app-recovery", "max": "3s"}])
@@ -138,6 +143,20 @@ assert ips("valkey") == sorted(nodes[1:])
 print(os.environ["GIVEN"], os.environ["APP_COPY"], "\\x1b[31m")"""
         app = self.application(script(code), "--app-env", "GIVEN=a b=c", code=3)
         self.assertEqual(app["last_output"], [{"at_us": app["ended_at_us"], "text": "a b=c 0 \\x1b[31m", "repeats": 0}])
+
+    def test_the_command_and_a_start_script_see_the_nodes(self):
+        start = self.work / "start"
+        start.write_text(f'#!/bin/sh\nexec {script("print(sys.argv[1:])")} "${{NODES##*,}}" "$@"\n')
+        start.chmod(0o755)
+        self.scenario(KILL, cluster={"shards": 4, "replicas_per_shard": 0}, expect=[{"output": "["}])
+        last, nodes = re.findall(r"'(.*?)'", self.application("./start $NODES", code=3)["last_output"][0]["text"])
+        self.assertEqual(nodes.split(",")[3:], [last])
+        start.write_bytes(b"#!/bin/sh\r\nexec true\r\n")
+        self.assertIn("carriage return", self.refusal("./start"))
+
+    def test_a_failure_after_a_call_that_is_not_simulated_names_it(self):
+        app = self.application(script("import subprocess\ntry: subprocess.run(['git'])\nexcept OSError: os._exit(1)"), code=1)
+        self.assertIn("not simulated: subprocess git", app["text"])
 
     def test_other_services(self):
         self.assertIn("connects to 127.0.0.1:6379, which is no node", self.refusal(script("socket.create_connection(('localhost', 6379))")))
@@ -189,6 +208,20 @@ class Commands(Case):
             self.sim("compare", "s.json", *options, "--seeds", "1..2", "--json", "c.json", code=1)
             figures = {one["figure"]: one for one in json.loads((self.work / "c.json").read_text())["figures"]}
             self.assertEqual([figures["app_unrecovered"][f"median_{side}"] for side in "ab"], [1, 0])
+
+    def test_fuzz_stops_if_the_program_fails_without_a_fault(self):
+        done = self.sim("fuzz", "--app", f"{PYTHON} missing.py", "--seeds", "1..50", code=1)
+        self.assertRegex(done.stderr, r"without any fault, the application exits with code 2.*\n.*can't open file")
+        self.assertFalse((self.work / "findings").exists())
+
+    def test_stored_runs_do_not_count_for_an_edited_program(self):
+        for command in (("sweep", "s.json", "--out", "s.jsonl"), ("fuzz", "--out", "f.jsonl")):
+            (self.work / "worker.py").write_text((HERE / "client.py").read_text())
+            arguments = (*command, "--app", f"{PYTHON} -S worker.py", "--seeds", "1..1")
+            self.sim(*arguments)
+            self.sim(*arguments)
+            (self.work / "worker.py").write_text((HERE / "client.py").read_text() + "# edited\n")
+            self.assertRegex(self.sim(*arguments, code=2).stderr, "files changed|app_files")
 
     def test_sweep_does_not_mix_applications(self):
         self.sim("sweep", "s.json", "--app", client(), "--seeds", "1..2", "--out", "r.jsonl")

@@ -11,6 +11,7 @@
 #include <vector>
 
 #include "absl/strings/str_cat.h"
+#include "absl/strings/str_replace.h"
 #include "core/base/strings.h"
 #include "core/base/words.h"
 #include "tools/guest/calls/call.h"
@@ -34,7 +35,8 @@ std::string ProgramOf(Call& call) {
   std::filesystem::path path = call.LoadText(call.Word(0));
   if (path.filename() == "sh" && !argument(0).empty() && argument(1) == "-c") {
     const std::string script = argument(argument(2) == "--" ? 3 : 2);
-    if (const auto words = SplitWords(script); !words.empty()) path = words.front();
+    if (const auto words = SplitWords(script); !words.empty())
+      path = absl::StrReplaceAll(std::string(words.front()), {{"'", ""}});
   }
   return path.filename();
 }
@@ -47,9 +49,10 @@ Result ExecuteProgram(Call& call) {
     call.kernel.ReportIgnored("subprocess " + program);
     return -ENOENT;
   }
-  return call.Fail({Failure::Kind::kUnsupported,
-                    absl::StrCat(is_child ? "it starts the subprocess " : "it executes ",
-                                 Quoted(program), "; an application has to be a single program")});
+  return call.Fail(
+      {Failure::Kind::kUnsupported,
+       absl::StrCat(is_child ? "it starts the subprocess " : "it executes ", Quoted(program),
+                    "; an application has to be a single program, so start that one directly")});
 }
 
 template <size_t kArgument, class T>

@@ -120,14 +120,17 @@ Result ControlFile(Call& call) {
     case F_SETFL:
       file->flags = (file->flags & ~kSettable) | (call.Int(2) & kSettable);
       return 0;
+    case F_GETLK:
     case F_SETLK:
     case F_SETLKW:
       // Such a lock excludes only other processes, and an application has none.
-      if (call.kernel.is_application) return 0;
-      [[fallthrough]];
+      if (!call.kernel.is_application) break;
+      if (call.Int(1) == F_GETLK) call.Store(call.Word(2), int16_t{F_UNLCK});  // flock::l_type
+      return 0;
     default:
-      return call.Ignored(absl::StrCat("with command ", call.Int(1)), -EINVAL);
+      break;
   }
+  return call.Ignored(absl::StrCat("with command ", call.Int(1)), -EINVAL);
 }
 
 Result ControlDevice(Call& call) {
@@ -223,7 +226,7 @@ Result PollWithMask(Call& call) {
 }
 
 Result AwaitSets(Call& call, std::optional<Duration> timeout) {
-  // SOURCE: select(2), "Correspondence between select() and poll() notifications".
+  // SOURCE: https://man7.org/linux/man-pages/man2/select.2.html#NOTES
   constexpr uint32_t kEvents[] = {EPOLLIN | EPOLLHUP | EPOLLERR, EPOLLOUT | EPOLLERR, EPOLLPRI};
   if (call.Int(0) < 0) return -EINVAL;
   const size_t fds = std::min<size_t>(call.Word(0) & INT_MAX, call.process.open_files.rlim_max);

@@ -3,10 +3,12 @@
 #include <glob.h>
 #include <unistd.h>
 
+#include <array>
 #include <cerrno>
 #include <cstdlib>
 #include <cstring>
 #include <filesystem>
+#include <fstream>
 #include <utility>
 #include <vector>
 
@@ -63,6 +65,8 @@ std::vector<std::string> ExpandWildcards(const std::vector<ShellWord>& words) {
 absl::StatusOr<std::string> FindProgram(const std::string& name, const std::string& search_path) {
   std::error_code error;
   if (name.find('/') != std::string::npos) {
+    if (std::filesystem::is_directory(name, error))
+      return absl::InvalidArgumentError(name + " is a directory; expected a program");
     if (access(name.c_str(), R_OK | X_OK) == 0) return name;
     const char* const hint = errno == EACCES ? "; expected a program, or an interpreter first" : "";
     return absl::InvalidArgumentError(absl::StrCat(name, ": ", std::strerror(errno), hint));
@@ -80,6 +84,16 @@ absl::StatusOr<std::string> FindProgram(const std::string& name, const std::stri
                    is_here ? "; expected ./" + name + ", or an interpreter first" : ""));
 }
 
+// Linux takes the carriage return for a part of the interpreter's name.
+absl::Status CheckLineEnds(const std::string& path) {
+  std::array<char, 256> head = {};  // BINPRM_BUF_SIZE
+  std::ifstream(path).getline(head.data(), head.size());
+  const std::string_view line = head.data();
+  if (!line.starts_with("#!") || !line.ends_with('\r')) return absl::OkStatus();
+  return absl::InvalidArgumentError(
+      path + ": its #! line ends with a carriage return; expected Unix line ends");
+}
+
 }  // namespace
 
 absl::StatusOr<Executable> ResolveCommand(std::string_view command,
@@ -93,6 +107,7 @@ absl::StatusOr<Executable> ResolveCommand(std::string_view command,
   Executable first = {"", ExpandWildcards(parsed->words), {}};
   const absl::StatusOr<std::string> path = FindProgram(first.arguments[0], (*environment)["PATH"]);
   if (!path.ok()) return path.status();
+  if (absl::Status status = CheckLineEnds(*path); !status.ok()) return status;
   first.path = *path;
   for (const auto& [name, value] : *environment) first.environment.push_back(name + "=" + value);
   absl::StatusOr<Executable> found = FollowWrappers(first);

@@ -42,7 +42,7 @@ namespace {
 constexpr char kAsanOptions[] =
     "ASAN_OPTIONS=verify_asan_link_order=0:detect_leaks=0:symbolize=0:abort_on_error=1";
 
-// It runs the shim in place of a static program. SOURCE: the x86-64 psABI, "Program Interpreter".
+// It runs the shim in place of a static program. The x86-64 ABI of Linux fixes its path.
 constexpr char kLoader[] = "/lib64/ld-linux-x86-64.so.2";
 
 constexpr char kPersonalityStep[] =

@@ -149,9 +149,7 @@ class Parser {
   std::string ValueOf(const std::string& name, bool assigns) {
     if (assigns && command_.assignments.contains(name)) return command_.assignments.at(name);
     if (variables_.contains(name)) return variables_.at(name);
-    Fail(absl::StrCat("uses $", name, ", which ",
-                      name == "NODES" ? "is set only when a run starts; read it in the program"
-                                      : "is not one of the application's variables"));
+    Fail(absl::StrCat("uses $", name, ", which is not one of the application's variables"));
     return "";
   }
 

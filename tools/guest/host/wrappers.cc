@@ -29,7 +29,8 @@ namespace gossamer::guest {
 namespace {
 
 constexpr unsigned kTimeoutS = 30;
-constexpr std::string_view kLaunchers[] = {"sh", "ash", "bash", "dash", "ksh", "zsh", "env"};
+constexpr std::string_view kLaunchers[] = {"sh",  "ash", "bash", "dash",  "ksh",
+                                           "zsh", "env", "nice", "nohup", "timeout"};
 // With these, version managers and start scripts find their program.
 constexpr std::string_view kUtilities[] = {
     "[",        "awk",      "basename", "cat",     "cut",  "dirname", "echo",  "expr",

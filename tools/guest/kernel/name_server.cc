@@ -8,7 +8,7 @@
 namespace gossamer::guest {
 namespace {
 
-// SOURCE: RFC 1035, sections 2.3.4 and 4.1.
+// SOURCE: https://www.rfc-editor.org/rfc/rfc1035#section-4.1
 constexpr size_t kHeaderBytes = 12;
 constexpr size_t kLongestLabelBytes = 63;
 constexpr size_t kLongestNameBytes = 255;

@@ -24,7 +24,7 @@ std::string BytesOf(const T& value) {
   return {reinterpret_cast<const char*>(&value), sizeof value};
 }
 
-// SOURCE: rtnetlink(7).
+// SOURCE: https://man7.org/linux/man-pages/man7/rtnetlink.7.html
 std::string Attribute(uint16_t type, const std::string& value) {
   std::string bytes = BytesOf(rtattr{static_cast<uint16_t>(sizeof(rtattr) + value.size()), type});
   bytes.append(value).append(-value.size() % RTA_ALIGNTO, '\0');

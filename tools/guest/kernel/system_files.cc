@@ -23,7 +23,8 @@ constexpr const char* kDirectories[] = {"/etc",
                                         "/sys/devices/system",
                                         "/sys/devices/system/cpu"};
 
-// One core, 16 GiB, and a process that uses 64 MiB and no time. SOURCE: proc(5).
+// One core, 16 GiB, and a process that uses 64 MiB and no time.
+// SOURCE: https://man7.org/linux/man-pages/man5/proc.5.html
 constexpr std::pair<const char*, std::string_view> kFixedFiles[] = {
     {"/etc/nsswitch.conf", "passwd: files\ngroup: files\nhosts: files dns\n"},
     {"/etc/host.conf", "multi on\n"},

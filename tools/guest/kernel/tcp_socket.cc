@@ -125,7 +125,7 @@ void TcpSocket::ConnectInternally(TcpSocket* listener) {
   Changed();
 }
 
-// SOURCE: Linux 6.5, tcp_write_timeout, which applies the user timeout to SYN too.
+// The user timeout applies to SYN too. SOURCE: Linux 6.5, tcp_timer.c tcp_write_timeout().
 void TcpSocket::OnConnectTimeout() {
   const Duration timeout = Millis(options_.user_timeout_ms);
   if (!connecting() || timeout.us == 0 || now() < connect_began_ + timeout) return;

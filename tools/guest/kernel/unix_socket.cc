@@ -8,7 +8,7 @@
 namespace gossamer::guest {
 namespace {
 
-// SOURCE: Linux's default for net.core.wmem_default.
+// Linux's default for net.core.wmem_default.
 constexpr size_t kUnixBufferBytes = 212'992;
 
 }  // namespace
