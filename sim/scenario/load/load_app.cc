@@ -9,7 +9,7 @@
 namespace gossamer::sim {
 namespace {
 
-// SOURCE: https://www.rfc-editor.org/rfc/rfc1123#section-2.1; containers also have underscores.
+// Containers also have underscores. SOURCE: https://www.rfc-editor.org/rfc/rfc1123#section-2.1
 bool IsHostName(const std::string& name) {
   constexpr size_t kMaxBytes = 253;
   const auto is_letter = [](char c) { return (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z'); };
