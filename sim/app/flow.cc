@@ -27,9 +27,10 @@ bool Pace::IsSteady(Duration grace) const {
 bool Pace::RulesOut(Duration silence) const {
   constexpr int64_t kOdds = 100'000;
   const int64_t m = std::min(silence.us / std::max<int64_t>(longest_gap.us, 1), kOdds);
+  if (m < 3) return false;
   int64_t odds = 1;
   for (int64_t k = 1; k <= gaps && odds < kOdds; ++k) odds = odds * (m + k) / k;
-  return m >= 3 && odds >= kOdds;
+  return odds >= kOdds;
 }
 
 Pace PaceOf(const Flow& flow, Instant until,
