@@ -322,9 +322,11 @@ class Judge {
     std::vector<Instant> ends;
     for (const ApplicationReport::Gap& gap : verdict_.gaps) ends.push_back(gap.until);
     std::ranges::sort(ends);
-    const auto is_same = [](Instant a, Instant b) { return b - a <= ClientResult::kHangsAfter; };
-    ends.erase(std::ranges::unique(ends, is_same).begin(), ends.end());
-    if (const auto since = RecurringSince(ends, QuietSince(), end_))
+    std::vector<Instant> stalls;  // several gaps end with each
+    for (const Instant at : ends) {
+      if (stalls.empty() || at - stalls.back() > ClientResult::kHangsAfter) stalls.push_back(at);
+    }
+    if (const auto since = RecurringSince(stalls, QuietSince(), end_))
       doubt_ = "it keeps stalling; since " + TimeText(*since);
   }
 
