@@ -1,6 +1,8 @@
 gossamer_layer(sim_app
   SOURCES
     application_log.h
+    circumstances.cc
+    circumstances.h
     connection_recorder.cc
     connection_recorder.h
     evidence.cc
@@ -14,6 +16,9 @@ gossamer_layer(sim_app
     reply_scanner.cc
     reply_scanner.h
     service_times.h
+    silences.cc
+    symptoms.cc
+    symptoms.h
   HEADERS
     application_report.h
   DEPS gossamer::sim_clients gossamer::commands gossamer::resp gossamer::base

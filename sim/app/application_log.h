@@ -32,7 +32,8 @@ struct Connection {
 // A command with a key, a PUBLISH, or a message that a subscriber has received. The commands of a
 // transaction are one, its EXEC.
 struct SentCommand {
-  static constexpr Slot kNoSlot = kSlots;  // of Pub/Sub
+  static constexpr Slot kNoSlot = kSlots;                  // of Pub/Sub
+  static constexpr std::string_view kMessage = "message";  // the name of one that was received
 
   enum class Result : uint8_t {
     kUnanswered,
@@ -53,6 +54,11 @@ struct SentCommand {
   bool blocks = false;   // such as BLPOP
   bool retried = false;  // the same command succeeded later, or followed its redirection
 };
+
+// Returns one name for commands that libraries use in place of each other.
+inline std::string_view OperationOf(std::string_view name) {
+  return name.starts_with("eval") ? "eval" : name;
+}
 
 struct ErrorKind {
   std::string code;       // "CLUSTERDOWN"

@@ -89,8 +89,10 @@ void ConnectionRecorder::OnCommand(std::span<const std::string_view> arguments, 
     return;
   }
   if (!slot || pending.subscribes) return;
-  pending.hash = *slot;
-  for (const std::string_view argument : arguments) pending.hash = HashText(argument, pending.hash);
+  pending.hash = HashText(OperationOf(name), *slot);
+  // A retry may have the script in place of its hash.
+  for (const std::string_view argument : arguments.subspan(OperationOf(name) == "eval" ? 2 : 1))
+    pending.hash = HashText(argument, pending.hash);
   pending.entry = context_.log->commands.size();
   const auto block_limit_ms = of_module ? std::nullopt : BlockLimitMs(*command, arguments);
   context_.log->commands.push_back({.sent = now,
@@ -131,7 +133,7 @@ void ConnectionRecorder::OnReply(const ScannedReply& reply, Instant now) {
   if (is_push && reply.text.ends_with("message")) {
     context_.log->commands.push_back({.sent = now,
                                       .ended = now,
-                                      .name = "message",
+                                      .name = SentCommand::kMessage,
                                       .connection = connection_,
                                       .slot = SentCommand::kNoSlot,
                                       .result = Result::kOk});

@@ -10,15 +10,13 @@
 #include "absl/strings/ascii.h"
 #include "absl/strings/str_cat.h"
 #include "core/base/utf8.h"
-#include "sim/app/recovery.h"
+#include "sim/app/circumstances.h"
 #include "sim/text/text_format.h"
 
 namespace gossamer::sim::app {
 namespace {
 
 constexpr size_t kAddressesShown = 3;
-
-std::string AtText(Instant at) { return SecondsText(at - Instant{}) + " s"; }
 
 // Returns "10.0.0.1:6379 (node 0)", with the node that had the address last.
 std::string AddressText(const CopyLog& log, const std::string& address) {
@@ -56,7 +54,7 @@ void AddHangs(const CopyLog& log, const ServiceTimes& service, std::vector<std::
     out->push_back(absl::StrCat(
         Plural(hanging.commands, "command"), hanging.commands == 1 ? " hangs on " : " hang on ",
         Plural(hanging.connections.size(), "connection"), "; the first is ",
-        CommandText(log, *hanging.first), ", sent at ", AtText(hanging.first->sent)));
+        CommandText(log, *hanging.first), ", sent at ", TimeText(hanging.first->sent)));
   }
 }
 
@@ -85,8 +83,8 @@ void AddDials(const CopyLog& log, const ServiceTimes& service, std::vector<std::
                                                     : "was given up";
     out->push_back(absl::StrCat(
         goes_on ? "it keeps dialing " : "it could not connect to ", AddressText(log, last.address),
-        ": ", Plural(attempts->size(), "attempt"), " since ", AtText(attempts->front()->began),
-        "; the last, at ", AtText(last.began), ", ", result));
+        ": ", Plural(attempts->size(), "attempt"), " since ", TimeText(attempts->front()->began),
+        "; the last, at ", TimeText(last.began), ", ", result));
   }
 }
 
@@ -106,7 +104,7 @@ std::vector<std::string> EvidenceOf(const CopyLog& log, const ServiceTimes& serv
         return c.result != Result::kOk && c.result != Result::kUnanswered;
       })) {
     out.push_back(absl::StrCat("the last command without success is ", CommandText(log, *last),
-                               " at ", AtText(last->sent), ": ",
+                               " at ", TimeText(last->sent), ": ",
                                last->result == Result::kDropped || log.errors.empty()
                                    ? "its connection ended"
                                    : EscapeBytes(log.errors[last->error].last_text)));
@@ -115,8 +113,8 @@ std::vector<std::string> EvidenceOf(const CopyLog& log, const ServiceTimes& serv
   }
   if (const SentCommand* last =
           LastWith(log, [](const SentCommand& c) { return c.result == Result::kOk; })) {
-    out.push_back(
-        absl::StrCat("the last success is ", CommandText(log, *last), " at ", AtText(last->ended)));
+    out.push_back(absl::StrCat("the last success is ", CommandText(log, *last), " at ",
+                               TimeText(last->ended)));
   }
   return out;
 }

@@ -2,11 +2,31 @@
 
 #include <algorithm>
 #include <cstddef>
+#include <numeric>
 
 #include "absl/strings/ascii.h"
 #include "absl/strings/str_cat.h"
 
 namespace gossamer::sim::app {
+namespace {
+
+void AddTo(Flow* flow, const SentCommand& command, const Circumstances& run) {
+  const bool is_open = command.result == SentCommand::Result::kUnanswered;
+  if (is_open ? Hangs(command, run.log, run.service) : command.result != SentCommand::Result::kOk) {
+    flow->failures.push_back(command.sent);
+    if (!is_open) flow->failures.push_back(command.ended);
+    return;
+  }
+  if (is_open && !command.blocks) return;
+  flow->last_connection = command.connection;
+  if (!is_open) flow->successes.push_back(command.ended);
+  if (!command.blocks) return;
+  flow->successes.push_back(command.sent);
+  if (flow->waits.empty() || flow->waits.back().until < command.ended)
+    flow->waits.push_back({command.sent, command.ended});
+}
+
+}  // namespace
 
 std::string FlowKey::Text() const {
   return absl::StrCat(name.empty() ? "command" : absl::AsciiStrToUpper(std::string(name)),
@@ -15,6 +35,34 @@ std::string FlowKey::Text() const {
 
 int64_t Flow::CountBetween(Instant from, Instant to) const {
   return std::ranges::lower_bound(successes, to) - std::ranges::lower_bound(successes, from);
+}
+
+bool Flow::WaitsBetween(Instant from, Instant to) const {
+  const auto later = std::ranges::upper_bound(waits, from, {}, &ServiceTimes::Period::from);
+  return later != waits.begin() && (later - 1)->until >= to;
+}
+
+Flows FlowsOf(const Circumstances& run) {
+  Flows flows = {{FlowKey{}, Flow{}}};
+  for (const SentCommand& command : run.log.commands) {
+    const int64_t shard = run.ShardOf(command);
+    AddTo(&flows[{}], command, run);
+    AddTo(&flows[{OperationOf(command.name), shard}], command, run);
+    if (shard != kAllShards) AddTo(&flows[{{}, shard}], command, run);
+  }
+  for (auto& [key, flow] : flows) {
+    std::ranges::sort(flow.successes);
+    std::ranges::sort(flow.failures);
+  }
+  return flows;
+}
+
+Flow SuccessesOf(const std::vector<const Flow*>& parts) {
+  Flow sum;
+  for (const Flow* part : parts)
+    sum.successes.insert(sum.successes.end(), part->successes.begin(), part->successes.end());
+  std::ranges::sort(sum.successes);
+  return sum;
 }
 
 bool Pace::IsSteady(Duration grace) const {
@@ -33,19 +81,21 @@ bool Pace::RulesOut(Duration silence) const {
   return odds >= kOdds;
 }
 
-Pace PaceOf(const Flow& flow, Instant until,
-            const std::function<bool(Instant from, Instant to)>& is_disturbed) {
+Pace PaceOf(const Flow& flow, Instant until, const Circumstances& run) {
   const std::vector<Instant>& times = flow.successes;
   std::vector<Duration> gaps;
   Pace pace;
   for (size_t i = 1; i < times.size() && times[i] < until; ++i) {
-    if (is_disturbed(times[i - 1], times[i])) continue;
+    if (run.IsDisturbed(times[i - 1], times[i])) continue;
     gaps.push_back(times[i] - times[i - 1]);
     pace.span += gaps.back();
     pace.longest_gap = std::max(pace.longest_gap, gaps.back());
     pace.until = times[i];
   }
   pace.gaps = std::ranges::count_if(gaps, [&](Duration d) { return d * 16 > pace.longest_gap; });
+  const auto third = std::ssize(gaps) / 3;
+  pace.fades = std::accumulate(gaps.end() - third, gaps.end(), Duration{}) >
+               std::accumulate(gaps.begin(), gaps.begin() + third, Duration{}) * 2;
   return pace;
 }
 

@@ -1,4 +1,4 @@
-// A Flow is the part of an application's traffic that has one shard, or one shard and one command
+// A Flow is all traffic of a process, or the part that has one shard, or one shard and one command
 // name. A Pace says how often its commands succeed while nothing disturbs them.
 //
 // Thread safety: values and pure functions.
@@ -7,17 +7,15 @@
 
 #include <compare>
 #include <cstdint>
-#include <functional>
+#include <map>
 #include <string>
 #include <string_view>
 #include <vector>
 
 #include "core/base/time.h"
+#include "sim/app/circumstances.h"
 
 namespace gossamer::sim::app {
-
-// Pub/Sub has no shard of its own.
-inline constexpr int64_t kAllShards = -2;
 
 struct FlowKey {
   auto operator<=>(const FlowKey&) const = default;
@@ -31,12 +29,21 @@ struct FlowKey {
 struct Flow {
   // Counts the successes from `from` until before `to`.
   int64_t CountBetween(Instant from, Instant to) const;
+  // Says whether a blocking command was waiting, as it should, for all of that time.
+  bool WaitsBetween(Instant from, Instant to) const;
 
-  std::vector<Instant> successes;  // sorted
-  uint32_t last_connection = 0;    // of the last command that succeeded
-  Instant last_failure = {-1};     // or redirection
-  bool waits = false;              // a blocking command waits at the end, as it should
+  // Sorted. A blocking command is being served from the moment at which it is sent, so it has two.
+  std::vector<Instant> successes;
+  std::vector<Instant> failures;            // including redirections and hangs; sorted
+  std::vector<ServiceTimes::Period> waits;  // sorted by both ends
+  uint32_t last_connection = 0;             // of the last command that succeeded
 };
+
+// The flow of all traffic is the first, and always exists.
+using Flows = std::map<FlowKey, Flow>;
+Flows FlowsOf(const Circumstances& run);
+// Returns a flow that has only the successes of these.
+Flow SuccessesOf(const std::vector<const Flow*>& parts);
 
 struct Pace {
   // Says whether there is enough traffic to see an outage in it.
@@ -48,11 +55,12 @@ struct Pace {
   Duration longest_gap;
   int64_t gaps = 0;  // a burst of commands has none
   Instant until;     // the last success that was considered
+  // The last third of the gaps is twice as long as the first, as for the writes of a warming cache.
+  bool fades = false;
 };
 
 // Measures the gaps between the successes before `until` that are not disturbed.
-Pace PaceOf(const Flow& flow, Instant until,
-            const std::function<bool(Instant from, Instant to)>& is_disturbed);
+Pace PaceOf(const Flow& flow, Instant until, const Circumstances& run);
 
 }  // namespace gossamer::sim::app
 

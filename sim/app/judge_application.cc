@@ -8,6 +8,7 @@
 #include "absl/strings/str_cat.h"
 #include "core/base/check.h"
 #include "core/base/utf8.h"
+#include "sim/app/circumstances.h"
 #include "sim/app/evidence.h"
 #include "sim/app/recovery.h"
 #include "sim/clients/client_result.h"
@@ -56,11 +57,10 @@ ApplicationReport JudgeApplication(const ApplicationLog& log, const ServiceTimes
   GOSSAMER_CHECK(!log.copies.empty());
   ApplicationReport report;
   ApplicationOutcome& outcome = report.outcome;
-  std::vector<CopyVerdict> verdicts;
+  const std::vector<CopyVerdict> verdicts = JudgeRecovery(log.copies, service);
   outcome.recovery = Duration{};
-  for (const CopyLog& copy : log.copies) {
-    const CopyVerdict& verdict = verdicts.emplace_back(JudgeRecovery(copy, service));
-    CountTraffic(copy, service, &report);
+  for (const CopyLog& copy : log.copies) CountTraffic(copy, service, &report);
+  for (const CopyVerdict& verdict : verdicts) {
     outcome.stuck_copies += verdict.state == ApplicationState::kStuck ? 1 : 0;
     outcome.failed_copies += verdict.state == ApplicationState::kFailed ? 1 : 0;
     if (!verdict.recovery) outcome.recovery.reset();

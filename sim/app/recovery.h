@@ -1,21 +1,14 @@
-// JudgeRecovery() decides from its traffic whether one process of an application has recovered.
+// JudgeRecovery() decides from their traffic whether the processes of an application have
+// recovered.
 //
-// A process is stuck if one of these lasts until the end, and for the grace period in which every
-// slot is served:
-//
-// - Silence: a flow (see flow.h) has no success. The silence began at a fault or an error, is far
-//   too long for the flow's earlier pace, and other commands have not taken its place.
-// - Commands hang.
-// - Commands keep failing, far more often than before the first fault, and are not repeated with
-//   success.
-// - Connects keep failing, and fewer commands succeed than in any second before the first fault.
-//
-// It has recovered if none of these holds, and a shard that was down has answered it again.
-// Anything else is undecided. Thread safety: pure functions.
+// A process is stuck if a trouble of symptoms.h lasts until the end, and for the grace period in
+// which every slot is served. It has recovered if it has no symptom, and a shard that was down has
+// answered it again. Anything else is undecided. Thread safety: pure functions.
 #ifndef GOSSAMER_SIM_APP_RECOVERY_H_
 #define GOSSAMER_SIM_APP_RECOVERY_H_
 
 #include <optional>
+#include <span>
 #include <string>
 #include <vector>
 
@@ -33,13 +26,8 @@ struct CopyVerdict {
   std::vector<ApplicationReport::Gap> gaps = {};
 };
 
-CopyVerdict JudgeRecovery(const CopyLog& log, const ServiceTimes& service);
-
-// Says whether the command has had no reply for more than a second at the end, although it should.
-// A blocking command may wait until its own timeout, unless its node is gone or out of reach.
-bool Hangs(const SentCommand& command, const CopyLog& log, const ServiceTimes& service);
-// Says whether it got an error, lost its connection, or got a redirection that nothing followed.
-bool Fails(const SentCommand& command, const CopyLog& log, const ServiceTimes& service);
+std::vector<CopyVerdict> JudgeRecovery(std::span<const CopyLog> copies,
+                                       const ServiceTimes& service);
 
 }  // namespace gossamer::sim::app
 

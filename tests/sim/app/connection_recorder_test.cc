@@ -113,6 +113,13 @@ TEST_P(ConnectionRecorderTest, ARedirectionIsFollowedWhateverTheNextNodeReplies)
   EXPECT_FALSE(log_.commands[1].retried);
 }
 
+TEST_P(ConnectionRecorderTest, EvalRepeatsEvalsha) {
+  Write("EVALSHA hash 1 a\r\nEVALSHA hash 1 b\r\nEVAL script 1 a\r\n");
+  Read("-NOSCRIPT\r\n-NOSCRIPT\r\n:1\r\n");
+  EXPECT_TRUE(log_.commands[0].retried);
+  EXPECT_FALSE(log_.commands[1].retried);
+}
+
 TEST_P(ConnectionRecorderTest, FindsTheTimeoutOfABlockingCommand) {
   Write("BLPOP a b 1.5\r\nBLMPOP 2 1 a LEFT\r\nXREAD BLOCK 300 STREAMS a 0\r\nBLPOP a 0\r\n");
   std::vector<uint32_t> limits_ms;

@@ -50,7 +50,7 @@ class RecoveryTest : public testing::Test {
   }
   CopyVerdict Judge() {
     std::ranges::stable_sort(log_.commands, {}, &SentCommand::sent);
-    return JudgeRecovery(log_, service_);
+    return JudgeRecovery({&log_, 1}, service_).front();
   }
   void ExpectVerdict(State state, const std::string& text = "") {
     const CopyVerdict verdict = Judge();
@@ -176,6 +176,9 @@ TEST_F(RecoveryTest, AProducerDoesNotHideADeadConsumer) {
   RecoverAt(15'000);
   name_ = "lpop";
   SendAll(0, 0, 10'000);
+  // It may be a job that has ended.
+  ExpectVerdict(State::kUndecided, "no LPOP to shard 0 has succeeded since 9.900 s");
+  Send(0, AtMs(10'000), Result::kDropped);
   ExpectVerdict(State::kStuck, "no LPOP to shard 0 has succeeded since 9.900 s");
   SendAll(0, 32'000, 60'000);
   ExpectVerdict(State::kRecovered);
@@ -197,6 +200,7 @@ TEST_F(RecoveryTest, APublisherDoesNotHideADeadSubscriber) {
 
 TEST_F(RecoveryTest, AWaitingCommandDoesNotHideADeadLoop) {
   SendAll(0, 0, 10'000);
+  Send(0, AtMs(10'000), Result::kDropped);
   name_ = "blpop";
   SentCommand& waiting = Send(0, AtMs(15'000), Result::kUnanswered);
   waiting.blocks = true;
@@ -215,6 +219,54 @@ TEST_F(RecoveryTest, ACommandThatEndsWithoutAnInterruptionIsNoFailure) {
 TEST_F(RecoveryTest, AJobThatEndsJustBeforeTheFaultIsUndecided) {
   for (int64_t ms = 0; ms < 9850; ms += 50) Send(static_cast<Slot>(ms / 50 % 3), AtMs(ms));
   ExpectVerdict(State::kUndecided, "it has sent nothing since 9.800 s");
+}
+
+TEST_F(RecoveryTest, TheWritesOfAWarmingCacheMayEndAtAFault) {
+  RecoverAt(15'000);
+  FailConnects(10'000);
+  name_ = "set";
+  for (int64_t ms = 0, step = 5; ms < 10'000; ms += step, step += 3) Send(0, AtMs(ms));
+  ExpectVerdict(State::kRecovered);
+  // They come again when the keys expire.
+  SendAll(0, 40'000, 41'000);
+  EXPECT_EQ(Judge().recovery, Duration{});
+}
+
+TEST_F(RecoveryTest, ARareCommandThatStopsAtAFaultIsUndecided) {
+  RecoverAt(15'000);
+  name_ = "set";
+  SendAll(0, 500, 10'000, Result::kOk, 3000);
+  ExpectVerdict(State::kUndecided, "no SET to shard 0");
+}
+
+TEST_F(RecoveryTest, AnotherCopyMayTakeOver) {
+  SendAll(0, 0, 10'000);
+  SendAll(0, 15'000, 60'000);
+  std::vector<CopyLog> copies = {log_, log_};
+  for (int64_t ms = 0; ms < 60'000; ms += 100) {
+    log_.commands = {Send(1, AtMs(ms))};
+    copies[ms < 10'000 ? 0 : 1].commands.push_back(log_.commands.front());
+  }
+  EXPECT_EQ(JudgeRecovery(copies, service_).front().state, State::kRecovered);
+  EXPECT_EQ(JudgeRecovery({copies.data(), 1}, service_).front().state, State::kStuck);
+}
+
+TEST_F(RecoveryTest, AnErrorOfTheApplicationMustBeNew) {
+  RecoverAt(15'000);
+  log_.errors[0].code = "BUSYGROUP";
+  SendAll(1, 12'000, 60'000, Result::kError, 6000);
+  ExpectVerdict(State::kUndecided, "keeps getting BUSYGROUP");
+  SendAll(1, 12'000, 60'000, Result::kError, 500);
+  ExpectVerdict(State::kStuck, "commands keep failing");
+}
+
+TEST_F(RecoveryTest, ALoadThatDropsAfterTheRecoveryIsNoStall) {
+  SendAll(0, 0, 10'000);
+  SendAll(0, 15'000, 40'000);
+  SendAll(0, 40'000, 60'000, Result::kOk, 1000);
+  FailConnects(10'000);
+  ExpectVerdict(State::kRecovered);
+  EXPECT_EQ(Judge().recovery, Duration{});
 }
 
 TEST_F(RecoveryTest, KeysThatChangeWithTheTimeAreNoFailure) {
