@@ -49,5 +49,5 @@ gossamer_layer(sim_measure
     statistics.h
     sync_counter.h
     view_sampler.h
-  DEPS gossamer::sim_check gossamer::sim_model gossamer::sim_scenario absl::flat_hash_map
+  DEPS gossamer::sim_app gossamer::sim_check gossamer::sim_model gossamer::sim_scenario absl::flat_hash_map
   PRIVATE_DEPS gossamer::sim_text absl::strings absl::str_format)

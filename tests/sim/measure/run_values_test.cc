@@ -15,12 +15,13 @@ namespace {
 TEST(RunValuesTest, DeclaredAndMeasuredValuesAreTheSame) {
   std::set<std::string> measured;
   for (const char* variant : {"workload: {rate: 20}", "data: {size_per_shard: 1MB}"}) {
-    const RunReport run = RunText(std::string(variant) + R"(
+    RunReport run = RunText(std::string(variant) + R"(
 cpu: redis-7
 cluster: {config: {cluster-node-timeout: 2s}}
 timeline:
   - {at: 5s, for: 10s, fault: kill, target: {node: 0}}
   - {at: 30s, action: rolling-restart, target: {node: 5}})");
+    run.app.emplace().outcome.recovery = Duration{};
     RunFacts facts;
     AddRunValues(run, OutcomeOf(run), &facts);
     for (const auto& [name, value] : facts.metrics) measured.insert(name.substr(0, name.find('.')));

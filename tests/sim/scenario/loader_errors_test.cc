@@ -395,8 +395,8 @@ constexpr Row kTargets[] = {
 constexpr Row kExpect[] = {
     {"empty", "expect: []\n", 3, 9, 1, "checks nothing", "the defaults"},
     {"nothing", "expect:\n", 3, 1, 6, "'expect' has no value", ""},
-    {"no kind", "expect: [{never: true}]\n", 3, 10, 1, "without state, event, metric or invariant",
-     ""},
+    {"no kind", "expect: [{never: true}]\n", 3, 10, 1,
+     "without state, event, metric, invariant or output", ""},
     {"two kinds", "expect: [{state: ok, event: promoted, by: end}]\n", 3, 22, 5,
      "'event' beside 'state'", "one of state"},
     {"unknown state", "expect: [{state: coverd, by: end}]\n", 3, 18, 6, "unknown state 'coverd'",

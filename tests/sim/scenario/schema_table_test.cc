@@ -199,7 +199,8 @@ TEST(SchemaTableTest, TheLoaderReadsEveryKeyOfItemsAndExpectations) {
         "{version: 1, name: x, timeline: [{at: 40s, action: " + std::string(kind.word) + ", ";
     for (const std::string_view key : KeysOf(kind)) check(before, key, "}]}");
   }
-  constexpr std::string_view kNames[] = {"ok", "promoted", "fail.p99", "all"};
+  constexpr std::string_view kNames[] = {"ok", "promoted", "fail.p99", "all", "text"};
+  ASSERT_EQ(ExpectKinds().size(), std::size(kNames));
   for (size_t i = 0; i < ExpectKinds().size(); ++i) {
     const KindInfo& kind = ExpectKinds()[i];
     const std::string before = "{version: 1, name: x, expect: [{" + std::string(kind.word) + ": " +
