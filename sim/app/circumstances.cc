@@ -77,9 +77,7 @@ Circumstances::Circumstances(const CopyLog& copy, const ServiceTimes& times)
     is_down = period.until > end;
   }
   for (const SentCommand& command : log.commands) {
-    if (command.result == Result::kUnanswered ? Hangs(command, log, service)
-                                              : command.result != Result::kOk)
-      incidents.push_back(command.sent);
+    if (WentWrong(command)) incidents.push_back(command.sent);
     if (command.result == Result::kError && IsRefusal(log.errors[command.error].code))
       calm_since = std::max(calm_since, command.ended);
   }
@@ -95,6 +93,11 @@ Circumstances::Circumstances(const CopyLog& copy, const ServiceTimes& times)
 
 int64_t Circumstances::ShardOf(const SentCommand& command) const {
   return command.slot == SentCommand::kNoSlot ? kAllShards : service.shard_of_slot[command.slot];
+}
+
+bool Circumstances::WentWrong(const SentCommand& command) const {
+  if (command.result == SentCommand::Result::kUnanswered) return Hangs(command, log, service);
+  return command.result != SentCommand::Result::kOk;
 }
 
 Duration Circumstances::ServedTime(Instant from, Instant to) const {

@@ -42,6 +42,8 @@ struct Circumstances {
   Circumstances(const CopyLog& copy, const ServiceTimes& times);
 
   int64_t ShardOf(const SentCommand& command) const;
+  // Says whether the command hangs, or has ended in any way other than success.
+  bool WentWrong(const SentCommand& command) const;
   bool IsDown(int64_t shard) const { return is_down && service.down_shards.contains(shard); }
   // Returns for how long every slot was served between the two instants.
   Duration ServedTime(Instant from, Instant to) const;

@@ -12,7 +12,7 @@ namespace {
 
 void AddTo(Flow* flow, const SentCommand& command, const Circumstances& run) {
   const bool is_open = command.result == SentCommand::Result::kUnanswered;
-  if (is_open ? Hangs(command, run.log, run.service) : command.result != SentCommand::Result::kOk) {
+  if (run.WentWrong(command)) {
     flow->failures.push_back(command.sent);
     if (!is_open) flow->failures.push_back(command.ended);
     return;

@@ -34,7 +34,7 @@ void ApplicationFields(const RunReport& run, JsonFields& out) {
   out.Add("unrecovered", outcome.stuck_copies, about("app-unrecovered"));
   out.Add("failures", outcome.failed_copies, about("app-failures"));
   out.Add("commands", outcome.commands,
-          "commands with a key and Pub/Sub messages, except those that followed a redirection");
+          "commands with a key and Pub/Sub messages, without redirections that were followed");
   out.Add("errors", outcome.failed, about("app-errors"));
   out.Add("hanging", outcome.hanging, about("app-waiting"));
   out.Add("connects", app.connections, "attempts to connect");
