@@ -23,7 +23,9 @@ from preset_libraries import program_of
 
 RATE = 20
 PRESET_RUNS = 20
-LIBRARY_RUNS = 3
+# A library's runs are costly, so there are only a few at first. They cannot show a difference where the outcomes vary widely, so an
+# unexpected result is decided by as many runs as the preset has.
+LIBRARY_RUNS = (3, PRESET_RUNS)
 QUIET_MS = 5000
 HANGS_AFTER_MS = 1000
 # Chance decides some recoveries, such as whether a request meets a short CLUSTERDOWN. So most of a library's runs must end like at
@@ -31,8 +33,8 @@ HANGS_AFTER_MS = 1000
 LEAST_SHARE = 0.2
 TOLERANCE_SHARE = 0.2
 TOLERANCE_REQUESTS = 10
-# The manual lists these differences in the number of failed requests.
-KNOWN_DIFFERENCES = {("valkey-glide-2", "New addresses")}
+# The manual lists these.
+KNOWN_DIFFERENCES = {("valkey-glide-2", "New addresses"): "failed requests"}
 
 FAULTS = {
     "Primary killed": "fault: kill, target: {node: 1}",
@@ -118,14 +120,14 @@ def outcome_of_log(log, virtual_s):
     return Outcome(hanging == 0 and all(at_ms <= end_ms - QUIET_MS for at_ms in errors), len(errors) + hanging)
 
 
-def outcomes_of_library(simulator, directory, preset, program, fault):
+def outcomes_of_library(simulator, directory, preset, program, fault, runs):
     logs = pathlib.Path(directory, "logs")
     options = ["--app", shlex.join([*program.arguments, str(RATE)]), "--node-log", logs]
     for name, value in program.environment.items():
         options += ["--app-env", f"{name}={value}"]
     outcomes = []
-    for index in range(LIBRARY_RUNS):
-        report = simulate(simulator, directory, preset, fault, index, LIBRARY_RUNS, options=options)
+    for index in range(runs):
+        report = simulate(simulator, directory, preset, fault, index, runs, options=options)
         outcomes.append(outcome_of_log((logs / "app-0.log").read_text(), report["virtual_us"] / 1e6))
     return outcomes
 
@@ -135,22 +137,31 @@ def summary(outcomes):
     return f"{recovered} of {len(outcomes)} recover, {statistics.median_low(one.failed for one in outcomes)} failed"
 
 
+def difference(theirs, ours):
+    """Returns in what the outcomes of a library and its preset differ, or None."""
+    recovered = statistics.mode(one.recovered for one in theirs)
+    alike = [one.failed for one in ours if one.recovered == recovered]
+    if len(alike) < LEAST_SHARE * len(ours):
+        return "recovery"
+    failed = statistics.median(one.failed for one in theirs if one.recovered == recovered)
+    least = min(alike) * (1 - TOLERANCE_SHARE) - TOLERANCE_REQUESTS
+    most = max(alike) * (1 + TOLERANCE_SHARE) + TOLERANCE_REQUESTS
+    return None if least <= failed <= most else "failed requests"
+
+
 class Faults(unittest.TestCase):
     def compare(self, preset):
         program, simulator = program_of(preset), case.programs["simulator"]
         for fault in FAULTS:
             with self.subTest(fault), tempfile.TemporaryDirectory() as directory:
-                theirs = outcomes_of_library(simulator, directory, preset, program, fault)
+                expected = KNOWN_DIFFERENCES.get((preset, fault))
                 ours = outcomes_of_preset(simulator, directory, preset, fault)
-                print(f"{preset}, {fault}: library {summary(theirs)}; preset {summary(ours)}", flush=True)
-                recovered = statistics.mode(one.recovered for one in theirs)
-                alike = [one.failed for one in ours if one.recovered == recovered]
-                self.assertGreaterEqual(len(alike), LEAST_SHARE * PRESET_RUNS, "they disagree on recovery")
-                failed = statistics.median(one.failed for one in theirs if one.recovered == recovered)
-                least = min(alike) * (1 - TOLERANCE_SHARE) - TOLERANCE_REQUESTS
-                most = max(alike) * (1 + TOLERANCE_SHARE) + TOLERANCE_REQUESTS
-                self.assertEqual(least <= failed <= most, (preset, fault) not in KNOWN_DIFFERENCES,
-                                 f"the library fails {failed} requests, and the preset {sorted(alike)}")
+                for runs in LIBRARY_RUNS:
+                    theirs = outcomes_of_library(simulator, directory, preset, program, fault, runs)
+                    print(f"{preset}, {fault}: library {summary(theirs)}; preset {summary(ours)}", flush=True)
+                    if difference(theirs, ours) == expected:
+                        break
+                self.assertEqual(difference(theirs, ours), expected, f"library: {theirs}\npreset: {ours}")
 
     def test_ioredis(self):
         self.compare("ioredis-5")
