@@ -128,17 +128,32 @@ class BackupTest(case.Case):
         self.snapshot(old)
         self.assertRegex(self.use("restore", address(new), expected=1), "cannot restore key 'h'.*hash field expirations")
 
-    def test_eviction_fails_a_restore(self):
+    def test_a_restore_stops_before_it_causes_evictions(self):
         old, new = self.fleet.ours(), self.fleet.ours(maxmemory="5mb", maxmemory_policy="allkeys-lru")
         self.fleet.form([old])
         self.fleet.form([new])
         for key in KEYS[:100]:
             old("SET", key, "x" * 100000)
         self.snapshot(old)
-        self.assertRegex(self.use("restore", address(new), expected=1), r"evicted \d+ keys")
-        new("CONFIG", "SET", "maxmemory", 0)
-        self.use("restore", address(new), "--replace")
-        self.assertEqual(new("DBSIZE"), 100)
+        own = [f"own:{i}" for i in range(10)]
+        for key in own:
+            new("SET", key, "y" * 100000)
+        self.assertIn("would evict keys", self.use("restore", address(new), "--keep-existing", expected=1))
+        self.assertEqual(sum(new("EXISTS", key) for key in own), len(own))
+        # Enough for all keys, but not for one batch with its safety factor.
+        new("CONFIG", "SET", "maxmemory", "20mb")
+        self.use("restore", address(new), "--keep-existing")
+        self.assertEqual(new("DBSIZE"), 110)
+
+    def test_an_rdb_file_into_a_standalone_server(self):
+        node = self.fleet.ours(cluster_enabled="no")
+        node("MSET", "lost", "old", "changed", "old")
+        node("SAVE")
+        node("DEL", "lost")
+        node("SET", "changed", "new")
+        self.run_program(BACKUP, "restore", pathlib.Path(node.directory, "dump.rdb"), address(node), "--keep-existing",
+                         "--server", case.programs["server"])
+        self.assertEqual(node("MGET", "lost", "changed"), ["old", "new"])
 
     def test_missing_keys_are_recovered_from_one_rdb_file(self):
         nodes = [self.fleet.ours() for _ in range(2)]

@@ -13,6 +13,7 @@ import dataclasses
 import datetime
 import hashlib
 import io
+import itertools
 import json
 import multiprocessing.pool
 import os
@@ -40,6 +41,8 @@ MANIFEST = "manifest.json"
 MANIFEST_VERSION = 1
 SNAPSHOT_NAME = re.compile(r"\d{8}T\d{6}\.\d{6}Z")
 BATCH_KEYS = 500
+# A restored key can take this many times its own memory, in buffers, the replication backlog and another server's encoding.
+MEMORY_FACTOR = 4
 CHUNK_BYTES = 1 << 20
 TIMEOUT_S = 120
 LOOPBACK = "127.0.0.1"
@@ -151,6 +154,13 @@ class Node:
     def evicted_keys(self) -> int:
         return int(re.findall(rb"^evicted_keys:(\d+)", self("INFO", "stats"), re.MULTILINE)[0])
 
+    def bytes_until_eviction(self) -> int | None:
+        """None if the server never evicts."""
+        facts = dict(re.findall(r"^(\w+):(\S*)", self("INFO", "memory").decode(), re.MULTILINE))
+        if facts["maxmemory"] == "0" or facts["maxmemory_policy"] == "noeviction":
+            return None
+        return int(facts["maxmemory"]) - int(facts["used_memory"]) + int(facts.get("mem_not_counted_for_evict", 0))
+
     def fetch_dump(self, path: Path) -> None:
         # Unless a version is announced, Valkey 9 sends RDB 11 and disconnects at the first key that this format cannot hold.
         # RDB 11 is tried first because older servers can load it too.
@@ -230,6 +240,17 @@ class Cluster:
         for key in keys:
             shares[self._owners[slot_of(key)]].append(key)
         return shares
+
+
+class Standalone(Cluster):
+    """A server without cluster mode, which takes the keys of all slots."""
+
+    def __init__(self, node: Node) -> None:
+        self.ranges = {node: [[0, SLOTS - 1]]}
+        self.primaries = [node]
+
+    def by_owner(self, keys: list[bytes]) -> dict[Node, list[bytes]]:
+        return {self.primaries[0]: keys}
 
 
 def wait_for(condition: Callable[[], bool], what: str, timeout_s: float = TIMEOUT_S) -> None:
@@ -408,6 +429,21 @@ def read_keys(node: Node, database: int, keys: list[bytes], *command: str) -> li
     return [None if expiry == -2 else (value, max(expiry, 0)) for value, expiry in zip(replies[::2], replies[1::2])]
 
 
+def parts_that_fit(source: Node, database: int, keys: list[bytes], target: Node) -> Iterator[list[bytes]]:
+    """Splits keys so that the target evicts nothing for them. Each part must be written before the next one is requested."""
+    sizes: list[int] = []
+    while keys and (free_bytes := target.bytes_until_eviction()) is not None:
+        sizes = sizes or [size or 0 for size in source.run([("MEMORY", "USAGE", key, "SAMPLES", 0) for key in keys], database)]
+        fitting = sum(total * MEMORY_FACTOR <= free_bytes for total in itertools.accumulate(sizes))
+        if fitting == 0:
+            raise Failure(f"{target} is close to its maxmemory, and would evict keys to make room for {quoted(keys[0])}; "
+                          "raise maxmemory, and repeat the restore with --keep-existing or --replace")
+        yield keys[:fitting]
+        keys, sizes = keys[fitting:], sizes[fitting:]
+    if keys:
+        yield keys
+
+
 def restore(snapshot: Snapshot, cluster: Cluster, scratch: Scratch, slots: set[int] | None = None, keep_existing: bool = False) -> int:
     """Returns how many keys it wrote. With `slots`, other slots and existing functions are left unchanged."""
     written = 0
@@ -426,9 +462,10 @@ def restore(snapshot: Snapshot, cluster: Cluster, scratch: Scratch, slots: set[i
                 for node, keys in cluster.by_owner([key for key in batch if not slots or slot_of(key) in slots]).items():
                     # Alone, as the keys would go to another database if the node has none of that number.
                     node("PING", database=database)
-                    dumps = zip(keys, read_keys(source, database, keys, "DUMP"))
-                    commands = [("RESTORE", key, dump[1], dump[0], "ABSTTL", *mode) for key, dump in dumps if dump]
-                    written += sum(not isinstance(reply, Exception) for reply in node.run(commands, database, ("BUSYKEY",)))
+                    for part in parts_that_fit(source, database, keys, node):
+                        dumps = zip(part, read_keys(source, database, part, "DUMP"))
+                        commands = [("RESTORE", key, dump[1], dump[0], "ABSTTL", *mode) for key, dump in dumps if dump]
+                        written += sum(not isinstance(reply, Exception) for reply in node.run(commands, database, ("BUSYKEY",)))
     evictions = [f"{node} evicted {number} keys" for node in targets if (number := node.evicted_keys() - evicted_before[node]) > 0]
     if evictions:
         raise Failure(f"keys were lost during the restore: {', '.join(evictions)}; raise maxmemory and restore again with --replace")
@@ -492,7 +529,8 @@ def run_snapshot(options: argparse.Namespace) -> None:
 def run_restore(options: argparse.Namespace) -> None:
     began = time.monotonic()
     snapshot = RdbFile(options.snapshot) if options.snapshot.is_file() else Snapshot(options.snapshot)
-    cluster = Cluster(entry_of(options))
+    entry = entry_of(options)
+    cluster = Standalone(entry) if b"cluster_enabled:0" in entry("INFO", "cluster") else Cluster(entry)
     targets = cluster.owners(options.slots)
     if not options.replace and not options.keep_existing:
         for node in targets:
