@@ -165,7 +165,8 @@ void DataNode::Open() {
                      "This node has loaded " + std::to_string(data_.keys.size()) +
                          " keys but owns no hash slots, so it cannot serve them. For a standalone "
                          "server, restart with 'cluster-enabled no' or '--defaults valkey'. For a "
-                         "cluster of one node, run CLUSTER ADDSLOTSRANGE 0 16383"
+                         "cluster of one node, run CLUSTER ADDSLOTSRANGE 0 16383, but not if it "
+                         "was part of a larger cluster"
                          " (see runbook.md#a-node-has-keys-without-slots)");
   }
   // What has expired since the files were written begins to go before a client can count it.

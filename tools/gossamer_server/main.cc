@@ -158,6 +158,11 @@ std::string PortsText(const HostConfig& config) {
   return Joined(ports);
 }
 
+int FailToStart(const absl::Status& status, LogFile* log) {
+  log->Warning(std::string(status.message()) + " (see runbook.md#a-server-does-not-start)");
+  return Fail(status, kEnvironment);
+}
+
 int Serve(HostConfig* config, Supervision* supervision, LogFile& log) {
   // This is the bus's thread. The keys and their clients have one of their own, and so have saves.
   asio::io_context io(1);
@@ -182,10 +187,7 @@ int Serve(HostConfig* config, Supervision* supervision, LogFile& log) {
   };
   absl::Status listening = bus == nullptr ? absl::OkStatus() : bus->Lock();
   if (listening.ok()) listening = data.Start(open);
-  if (!listening.ok()) {
-    log.Warning(ToStd(listening.message()));
-    return Fail(listening, kEnvironment);
-  }
+  if (!listening.ok()) return FailToStart(listening, &log);
   // Not before the port is this server's: the file may be that of another one.
   const PidFile pid_file(*config, &log);
   Signals signals(*config, &signal_set, &log,
@@ -202,10 +204,7 @@ int Serve(HostConfig* config, Supervision* supervision, LogFile& log) {
   }
   data.Join();
   if (bus != nullptr) bus->Stop();
-  if (!started.ok()) {
-    log.Warning(std::string(started.message()) + " (see runbook.md#a-server-does-not-start)");
-    return Fail(started, kEnvironment);
-  }
+  if (!started.ok()) return FailToStart(started, &log);
   log.Notice("Gossamer is now ready to exit, bye bye...");
   return data.restarts() ? kRestart : 0;
 }

@@ -448,7 +448,7 @@ std::string_view ReplicaLinks::Complaint(Feed* feed, Connection* connection) {
   if (over(limit.hard_bytes) || now - feed->within_limit_at > Seconds(limit.soft_s)) {
     data_.Mark(RarePath::kReplicaOverOutputLimit);
     ++clients_.stats().output_limit_closed;
-    return "overcoming of output buffer limits";
+    return "overcoming of output buffer limits (see runbook.md#a-replica-does-not-sync)";
   }
   // While it gets or loads a snapshot a replica acknowledges nothing, and after SYNC it never does.
   connection->CountSent();

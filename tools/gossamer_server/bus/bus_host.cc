@@ -220,7 +220,9 @@ void BusHost::StartSave() {
 
 void BusHost::SaveNow() {
   const std::string error = file_.SaveNow(node().SerializeState(SampleClocks()), true);
-  if (!error.empty()) log_.Warning("Cluster configuration not saved: " + error);
+  if (error.empty()) return;
+  log_.Warning("Cluster configuration not saved: " + error +
+               " (see runbook.md#nodesconf-cannot-be-saved)");
 }
 
 void BusHost::OnSaved(const std::string& error) {
