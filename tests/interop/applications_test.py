@@ -185,7 +185,7 @@ class Exporter(Background):
             evicted_keys_total connected_clients blocked_clients clients_in_timeout_table connected_slaves pubsub_channels
             commands_total{cmd="set"} commands_total{cmd="get"} memory_max_bytes config_maxmemory cluster_state cluster_slots_ok
             cluster_known_nodes cluster_size cluster_connections replica_resyncs_full rdb_last_bgsave_status aof_last_write_status
-            rejected_connections_total loading_dump_file exporter_last_scrape_error{err=""}""".split()
+            aof_enabled aof_last_bgrewrite_status rejected_connections_total loading_dump_file exporter_last_scrape_error{err=""}""".split()
         self.assertEqual({name: ours.get(name) for name in names}, {name: theirs[name] for name in names})
         for name in ("memory_used_bytes", "net_input_bytes_total", "master_repl_offset"):
             self.assertTrue(500_000 < ours[name] < 700_000, (name, ours[name]))

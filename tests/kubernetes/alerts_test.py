@@ -122,6 +122,7 @@ class Alerts(unittest.TestCase):
                 ("MemoryFull", "warning", {"memory_used_bytes": "90x4 91x25", "memory_max_bytes": "100x30"}),
                 ("NotSaved", "critical", {"rdb_last_bgsave_status": DOWN, "aof_last_write_status": UP}),
                 ("NotSaved", "critical", {"rdb_last_bgsave_status": UP, "aof_last_write_status": DOWN}),
+                ("NotSaved", "critical", {"aof_last_bgrewrite_status": DOWN, "aof_enabled": UP}),
                 ("ClientsRefused", "warning", {"rejected_connections_total": "0x4 1+1x25"})):
             with self.subTest(metrics):
                 alert = {"alertname": f"Gossamer{name}", "severity": severity, "namespace": "shop", "pod": "db-0-1", "instance": "first"}

@@ -109,7 +109,9 @@ groups:
           summary: '{{ $labels.pod }} uses {{ $value | humanizePercentage }} of maxmemory; it will soon evict keys or reject writes'
           runbook: tools/manual/server/runbook.md#memory-is-full
       - alert: GossamerNotSaved
-        expr: redis_rdb_last_bgsave_status{PODS} == 0 or redis_aof_last_write_status{PODS} == 0
+        expr: >-
+          redis_rdb_last_bgsave_status{PODS} == 0 or redis_aof_last_write_status{PODS} == 0
+          or (redis_aof_last_bgrewrite_status{PODS} == 0 and redis_aof_enabled{PODS} == 1)
         for: 5m
         labels: {severity: critical}
         annotations:
