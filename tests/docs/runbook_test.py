@@ -9,6 +9,7 @@ tests/kubernetes covers `gossamer-reconcile recover`.
 
 import contextlib
 import functools
+import json
 import os
 import pathlib
 import re
@@ -24,7 +25,8 @@ sys.path.insert(0, str(SOURCE / "tests/interop"))
 import case  # noqa: E402
 from durable import cluster, fixture  # noqa: E402
 from durable.fixture import until_missing, until_served, until_sync  # noqa: E402
-from servers import PATIENCE, Reply, Server, detecting, info, set_node_timeout, shorten_lease, until  # noqa: E402
+from judge.shell import Shell  # noqa: E402
+from servers import PATIENCE, Reply, Server, detecting, free_ports, info, set_node_timeout, shorten_lease, until  # noqa: E402
 
 KEYS = 20
 # With this delay for each key, a snapshot lasts until the test lifts it.
@@ -104,6 +106,11 @@ class Case(fixture.Case):
     def next_block(self, **variables):
         return self.shell(self.pending.pop(0), **variables)
 
+    def assert_verification_waits(self, **variables):
+        """The section's last block must not pass while the fault lasts."""
+        output = self.shell("sleep() { echo waits; exit; }\n" + BLOCKS[self.anchor][-1], **variables)
+        self.assertTrue(output.endswith("waits\n"), output)
+
     def until_warned(self, server, text):
         """The warning must point to the section that the test follows."""
         pattern = rf" # .*{text}.*\(see runbook\.md#{self.anchor}\)"
@@ -135,16 +142,29 @@ class Asynchronous(Case):
 
 
 class Nodes(Asynchronous):
+    def replace_dead_node(self, shard, new):
+        primary, dead = shard.members
+        self.next_block(primary=primary, new=new, dead_id=dead.id)
+        until(lambda: all(node is dead or dead.id not in node.nodes() for node in self.fleet.servers), "all to forget the dead node")
+        self.assertRegex(self.next_block(primary=primary, node=new),
+                         rf"(?s){address(primary)} [^\n]* 1 slaves.*All 16384 slots covered.*link_status:up")
+        self.assert_keys(new, shard)
+
     @follows("a-node-is-down", 0, 1)
     def test_a_dead_node_is_replaced(self):
         shard, *_ = self.form(2, 1, 1)
+        shard.replicas[0].kill()
+        self.replace_dead_node(shard, self.start(sync_replication="no"))
+
+    @follows("a-node-is-down", 0, 1)
+    def test_a_dead_node_is_replaced_at_its_address_in_a_mixed_cluster(self):
+        shard, *_ = self.form(2, 1, 1)
+        self.join(self.fleet.redis())
         primary, dead = shard.members
         dead.kill()
-        new = self.start(sync_replication="no")
-        self.next_block(primary=primary, new=new, dead_id=dead.id)
-        until(lambda: all(node is dead or dead.id not in node.nodes() for node in self.fleet.servers), "all to forget the dead node")
-        self.assertRegex(self.next_block(primary=primary), rf"(?s){address(primary)} [^\n]* 1 slaves.*All 16384 slots covered")
-        self.assert_keys(new, shard)
+        new = self.start(sync_replication="no", port=dead.port)
+        until(lambda: "noaddr" in primary.nodes()[dead.id]["flags"], "the primary to notice another node at that address")
+        self.replace_dead_node(shard, new)
 
     def damage_append_only_file(self, server, before):
         server.stop()
@@ -177,6 +197,29 @@ class Nodes(Asynchronous):
         shard.primary.start()
         self.assert_keys(shard.primary, shard)
 
+    @follows("a-server-does-not-start", 0, 0, 2)
+    def test_the_only_snapshot_is_replaced_from_a_backup(self):
+        shard, other = self.form(1, 1, save="3600 1")
+        node, backups = shard.primary, os.path.join(self.directory, "backups")
+        self.shell("gossamer-backup snapshot $node $backups", node=node, backups=backups)
+        until_served(other.primary, "DEL", *keys_of(other))
+        # The procedure also works a second time on the same node.
+        for _ in range(2):
+            node.stop()
+            pathlib.Path(node.directory, "dump.rdb").write_bytes(b"damaged")
+            self.assertRaisesRegex(AssertionError, "ended with 5", node.start)
+            self.next_block(dir=node.directory)
+            node.start()
+        self.next_block(node=node, backups=backups, first_slot=0, last_slot=8191)
+        self.assert_keys(node, shard)
+        self.assert_keys(other.primary, other, None)
+
+    def test_a_damaged_nodes_conf_points_to_the_runbook(self):
+        node = self.start()
+        node.stop()
+        pathlib.Path(node.directory, "nodes.conf").write_text("damaged", encoding="ascii")
+        self.assertRaisesRegex(AssertionError, r"nodes\.conf.*\(see runbook\.md#a-server-does-not-start\)", node.start)
+
     @follows("a-node-has-keys-without-slots", 0)
     def test_the_only_node_gets_its_slots_back(self):
         shard, = self.form(1, appendonly="yes")
@@ -191,14 +234,26 @@ class Nodes(Asynchronous):
         self.until_warned(server, "owns no hash slots")
 
     @follows("a-node-has-keys-without-slots", 1)
+    def test_a_primary_without_replicas_rejoins_with_its_keys(self):
+        shard, other, third = self.form(1, 1, 1, appendonly="yes")
+        node, former_id = shard.primary, shard.primary.id
+        self.lose_nodes_conf(node)
+        self.next_block(node=node, primary=other.primary, former_id=former_id, first_slot=0, last_slot=5461)
+        until(lambda: len(node.nodes()) == 3 and [0, 5461, node.port] in [
+            [first, last, owner[1]] for first, last, owner in third.primary("CLUSTER", "SLOTS")], "the node to rejoin")
+        for one in self.shards:
+            self.assert_keys(one.primary, one)
+
+    @follows("a-node-has-keys-without-slots", 2)
     def test_a_node_without_nodes_conf_rejoins(self):
         shard, = self.form(2, appendonly="yes")
         primary, node = shard.members
         former_id = node.id
         self.lose_nodes_conf(node)
-        self.next_block(node=node, primary=primary, former_id=former_id)
+        self.next_block(node=node, primary=primary, former_id=former_id, dir=node.directory)
         self.until_linked(node)
         self.assert_keys(node, shard)
+        self.assertIn(b"kept", pathlib.Path(node.directory, "dump.rdb.before-flush").read_bytes())
 
     @follows("a-replica-does-not-sync", 0, 1, 3)
     def test_a_replica_with_a_wrong_password(self):
@@ -224,6 +279,7 @@ class Nodes(Asynchronous):
         def overflows():
             return primary("SET", "large", "x" * 100_000) and primary.log().count("overcoming of output buffer limits")
         until(overflows, "the buffer to overflow")
+        self.until_warned(primary, "output buffer limits")
         self.next_block(primary=primary)
         before = overflows()
         until(lambda: primary.replication()["connected_slaves"] == "1", "the next full sync")
@@ -259,7 +315,22 @@ class Nodes(Asynchronous):
 
 
 class Failovers(Asynchronous):
-    @follows("slots-are-not-served", 0, 1, 3)
+    @follows("slots-are-not-served", 1, 1, 4)
+    def test_all_addresses_have_changed(self):
+        shards = self.form(1, 1, 1, appendonly="yes")
+        node, *others = nodes = [shard.primary for shard in shards]
+        ports = free_ports(len(nodes))
+        for one in nodes:
+            one.stop()
+        for one, port in zip(nodes, ports):
+            one.start(port=port)
+        for other in others:
+            self.next_block(node=node, other=other)
+        self.next_block(replica=node)
+        for shard in shards:
+            self.assert_keys(shard.primary, shard)
+
+    @follows("slots-are-not-served", 0, 2, 4)
     def test_a_replica_that_does_not_stand_is_forced(self):
         shard, *others = self.form(2, 1, 1, cluster_replica_no_failover="yes", cluster_require_full_coverage="yes")
         primary, replica = shard.members
@@ -271,7 +342,7 @@ class Failovers(Asynchronous):
         self.next_block(replica=replica)
         self.assert_keys(replica, shard)
 
-    @follows("slots-are-not-served", 2, 2, 3)
+    @follows("slots-are-not-served", 3, 3, 4)
     def test_most_primaries_are_lost(self):
         shards = self.form(2, 2, 1, cluster_require_full_coverage="yes")
         for shard in shards[:2]:
@@ -345,6 +416,39 @@ class Data(Asynchronous):
         for shard in (survivor, other):
             self.assert_keys(shard.primary, shard, "after the backup")
 
+    @follows("a-slot-migration-was-interrupted", 0, 1)
+    def test_a_half_migrated_slot_is_closed(self):
+        shard, other = self.form(1, 1)
+        source, target, slot = shard.primary, other.primary, cluster.slot_of(shard.tag)
+        target("CLUSTER", "SETSLOT", slot, "IMPORTING", source.id)
+        source("CLUSTER", "SETSLOT", slot, "MIGRATING", target.id)
+        source("MIGRATE", target.address, target.port, "", 0, 60_000, "KEYS", *keys_of(shard)[::2])
+        self.assertRaisesRegex(Reply, "^TRYAGAIN", source, "MGET", *keys_of(shard))
+        # The audit exits with 1, because this cluster would not survive the loss of a node.
+        self.pending[0] = self.pending[0].strip() + " --json || test $? = 1"
+        [item] = [item for item in json.loads(self.next_block(node=source))["advice"] if "slot" in item["title"]]
+        self.assert_verification_waits(node=source)
+        with contextlib.closing(Shell(self.directory, [source, target])) as shell:
+            self.assertIsNone(shell.follow(item))
+        self.next_block(node=source)
+        self.assert_keys(target, shard)
+
+    @follows("data-cannot-be-saved", 1)
+    def test_a_first_rewrite_that_fails(self):
+        shard, = self.form(1, rdbcompression="no")
+        node = shard.primary
+        node("SET", "large", "x" * 200_000)
+        resource.prlimit(node.process.pid, resource.RLIMIT_FSIZE, (100_000, resource.RLIM_INFINITY))
+        node("CONFIG", "SET", "appendonly", "yes")
+        self.until_warned(node, "rewrite failed")
+        self.assert_verification_waits(node=node)
+        resource.prlimit(node.process.pid, resource.RLIMIT_FSIZE, (resource.RLIM_INFINITY,) * 2)
+        self.next_block(node=node)
+        node.kill()
+        self.assert_verification_waits(node=node)
+        node.start(appendonly="yes")
+        self.assert_keys(node, shard)
+
     @follows("data-cannot-be-saved", 0, 1)
     def test_a_full_disk(self):
         # The server inherits the mask, so a write beyond the limit fails and does not end it.
@@ -387,20 +491,26 @@ class Data(Asynchronous):
         self.next_block(file=file, node=primary)
         self.assertEqual(primary("MGET", rewritten, *missing), ["newer"] + ["kept"] * len(missing))
 
-    @follows("writes-may-be-missing", 1)
+    @follows("writes-may-be-missing", 1, 1)
     def test_a_start_without_the_append_only_file(self):
-        shard, = self.form(1, appendonly="yes")
-        node = shard.primary
-        node.stop()
-        node.start(appendonly="no", save="3600 1")
-        self.until_warned(node, "was not loaded because of appendonly no")
-        until_served(node, "SET", "meanwhile", 1)
-        self.assertEqual(node("DBSIZE"), 1)
-        node.stop()
-        self.next_block(dir=node.directory)
-        node.start(appendonly="yes")
-        self.assert_keys(node, shard)
-        self.assertIsNone(node("GET", "meanwhile"))
+        shard, = self.form(2, appendonly="yes")
+        primary, replica = shard.members
+        for node in (replica, primary):
+            node.stop()
+        for node in shard.members:
+            node.start(appendonly="no", save="3600 1")
+            self.until_warned(node, "was not loaded because of appendonly no")
+        until_served(primary, "SET", "meanwhile", "x" * 10_000)
+        self.assertEqual((primary("WAIT", 1, 0), primary("DBSIZE")), (1, 1))
+        for node in (replica, primary):
+            node.stop()
+            self.next_block(dir=node.directory)
+        for node in shard.members:
+            node.start(appendonly="yes")
+        self.until_linked(replica)
+        for node in shard.members:
+            self.assert_keys(node, shard)
+            self.assertIsNone(node("GET", "meanwhile"))
 
 
 class Synchronous(Case):
@@ -418,6 +528,7 @@ class Synchronous(Case):
         self.until_warned(primary, "fewer replicas are in sync")
         self.assertRaisesRegex(Reply, "^NOSYNCREPLICAS", primary, "SET", "key", 1)
         self.assertIn("sync_missing:fewer replicas are in sync", self.next_block(node=primary))
+        self.assert_verification_waits(primary=primary)
         self.next_block(primary=primary)
         self.next_block(primary=primary)
         self.assertEqual(until_served(primary, "SET", "key", 1), "OK")
@@ -485,6 +596,7 @@ class Synchronous(Case):
             cluster.erase_data(witness, "sync.conf")
             witness.start()
         until_missing(primary, "^the committee has no majority, ")
+        self.assert_verification_waits(primary=primary)
         self.next_block(primary=primary, key="probe")
         self.next_block(primary=primary)
         self.assert_keys(primary, shard)
