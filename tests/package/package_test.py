@@ -187,7 +187,8 @@ class FetchContent(Case):
         parent = self.make_parent()
         directory = self.build_project(parent, "-DCMAKE_BUILD_TYPE=Release", f"-DURL={url}", f"-DCOMMIT={commit}")
         digest = quickstart_digest(directory / "_deps/gossamer-src")
-        self.assertEqual(sorted(os.listdir(directory / "_deps/gossamer-build/bin")), ["gossamer-server", "gossamer-sim"])
+        self.assertEqual(sorted(os.listdir(directory / "_deps/gossamer-build/bin")),
+                         ["gossamer-reconcile", "gossamer-server", "gossamer-sim"])
         shutil.rmtree(directory / "_deps/gossamer-src")
         tests = self.run_program("ctest", "--test-dir", directory, "--verbose")
         self.assertIn("0 tests failed out of 1\n", tests)
