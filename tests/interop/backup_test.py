@@ -3,6 +3,7 @@
 
 import os
 import pathlib
+import tempfile
 
 import case
 from servers import Reply, until, until_agree, until_ok
@@ -144,6 +145,26 @@ class BackupTest(case.Case):
         new("CONFIG", "SET", "maxmemory", "20mb")
         self.use("restore", address(new), "--keep-existing")
         self.assertEqual(new("DBSIZE"), 110)
+
+    def test_an_eviction_by_another_client_fails_a_restore(self):
+        node = self.fleet.ours(maxmemory_policy="allkeys-lru")
+        self.fleet.form([node])
+        node("SET", "key", "value")
+        self.snapshot(node)
+        # The restore runs this program after it has begun, so the eviction falls within it.
+        server = pathlib.Path(self.enterContext(tempfile.TemporaryDirectory()), "server")
+        cli = f"redis-cli -p {node.port}"
+        server.write_text(f"""#!/bin/sh
+{cli} config set maxmemory 1
+until {cli} dbsize | grep -x 0; do {cli} set other 1; done
+{cli} config set maxmemory 0
+exec '{case.programs["server"]}' "$@"
+""", encoding="utf-8")
+        server.chmod(0o755)
+        self.assertRegex(self.run_program(BACKUP, "restore", self.store, address(node), "--replace", "--server", server, expected=1),
+                         r"evicted \d+ keys")
+        self.use("restore", address(node), "--replace")
+        self.assertEqual(node("GET", "key"), "value")
 
     def test_an_rdb_file_into_a_standalone_server(self):
         node = self.fleet.ours(cluster_enabled="no")
