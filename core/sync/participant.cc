@@ -86,7 +86,7 @@ void Participant::SetView(ClusterView view) {
     ResetRole(same_shard && (follower() == nullptr || follower()->replaced()));
 }
 
-void Participant::UpdateFacts(const DataView& data, Instant now) {
+void Participant::SetData(const DataView& data, Instant now) {
   facts_.now = now;
   // Expiry may add to a log that has not been compared yet.
   if (!facts_.restart || facts_.log_end < 0 || !data.complete)
@@ -100,7 +100,7 @@ void Participant::UpdateFacts(const DataView& data, Instant now) {
 }
 
 void Participant::Step(const DataView& data, Instant now) {
-  UpdateFacts(data, now);
+  SetData(data, now);
   departure_.Step(facts_);
   witness_.RepairStore(now);
   if (mode_.Step()) OnRecordCreated();
@@ -184,34 +184,42 @@ Answer Participant::OnRequest(const Request& request, bool suspected, Instant no
   Answer answer{.seat = merged ? store_.SeatIn(request.shard) : 0,
                 .eligible = facts_.options.eligible};
   if (granted) answer.verdict = Answer::Verdict::kGranted;
+  const bool member = request.shard == view().shard;
+  // A restarted node may decide on this one answer, so data count even before they have a copy ID.
+  if (member && !(witness && facts_.SharesShardId())) DescribeData(&answer);
   const Entry* const known = store_.Find(request.shard);
   if (known == nullptr || facts_.IsOfOtherOwner(known->record)) {
-    if (request.shard == view().shard) mode_.Describe(&answer);
+    if (member) mode_.Describe(&answer);
     return answer;
   }
   witness_.Report(request, facts_.now, &answer);
   if (witness) return answer;
   answer.copy = store_.state().copy;
   answer.offset = std::max<int64_t>(facts_.log_end, 0);
-  if (request.shard == view().shard) DescribeMember(&answer);
+  if (member) DescribeRole(&answer);
   if (request.kind == kLead && request.term == known->term) {
     facts_.promise.Renew(known->record.primary, request.term, facts_.now);
   }
   return answer;
 }
 
-void Participant::DescribeMember(Answer* answer) const {
-  answer->data_term = facts_.data.data_term;
+void Participant::DescribeData(Answer* answer) const {
+  answer->offset = std::max<int64_t>(facts_.log_end, 0);
   answer->stream = facts_.data.stream;
   answer->stream_term = facts_.data.stream_term;
-  answer->lease_free = facts_.restart && !facts_.owes_lease();
-  answer->serving = role() == Role::kServing && leader()->stall() != Leader::Stall::kNoMajority;
+  if (facts_.restart) answer->term_stream = facts_.TermStream();
   answer->cut_off = facts_.cut_off();
-  answer->restarted = facts_.restart.has_value();
   answer->preparing = facts_.options.eligible && facts_.preparing();
   answer->eligible = facts_.options.eligible && !answer->preparing && !facts_.data.leaving;
-  answer->no_failover =
-      !view().may_fail_over || facts_.disk_fails() || answer->cut_off || facts_.data.leaving;
+  answer->no_failover = !(view().may_fail_over || view().is_primary()) || !facts_.has_record() ||
+                        facts_.disk_fails() || answer->cut_off || facts_.data.leaving;
+}
+
+void Participant::DescribeRole(Answer* answer) const {
+  answer->data_term = facts_.data.data_term;
+  answer->lease_free = facts_.restart && !facts_.owes_lease();
+  answer->serving = role() == Role::kServing && leader()->stall() != Leader::Stall::kNoMajority;
+  answer->restarted = facts_.restart.has_value();
   answer->aof_fails = facts_.data.aof_fails;
   answer->disk_error = facts_.data.disk_error;
   answer->changing = view().is_primary() && (leader() == nullptr || leader()->open());

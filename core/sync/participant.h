@@ -55,6 +55,8 @@ class Participant {
   // Call it several times a second even without a change: it has the committee reviewed.
   void SetView(ClusterView view);
   const ClusterView& view() const { return facts_.view; }
+  // Step calls this. A node that is not concerned needs it to answer a request about its shard.
+  void SetData(const DataView& data, Instant now);
   // REQUIRES: OnLoaded and SetView were called.
   void Step(const DataView& data, Instant now);
   // Ends the mode for witnessed shards that stay in `primaries`. Call it at least once a second on
@@ -66,7 +68,8 @@ class Participant {
   // ---- Messages ----
 
   // `suspected`: what gossip says here of Request::suspect. REQUIRES: OnLoaded was called; it is
-  // no handover; the view is current if the request is about this node's shard.
+  // no handover; view and data are current if the request is about this node's shard, or about the
+  // one in its view.
   Answer OnRequest(const Request& request, bool suspected, Instant now);
   // The IDs of the nodes to send requests to, sorted.
   const std::vector<std::string>& contacts() const { return contacts_.nodes(); }
@@ -134,11 +137,12 @@ class Participant {
   void EndTermIfLost();
   void OnRecordCreated();
 
-  void UpdateFacts(const DataView& data, Instant now);
   void ReviewContacts();
   // Stores a record that another node has sent. Returns false if it cannot.
   bool Learn(const Record& other);
-  void DescribeMember(Answer* answer) const;
+  // These add what another member compares its own data with, and what only a copy can report.
+  void DescribeData(Answer* answer) const;
+  void DescribeRole(Answer* answer) const;
   std::string Missing() const;
 
   Host& host_;

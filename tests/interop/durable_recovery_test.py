@@ -36,6 +36,12 @@ def cut_power(*members):
         path.write_text(re.sub(r"boot=\S+", "boot=earlier", path.read_text(encoding="ascii")), encoding="ascii")
 
 
+def lose_files(member, *patterns):
+    for pattern in patterns:
+        for path in pathlib.Path(member.directory).glob(pattern):
+            path.unlink()
+
+
 class AcceptLoss(fixture.PatientCase):
     def test_refused_beside_a_primary_that_serves(self):
         primary, _ = self.pair()
@@ -136,18 +142,21 @@ class Files(fixture.PatientCase):
         replica.until_loaded()
         self.assert_all_copies_have("key", "new")
 
-    def assert_unproven_member_wins(self, shortened, unproven, lost_files="none"):
+    def damage_files(self, shortened, unproven, *lost_files):
+        """Leaves both members down. The witness restarts, so that it does not know of the last write."""
         primary = self.shards[0].primary
         primary("SET", "key", "old")
         primary("SET", "key", "new")
         shortened.pause()
-        self.spares[0].pause()
+        self.spares[0].kill()
         cut_power(unproven)
         shortened.kill()
-        self.spares[0].resume()
+        self.spares[0].start()
         cut_append_only_file(shortened, b"*3\r\n")
-        for path in pathlib.Path(unproven.directory).glob(lost_files):
-            path.unlink()
+        lose_files(unproven, *lost_files)
+
+    def assert_unproven_member_wins(self, shortened, unproven, *lost_files):
+        self.damage_files(shortened, unproven, *lost_files)
         unproven.start()
         shortened.start()
         self.assert_all_copies_have("key", "new")
@@ -157,7 +166,35 @@ class Files(fixture.PatientCase):
         self.assert_unproven_member_wins(*self.pair(appendonly="yes"))
 
     def test_a_shortened_primary_yields_to_a_replica_without_state_files(self):
-        self.assert_unproven_member_wins(*self.pair(appendonly="yes"), lost_files="sync.conf*")
+        self.assert_unproven_member_wins(*self.pair(appendonly="yes"), "sync.conf*")
+
+    def test_a_member_without_state_files_or_the_directive_reports_its_data_at_once(self):
+        primary, replica = self.pair(appendonly="yes")
+        primary("SET", "key", "new")
+        offset, shard = primary.replication()["master_repl_offset"], sync_info(primary)["record_id"]
+        primary.kill()
+        replica.kill()
+        lose_files(replica, "sync.conf*", "nodes.conf.mode")
+        replica.start(sync_replication="no")
+        self.assertRegex(replica("REPLCONF", "SYNC", replica.id, f"v2=query about={shard} in-term=0"), rf" offset={offset} .*\+stream=")
+
+    def test_a_shortened_primary_waits_for_a_replica_without_state_files_that_does_not_fail_over(self):
+        primary, replica = self.pair(appendonly="yes", cluster_replica_no_failover="yes")
+        self.damage_files(primary, replica, "sync.conf*")
+        replica.start()
+        primary.start()
+        until_missing(primary, f"has to take over: {replica.id}")
+        self.assertRaisesRegex(Reply, "CLUSTERDOWN", primary, "GET", "key")
+        until_missing(replica, "CLUSTER FAILOVER FORCE makes it take over")
+        replica("CLUSTER", "FAILOVER", "TAKEOVER")
+        self.assert_all_copies_have("key", "new")
+
+    def test_a_shortened_replica_yields_to_a_primary_that_would_not_fail_over(self):
+        primary, replica = self.pair(appendonly="yes")
+        self.damage_files(replica, primary)
+        primary.start(cluster_replica_no_failover="yes")
+        replica.start()
+        self.assert_all_copies_have("key", "new")
 
     def test_a_witness_shows_that_the_only_copy_was_shortened(self):
         primary = self.form(1, spares=2, appendonly="yes")[0].primary

@@ -2,6 +2,7 @@
 
 #include <utility>
 
+#include "core/base/hash.h"
 #include "core/persistence/crc64.h"
 
 namespace gossamer::server {
@@ -131,6 +132,10 @@ uint64_t StateKeeper::StreamTermOf(const std::string& shard) const {
       log.CanContinue(joined.id, log.end()) ||
       (log.end() <= joined.offset && log.CanContinue(joined.former_id, log.end()));
   return on_stream ? DataTermOf(shard) : 0;
+}
+
+uint64_t StateKeeper::TermStreamHash() const {
+  return data_term_ ? HashText(data_term_->joined.id) : 0;
 }
 
 void StateKeeper::SetDataTerm(const std::string& shard, uint64_t term) {

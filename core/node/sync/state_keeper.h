@@ -48,6 +48,8 @@ class StateKeeper {
   uint64_t DataTermOf(const std::string& shard) const;
   // Returns the same, or 0 unless the replication ID shows that the data have not left that stream.
   uint64_t StreamTermOf(const std::string& shard) const;
+  // Returns a hash of the replication ID under which the primary of that term wrote, or 0.
+  uint64_t TermStreamHash() const;
   // The data are now those of an in-sync copy in `term`, or with 0 those of another replica.
   void SetDataTerm(const std::string& shard, uint64_t term);
   // True if the data have a term, and their shard's record is abandoned.

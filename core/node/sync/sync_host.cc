@@ -254,7 +254,8 @@ sync_replication::DataView SyncHost::ViewOfData() {
       .open_slot = !data_.routing->migrating.empty() || !data_.routing->importing.empty(),
       .slots_unsettled = participant_.facts().has_record()
                              ? handover_.DelaysDisabling()
-                             : data_.commit.enabled() || found_asynchronous_};
+                             : data_.commit.enabled() || found_asynchronous_,
+      .term_stream = compared ? keeper_.TermStreamHash() : 0};
 }
 
 void SyncHost::Advance() {

@@ -98,9 +98,11 @@ sync_replication::Answer SyncHost::AnswerTo(const sync_replication::Request& req
   }
   const sync_replication::Store& store = participant_.store();
   const bool own = request.shard == data_.routing->shard_id;
-  if (own && viewed_ != data_.routing) RefreshView();
+  if ((own || request.shard == participant_.view().shard) && viewed_ != data_.routing)
+    RefreshView();
   // A promise counts from the real time, which is later than that of the turn.
   AdvanceTime(env_.clock.Read(), &data_.now);
+  if (own && !active_) participant_.SetData(ViewOfData(), data_.now.mono);
   witnessing_ = !own && request.shard != store.state().shard;
   if (request.kind == Kind::kLead && store.Find(request.shard) == nullptr) PruneStore();
   sync_replication::Answer answer = participant_.OnRequest(request, suspected, data_.now.mono);

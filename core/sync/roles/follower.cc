@@ -140,8 +140,6 @@ int64_t Follower::TakeoverRank() const {
 // serve, when too few voters are left, or when they have forgotten the primary.
 void Follower::WatchPrimary() {
   constexpr Duration kRankDelay = Millis(300);
-  // A primary that was cut off together with this replica needs so long to reconnect.
-  constexpr Duration kReconnectTime = Seconds(2);
   constexpr int kMaxDoublings = 3;
   // A replica that can win no term would hand the shard back before later ranks have their turn.
   const bool able = MayLead(facts_).ok() && facts_.view.may_fail_over &&
@@ -165,6 +163,7 @@ void Follower::WatchPrimary() {
     takeover_at_ = first_takeover_at_ = kNever;
     return;
   }
+  // The primary may have been cut off together with this replica.
   if (first_takeover_at_ == kNever)
     takeover_at_ = std::min(takeover_at_, at_once ? facts_.now : facts_.now + kReconnectTime);
   if (facts_.now < takeover_at_ + kRankDelay * TakeoverRank()) return;

@@ -14,7 +14,9 @@ bool RestartWait::AwaitsOffsets(const ShardFacts& facts, const NodeView* ahead) 
   const Duration waited = facts.now - since_;
   const bool verified = facts.HearsRunningCopy();
   const auto is_awaited = [&](const std::string& id) {
-    if (facts.peers.AnswerOf(id) != nullptr) return false;
+    // Release 0.4.0 omits its data from the answer to the request that brings it the record.
+    if (const Answer* const answer = facts.peers.AnswerOf(id))
+      return !verified && answer->copy == 0 && answer->stream == 0 && facts.IsNewContact(id);
     const bool in_set = ContainsNode(facts.record()->copies, id);
     // The shard could not serve yet, and would wait for a full sync if that copy is ahead.
     if (in_set && facts.LacksReplicas()) return true;

@@ -10,7 +10,12 @@ struct LogEnd {
   uint64_t stream = 0;
   uint64_t stream_term = 0;
   int64_t offset = 0;
+  uint64_t term_stream = 0;  // as ShardFacts::TermStream
 };
+
+LogEnd LogEndOf(const Answer& answer) {
+  return {answer.stream, answer.stream_term, answer.offset, answer.term_stream};
+}
 
 // Says whether the log of a member outside the set has every acknowledged write, and more than
 // that of `holder`, which has them all unless its files are damaged. A member that does not take
@@ -18,9 +23,18 @@ struct LogEnd {
 bool Supersedes(LogEnd member, bool by_itself, const std::string& holder, LogEnd held,
                 const Record& record) {
   if (held.stream == 0 || member.offset <= held.offset) return false;
-  if (member.stream_term != 0 && member.stream_term == record.term)
-    return by_itself || holder == record.primary;
+  // Either of them may have lost the file that links the replication ID to the term.
+  const bool of_this_term = (member.stream_term != 0 && member.stream_term == record.term) ||
+                            (member.stream != 0 && member.stream == held.term_stream);
+  if (of_this_term) return by_itself || holder == record.primary;
   return by_itself && member.stream == held.stream;
+}
+
+// Says whether a member would ask for a term without an operator if it had the best data.
+bool LeadsByItself(const ShardFacts& facts, const std::string& member, const Answer& answer) {
+  const bool willing = answer.eligible || answer.preparing || member == facts.view.primary;
+  // It may find the seats unreachable only because it has not tried again since they started.
+  return willing && (!answer.no_failover || (answer.cut_off && facts.IsNewContact(member)));
 }
 
 bool MayBeDropped(const ShardFacts& facts) {
@@ -40,7 +54,8 @@ const NodeView* MemberAhead(const ShardFacts& facts) {
   if (!facts.restart && facts.in_sync()) return nullptr;
   const LogEnd own{
       facts.data.stream, facts.data.stream_term,
-      std::max(facts.log_end, facts.restart ? facts.restart->shutdown_offset.value_or(0) : 0)};
+      std::max(facts.log_end, facts.restart ? facts.restart->shutdown_offset.value_or(0) : 0),
+      facts.TermStream()};
   return facts.view.FindSibling([&](const std::string& id) {
     const Answer* const answer = facts.peers.AnswerOf(id);
     if (answer == nullptr) return false;
@@ -49,10 +64,9 @@ const NodeView* MemberAhead(const ShardFacts& facts) {
       return answer->offset > (answer->no_failover ? own.offset : facts.log_end);
     // A member with a newer record would not take this node for its sponsor.
     if (facts.HearsRunningCopy() || HasNewerRecord(*answer, *facts.record())) return false;
-    const bool by_itself = (answer->eligible || answer->preparing) && !answer->no_failover;
+    const bool by_itself = LeadsByItself(facts, id, *answer);
     return (by_itself || facts.in_sync()) &&
-           Supersedes({answer->stream, answer->stream_term, answer->offset}, by_itself,
-                      facts.view.myself, own, *facts.record());
+           Supersedes(LogEndOf(*answer), by_itself, facts.view.myself, own, *facts.record());
   });
 }
 
@@ -92,8 +106,7 @@ const Holder* Sponsor(const ShardFacts& facts) {
     if (answer == nullptr) continue;
     if (answer->offset >= facts.log_end) return nullptr;
     if (Supersedes({facts.data.stream, facts.data.stream_term, facts.log_end}, by_itself,
-                   other.node, {answer->stream, answer->stream_term, answer->offset},
-                   *facts.record()))
+                   other.node, LogEndOf(*answer), *facts.record()))
       sponsor = &other;
   }
   return sponsor;
@@ -105,8 +118,11 @@ std::optional<PeerStates::RankedNode> BetterCopy(const ShardFacts& facts) {
   for (const NodeView& node : facts.view.nodes) {
     if (node.shard != facts.view.shard || node.id == facts.view.myself || node.suspected) continue;
     const Answer* const answer = facts.peers.AnswerOf(node.id);
-    if (node.foreign || (answer != nullptr && answer->copy == 0))
+    if (answer != nullptr && answer->copy == 0) {
+      others.push_back({node.id, {.offset = std::max(node.offset, answer->offset)}});
+    } else if (node.foreign) {
       others.push_back({node.id, {.offset = node.offset}});
+    }
   }
   // Their offsets may be those of the other shard.
   if (facts.SharesShardId()) others.clear();

@@ -25,7 +25,7 @@ constexpr std::pair<std::string_view, uint64_t Answer::*> kNumberHints[] = {
     {"data-term", &Answer::data_term}, {"stream-term", &Answer::stream_term},
     {"stream", &Answer::stream},       {"committed", &Answer::committed},
     {"unled-ms", &Answer::unled_ms},   {"tail-end", &Answer::tail_end},
-    {"unix-ms", &Answer::unix_ms}};
+    {"unix-ms", &Answer::unix_ms},     {"term-stream", &Answer::term_stream}};
 constexpr std::pair<std::string_view, bool Answer::*> kFlagHints[] = {
     {"serving", &Answer::serving},           {"cut-off", &Answer::cut_off},
     {"restarted", &Answer::restarted},       {"preparing", &Answer::preparing},

@@ -60,8 +60,8 @@ struct Answer {
   };
 
   uint64_t seat = 0;
-  uint64_t copy = 0;   // 0 unless the sender is a member of the shard and has loaded its data
-  int64_t offset = 0;  // the end of that copy's log
+  uint64_t copy = 0;   // 0 unless the sender is a member of the shard and had its record before
+  int64_t offset = 0;  // the end of a member's log
   uint64_t term = 0;
   // Of the sender's record.
   uint64_t record_term = 0;
@@ -95,7 +95,8 @@ struct Answer {
   uint64_t unix_ms = 0;     // its wall clock
   // Instead of a tail: the replication ID of its log, which continues the requested stream.
   std::string later_id = {};
-  bool owner = false;  // it has no record, and is a primary of the shard with slots
+  bool owner = false;        // it has no record, and is a primary of the shard with slots
+  uint64_t term_stream = 0;  // after a restart: as ShardFacts::TermStream
 };
 
 // The texts are single lines. InvalidArgument names the field that is wrong.

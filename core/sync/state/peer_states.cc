@@ -5,7 +5,11 @@
 
 namespace gossamer::sync_replication {
 
-void PeerStates::Set(const std::string& node, Peer peer) { peers_[node] = std::move(peer); }
+void PeerStates::Set(const std::string& node, Peer peer) {
+  Peer& stored = peers_[node];
+  peer.answers_since = stored.answer ? stored.answers_since : peer.asked_at;
+  stored = std::move(peer);
+}
 
 void PeerStates::KeepOnly(const std::vector<std::string>& contacts) {
   std::erase_if(peers_,

@@ -35,6 +35,7 @@ class PeerStates {
     std::optional<Answer> answer = {};  // none: it is unreachable or loading
     Instant asked_at = {};
     Failure failure = Failure::kOther;
+    Instant answers_since = {};  // Set keeps the first `asked_at` since the last failure here
   };
   struct RankedNode {
     std::string node;

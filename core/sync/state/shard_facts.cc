@@ -39,6 +39,16 @@ bool ShardFacts::preparing() const {
   return !has_file && data.streaming && data.configured == Durability::kSynced;
 }
 
+uint64_t ShardFacts::TermStream() const {
+  const bool current = has_record() && data.stream_term != 0 && data.stream_term == record()->term;
+  return current ? data.term_stream : 0;
+}
+
+bool ShardFacts::IsNewContact(const std::string& node) const {
+  const PeerStates::Peer* const peer = peers.Find(node);
+  return peer != nullptr && peer->answer && now - peer->answers_since < kReconnectTime;
+}
+
 bool ShardFacts::HearsRunningCopy() const {
   return std::ranges::any_of(record()->copies, [this](const Holder& other) {
     const Answer* const answer = peers.AnswerOf(other);

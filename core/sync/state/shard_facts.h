@@ -41,11 +41,16 @@ struct ShardFacts {
   bool cut_off() const;
   // True if this replica stays out of the in-sync set until its append-only file is written.
   bool preparing() const;
+  // Returns the hash of the replication ID of the record's term, or 0 if that is unknown.
+  uint64_t TermStream() const;
 
   // ---- Other members ----
 
   // True if an in-sync copy answers that has not restarted. REQUIRES: record().
   bool HearsRunningCopy() const;
+  // True if that node has answered for less than kReconnectTime, so that it may not have reached
+  // this node and the seats yet.
+  bool IsNewContact(const std::string& node) const;
   // True if fewer members answer than min-sync-replicas requires.
   bool LacksReplicas() const;
   // True if a running member that does not support this mode has become the primary.

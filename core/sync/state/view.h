@@ -16,6 +16,9 @@
 
 namespace gossamer::sync_replication {
 
+// A node needs so long to reconnect to its contacts after a partition, or after they have started.
+inline constexpr Duration kReconnectTime = Seconds(2);
+
 struct NodeView {
   std::string id;
   std::string shard = {};
@@ -120,6 +123,8 @@ struct DataView {
   // A change of the mode would leave a decision about slots unfinished: an asynchronous node has
   // yet to drop or claim some, or gossip does not show a handover that the record has decided.
   bool slots_unsettled = false;
+  // As `stream`, for the replication ID under which the primary of `stream_term` wrote.
+  uint64_t term_stream = 0;
 };
 
 }  // namespace gossamer::sync_replication

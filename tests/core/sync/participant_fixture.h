@@ -27,6 +27,8 @@ struct TestNode final : Participant::Host {
   Participant participant{options, bugs, this};
   int64_t log_end = 1;
   uint64_t stream_term = 0;
+  std::optional<uint64_t> stream;  // by default, each node has one of its own
+  uint64_t term_stream = 0;
   bool up = true;
   bool heard = true;    // by gossip, since the others have started
   bool known = true;    // the others have not forgotten it
@@ -110,7 +112,8 @@ class ParticipantTest : public ::testing::Test {
               .streaming = streaming,
               .replicas = replicas,
               .stream_term = nodes_[id].stream_term,
-              .stream = static_cast<uint64_t>(id[0])},
+              .stream = nodes_[id].stream.value_or(id[0]),
+              .term_stream = nodes_[id].term_stream},
              now_);
     for (const std::string& contact : std::vector(own.contacts())) Talk(id, contact);
   }
@@ -118,7 +121,8 @@ class ParticipantTest : public ::testing::Test {
   void Talk(const std::string& id, const std::string& contact) {
     Participant& own = nodes_[id].participant;
     TestNode& peer = nodes_[contact];
-    if (!peer.up || !peer.answers || cuts_.contains(id + contact) || cuts_.contains(contact + id))
+    if (!peer.up || !peer.answers || cuts_.contains(id + contact) || cuts_.contains(contact + id) ||
+        one_way_cuts_.contains(id + contact))
       return own.OnUnreachable(contact, peer.failure);
     std::optional<Exchange>& exchange = exchanges_[id + contact];
     if (const auto question = exchange ? std::nullopt : own.Ask(contact, now_)) {
@@ -151,6 +155,7 @@ class ParticipantTest : public ::testing::Test {
   Instant now_;
   std::set<std::string> members_ = {"a", "b"};
   std::set<std::string> cuts_;  // pairs of nodes that reach each other only on the cluster bus
+  std::set<std::string> one_way_cuts_;  // by sender and receiver of a request
   std::map<std::string, TestNode> nodes_;
   std::map<std::string, std::optional<Exchange>> exchanges_;  // by sender and receiver
 };

@@ -4,6 +4,7 @@
 
 #include <cstdint>
 #include <optional>
+#include <string>
 
 #include "tests/core/sync/participant_fixture.h"
 
@@ -84,6 +85,138 @@ TEST_F(SponsorTest, AMemberWithLessDataWinsNoTerm) {
 TEST_F(SponsorTest, AMemberWithDataOfAnUnknownStreamWinsNoTerm) {
   EXPECT_EQ(RoleAfterRestart(6, 0), Role::kWaiting);
   EXPECT_TRUE(nodes_["b"].takeover.has_value());
+}
+
+constexpr uint64_t kStream = 7;
+
+// One member of the pair restarts with its proof but a shortened log. The other has all writes,
+// but no proof, and does not know the term of its data.
+class ShortenedLogTest : public ParticipantTest {
+ protected:
+  ShortenedLogTest() { Enable(); }
+
+  void Restart(const std::string& shortened, const std::string& complete) {
+    for (const std::string& id : members_) nodes_[id].stream = kStream;
+    nodes_[complete].log_end = 2;
+    ASSERT_TRUE(nodes_[shortened].participant.store().SetProof({Durability::kSynced}));
+    // This ends the term, and makes them forget each other's answers.
+    Elect("b");
+    for (const std::string& id : members_) {
+      nodes_[id].participant.Step({.log_end = nodes_[id].log_end, .stream = kStream}, now_);
+      nodes_[id].participant.OnLoaded({.append_only = id == shortened}, now_);
+    }
+    Elect("a");
+  }
+  void LoseStateFile(const std::string& id) {
+    ASSERT_TRUE(nodes_[id].participant.store().Load("format=1 seat=999\nrecords=0\n").ok());
+  }
+  void KeepTermFile(const std::string& id) {
+    nodes_[id].stream_term = 1;
+    nodes_[id].term_stream = kStream;
+  }
+  void ExpectOnlyBCanLead() {
+    PassWithPrimary("a", Seconds(5));
+    EXPECT_EQ(a().status().term, 1U);
+    EXPECT_THAT(a().status().missing, ::testing::HasSubstr("has to take over: b"));
+    nodes_["b"].disk_works = true;
+    PassWithPrimary("b", Seconds(5));
+    EXPECT_EQ(b().role(), Role::kServing);
+  }
+};
+
+TEST_F(ShortenedLogTest, TheFirstAnswerOfAMemberWithoutARecordShowsThatItIsAhead) {
+  Restart("a", "b");
+  LoseStateFile("b");
+  const Answer answer = b().OnRequest({.shard = "s", .record = *a().record()}, false, now_);
+  EXPECT_EQ(answer.offset, 2);
+  EXPECT_EQ(answer.stream, kStream);
+  EXPECT_FALSE(answer.no_failover);
+}
+
+TEST_F(ShortenedLogTest, APrimaryYieldsToAMemberWithoutARecordThatIsSlowerThanTheWitness) {
+  Restart("a", "b");
+  LoseStateFile("b");
+  nodes_["b"].delay = Millis(400);
+  ExpectOnlyBCanLead();
+}
+
+TEST_F(ShortenedLogTest, APrimaryWaitsForTheDataOfAMemberWithAnEarlierRelease) {
+  Restart("a", "b");
+  LoseStateFile("b");
+  const Question question{{.shard = "s", .record = *a().record()}, now_};
+  b().OnRequest(question.request, false, now_);
+  a().OnAnswer("b", question, {.seat = 999, .term = 1, .eligible = true});
+  nodes_["b"].delay = Millis(400);
+  ExpectOnlyBCanLead();
+}
+
+TEST_F(ShortenedLogTest, APrimaryYieldsToAMemberThatCannotSaveTheRecord) {
+  KeepTermFile("a");
+  Restart("a", "b");
+  LoseStateFile("b");
+  nodes_["b"].disk_works = false;
+  ExpectOnlyBCanLead();
+}
+
+TEST_F(ShortenedLogTest, APrimaryRecognizesItsStreamOnAMemberThatDoesNotFailOver) {
+  KeepTermFile("a");
+  nodes_["b"].may_fail_over = false;
+  Restart("a", "b");
+  ExpectOnlyBCanLead();
+}
+
+TEST_F(ShortenedLogTest, APrimaryThatHasLostAllWritesOfItsTermRecognizesItsStream) {
+  KeepTermFile("a");
+  Restart("a", "b");
+  nodes_["a"].stream = kStream - 1;
+  ExpectOnlyBCanLead();
+}
+
+// The member may only have unacknowledged writes of the previous primary.
+TEST_F(ShortenedLogTest, AnEarlierStreamIsNoReasonToWaitForAnOperator) {
+  KeepTermFile("a");
+  nodes_["a"].term_stream = kStream + 1;
+  nodes_["b"].may_fail_over = false;
+  Restart("a", "b");
+  PassWithPrimary("a", Seconds(1));
+  EXPECT_EQ(a().role(), Role::kServing);
+}
+
+TEST_F(ShortenedLogTest, APrimaryYieldsToAMemberThatHasNotReachedTheSeatsYet) {
+  Restart("a", "b");
+  one_way_cuts_ = {"ba", "bw"};
+  b().OnUnreachable("a");
+  b().OnUnreachable("w");
+  PassWithPrimary("a", Seconds(1));
+  one_way_cuts_.clear();
+  ExpectOnlyBCanLead();
+}
+
+TEST_F(ShortenedLogTest, AMemberThatStaysCutOffDelaysThePrimaryOnlyBriefly) {
+  Restart("a", "b");
+  one_way_cuts_ = {"ba", "bw"};
+  PassWithPrimary("a", kReconnectTime + Millis(500));
+  EXPECT_EQ(a().role(), Role::kServing);
+}
+
+TEST_F(ShortenedLogTest, AReplicaYieldsToItsPrimaryThatWouldNotFailOver) {
+  nodes_["a"].may_fail_over = nodes_["a"].options.eligible = false;
+  Restart("b", "a");
+  one_way_cuts_ = {"ab", "aw"};
+  PassWithPrimary("a", Seconds(1));
+  one_way_cuts_.clear();
+  PassWithPrimary("a", Seconds(1));
+  EXPECT_EQ(nodes_["b"].takeover, std::nullopt);
+  EXPECT_EQ(a().role(), Role::kServing);
+}
+
+TEST_F(ShortenedLogTest, AcceptLossRanksAMemberThatHasNoRecord) {
+  Restart("a", "b");
+  a().GiveUpCopy();
+  LoseStateFile("b");
+  nodes_["b"].disk_works = false;
+  PassWithPrimary("a", Seconds(1));
+  EXPECT_THAT(a().AcceptLoss({}).ToString(), ::testing::HasSubstr("Node b has more recent data"));
 }
 
 }  // namespace
