@@ -205,7 +205,8 @@ TEST_F(ShortenedLogTest, AReplicaYieldsToItsPrimaryThatWouldNotFailOver) {
   one_way_cuts_ = {"ab", "aw"};
   PassWithPrimary("a", Seconds(1));
   one_way_cuts_.clear();
-  PassWithPrimary("a", Seconds(1));
+  nodes_["b"].delay = Millis(400);
+  PassWithPrimary("a", Seconds(3));
   EXPECT_EQ(nodes_["b"].takeover, std::nullopt);
   EXPECT_EQ(a().role(), Role::kServing);
 }
