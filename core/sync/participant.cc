@@ -274,7 +274,11 @@ void Participant::OnAnswer(const std::string& node, const Question& question,
   }
   mode_.OnAnswer(node, answer);
   if (record() == nullptr) return;
-  store_.NoteCommitted(view().shard, answer.record_term, answer.committed);
+  // While the answer was on its way, this node may have stored a rival's record of the same term.
+  const std::optional<Record>& theirs =
+      answer.newer_record ? answer.newer_record : question.request.record;
+  if ((theirs ? theirs->primary : view().myself) == record()->primary)
+    store_.NoteCommitted(view().shard, answer.record_term, answer.committed);
   if (Contains(record()->seats, {node, answer.seat})) facts_.promise.OnTermOf(node, answer.term);
   std::visit([&](auto& role) { role.OnAnswer(node, question, answer); }, role_);
 }

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "core/base/hash.h"
 #include "core/sync/roles/committee.h"
 #include "core/sync/roles/explain.h"
 
@@ -170,7 +171,11 @@ std::optional<Request> Primary::Ask(const std::string& node) {
   request.committed = static_cast<uint64_t>(leader_.committed_write());
   request.stalled = leader_.stall() == Leader::Stall::kNone ? 0 : 1;
   request.unheard = leader_.MissesAcknowledgements(node) ? 1 : 0;
-  if (!leader_.HasRecord(node)) request.record = saved;
+  if (leader_.HasRecord(node)) {
+    request.leader = HashText(facts_.view.myself);
+  } else {
+    request.record = saved;
+  }
   leader_.OnAsked(node);
   return request;
 }

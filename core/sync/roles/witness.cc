@@ -3,8 +3,20 @@
 #include <algorithm>
 
 #include "absl/strings/str_cat.h"
+#include "core/base/hash.h"
 
 namespace gossamer::sync_replication {
+namespace {
+
+// Two nodes that begin a generation at the same time have the same terms, but unrelated logs.
+bool IsOfRival(const Request& request, const Record& known) {
+  if (request.record)
+    return request.record->term == known.term && request.record->primary != known.primary;
+  return request.term == known.term && request.leader != 0 &&
+         request.leader != HashText(known.primary);
+}
+
+}  // namespace
 
 void Witness::RepairStore(Instant now) {
   if (!store_.failing() || now < next_repair_) return;
@@ -21,15 +33,18 @@ bool Witness::Vote(const Request& request, bool suspected) {
 
 void Witness::Report(const Request& request, Instant now, Answer* answer) {
   const Entry& known = *store_.Find(request.shard);
-  store_.NoteCommitted(request.shard, request.term, request.committed);
-  answer->committed = known.committed;
+  const bool rival = IsOfRival(request, known.record);
+  if (!rival) {
+    store_.NoteCommitted(request.shard, request.term, request.committed);
+    answer->committed = known.committed;
+  }
   answer->unled_ms = UnledMs(request, known.term, now);
   answer->term = known.term;
   answer->record_term = known.record.term;
   answer->record_version = known.record.version;
-  const bool newer =
-      request.record ? IsNewer(known.record, *request.record)
-                     : request.kind == Request::Kind::kQuery || known.record.term > request.term;
+  const bool newer = request.record ? IsNewer(known.record, *request.record)
+                                    : request.kind == Request::Kind::kQuery ||
+                                          known.record.term > request.term || rival;
   if (newer && !(request.record && bugs_.Has(Bug::kSyncNewerRecord))) {
     answer->newer_record = known.record;
   }

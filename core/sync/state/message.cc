@@ -16,11 +16,9 @@ constexpr std::array<std::string_view, 6> kKindNames = {"query", "suspect", "tri
 constexpr std::array<std::string_view, 3> kVerdictNames = {"none", "granted", "refused"};
 
 constexpr std::pair<std::string_view, uint64_t Request::*> kRequestHints[] = {
-    {"committed", &Request::committed},
-    {"stalled", &Request::stalled},
-    {"tail-stream", &Request::tail_stream},
-    {"tail-from", &Request::tail_from},
-    {"unheard", &Request::unheard}};
+    {"committed", &Request::committed},     {"stalled", &Request::stalled},
+    {"tail-stream", &Request::tail_stream}, {"tail-from", &Request::tail_from},
+    {"unheard", &Request::unheard},         {"leader", &Request::leader}};
 constexpr std::pair<std::string_view, uint64_t Answer::*> kNumberHints[] = {
     {"data-term", &Answer::data_term}, {"stream-term", &Answer::stream_term},
     {"stream", &Answer::stream},       {"committed", &Answer::committed},

@@ -50,6 +50,7 @@ struct Request {
   uint64_t tail_from = 0;
   // A hint with kLead: 1 if the sender refuses writes, and gets no acknowledgements from this copy.
   uint64_t unheard = 0;
+  uint64_t leader = 0;  // a hint with kLead that has no record: a hash of the sender's node ID
 };
 
 struct Answer {

@@ -70,8 +70,8 @@ bool Store::Merge(const Record& record) {
     return std::ranges::count(one.seats, SeatIn(one.shard), &Holder::id) != 0;
   };
   const bool unseated = seated(entry.record) && !seated(record) && record.shard != state_.shard;
-  entry = {std::max(entry.term, record.term), record, entry.seat,
-           entry.record.term == record.term ? entry.committed : 0};
+  const bool same_log = entry.record.term == record.term && entry.record.primary == record.primary;
+  entry = {std::max(entry.term, record.term), record, entry.seat, same_log ? entry.committed : 0};
   if (unseated && bugs_.Has(Bug::kSyncKeepRecord)) next.entries.erase(record.shard);
   return Replace(std::move(next));
 }

@@ -68,6 +68,10 @@ TEST(RandomShardTest, KeepsThePromiseFromEnableToDisable) {
   EXPECT_GT(recoveries, seeds / 2);
 }
 
+TEST(RandomShardTest, RecoversAfterTwoMembersHaveEnabledTheModeAtOnce) {
+  EXPECT_EQ(RunSwitchingShard(8831, {}).violation, "");
+}
+
 TEST(RandomShardTest, FindsEachMissingSafeguard) {
   using enum Bug;
   for (const Bug bug :

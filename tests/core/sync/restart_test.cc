@@ -87,6 +87,42 @@ TEST_F(SponsorTest, AMemberWithDataOfAnUnknownStreamWinsNoTerm) {
   EXPECT_TRUE(nodes_["b"].takeover.has_value());
 }
 
+// The witness has the record of a, and then gets one of b that has the same term and version.
+class RivalTest : public ParticipantTest {
+ protected:
+  RivalTest() {
+    Enable();
+    rival_ = *a().record();
+    rival_.primary = "b";
+  }
+  Answer AskWitness(const Request& request) {
+    return nodes_["w"].participant.OnRequest(request, false, now_);
+  }
+  Request Heartbeat(uint64_t committed) {
+    Request request = a().Ask("w", now_ + Seconds(1)).value().request;
+    request.committed = committed;
+    return ParseRequest(RequestText(request)).value();
+  }
+
+  Record rival_;
+};
+
+TEST_F(RivalTest, TheCommittedOffsetOfOnePrimaryIsNotReportedToTheOther) {
+  ASSERT_EQ(AskWitness(Heartbeat(19)).committed, 19U);
+  EXPECT_EQ(AskWitness({.shard = "s", .record = rival_}).committed, 0U);
+  EXPECT_EQ(AskWitness({Request::Kind::kLead, "s", rival_.term, "", rival_}).committed, 0U);
+}
+
+TEST_F(RivalTest, HeartbeatsOfTheLoserCommitNothingAndAreAnsweredWithTheRecord) {
+  AskWitness({Request::Kind::kLead, "s", rival_.term, "", rival_});
+  Request heartbeat = Heartbeat(19);
+  ASSERT_EQ(heartbeat.record, std::nullopt);
+  EXPECT_EQ(AskWitness(heartbeat).newer_record, rival_);
+  heartbeat.record = *a().record();
+  AskWitness(heartbeat);
+  EXPECT_EQ(AskWitness({.shard = "s", .record = rival_}).committed, 0U);
+}
+
 constexpr uint64_t kStream = 7;
 
 // One member of the pair restarts with its proof but a shortened log. The other has all writes,
