@@ -108,7 +108,8 @@ std::optional<Instant> DataNode::LoadSome() {
 // only the last process can vouch for them.
 bool DataNode::HasExactStream(const std::optional<ShutdownMarker>& marker) const {
   if (!loader_->append_only() || loader_->skipped_writes()) return false;
-  if (sync_->has_copy() || (config_.sync.enabled && !(marker && marker->asynchronous))) return true;
+  const bool expects_record = config_.sync.enabled || sync_->was_on();
+  if (sync_->has_copy() || (expects_record && !(marker && marker->asynchronous))) return true;
   if (!marker || !marker->aof_checksum) return false;
   const StoredPosition loaded = loader_->position().value_or(StoredPosition{});
   const StoredPosition& end = marker->position.end;
@@ -431,8 +432,11 @@ void DataNode::Obey(const order::Promote& /*promote*/) {
   primary_.FinishLoading();
   // The ID from the files has to stay the former one, since other nodes know only that.
   ReplicationLog& log = data_.log;
-  if (log.id() == loaded_id_ && log.id_to_follow() != loaded_id_) log.Fork(log.id_to_follow());
+  const bool as_loaded = log.id() == loaded_id_ && log.id_to_follow() != loaded_id_;
+  if (as_loaded) log.Fork(log.id_to_follow());
   TakeOver(env_.NewIdAfter(data_.log.id()), &data_);
+  // This promotion may be undone, and another may follow before the first write.
+  if (as_loaded) loaded_id_ = log.id();
 }
 
 void DataNode::Obey(const order::PauseWrites& pause) {

@@ -165,6 +165,11 @@ bool Participant::Learn(const Record& other) {
                  "This node's files are older than a record that it wrote, as after a restore");
     GiveUpCopy();
   }
+  // Otherwise these data would pass for those of a rival that has begun a generation too.
+  if (is_new && facts_.has_record() && AreRivals(other, *record()) && IsInForce(&other)) {
+    host_.ForgetDataTerm();
+    facts_.data.data_term = facts_.data.stream_term = 0;
+  }
   return mode_.Adopt(other);
 }
 
@@ -207,7 +212,8 @@ void Participant::DescribeData(Answer* answer) const {
   answer->offset = std::max<int64_t>(facts_.log_end, 0);
   answer->stream = facts_.data.stream;
   answer->stream_term = facts_.data.stream_term;
-  if (facts_.restart) answer->term_stream = facts_.TermStream();
+  answer->seeks_term = facts_.SeeksTerm();
+  if (facts_.restart) answer->term_stream = facts_.StreamOfTerm();
   answer->cut_off = facts_.cut_off();
   answer->preparing = facts_.options.eligible && facts_.preparing();
   answer->eligible = facts_.options.eligible && !answer->preparing && !facts_.data.leaving;

@@ -10,6 +10,7 @@ import contextlib
 import os
 import pathlib
 import re
+import resource
 import select
 import shutil
 import time
@@ -108,6 +109,22 @@ class AcceptLoss(fixture.PatientCase):
         cut_power(successor)
         self.assert_only_accepted_by(successor, deposed)
 
+    def test_the_loser_of_two_commands_does_not_replace_the_winner(self):
+        loser, winner = sorted(self.pair(appendonly="yes"), key=lambda member: member.id)
+        witness = self.spares[0]
+        cut_power(loser, winner)
+        witness.kill()
+        for member, value, end in ((loser, "longer" * 1000, cut_power), (winner, "new", type(winner).kill)):
+            member.start()
+            until_missing(member, "ACCEPT-LOSS to this node")
+            member(*ACCEPT_LOSS)
+            until_served(member, "SET", "key", value)
+            end(member)
+        witness.start()
+        loser.start()
+        winner.start()
+        self.assert_all_copies_have("key", "new")
+
 
 class Files(fixture.PatientCase):
     def test_a_primary_on_a_restored_volume_is_replaced(self):
@@ -143,15 +160,16 @@ class Files(fixture.PatientCase):
         self.assert_all_copies_have("key", "new")
 
     def damage_files(self, shortened, unproven, *lost_files):
-        """Leaves both members down. The witness restarts, so that it does not know of the last write."""
+        """Leaves both members down. The witnesses restart, so that they do not know of the last write."""
         primary = self.shards[0].primary
         primary("SET", "key", "old")
         primary("SET", "key", "new")
         shortened.pause()
-        self.spares[0].kill()
         cut_power(unproven)
         shortened.kill()
-        self.spares[0].start()
+        for witness in self.spares:
+            witness.kill()
+            witness.start()
         cut_append_only_file(shortened, b"*3\r\n")
         lose_files(unproven, *lost_files)
 
@@ -168,7 +186,14 @@ class Files(fixture.PatientCase):
     def test_a_shortened_primary_yields_to_a_replica_without_state_files(self):
         self.assert_unproven_member_wins(*self.pair(appendonly="yes"), "sync.conf*")
 
-    def test_a_member_without_state_files_or_the_directive_reports_its_data_at_once(self):
+    def test_a_shortened_primary_yields_to_a_replica_that_has_only_the_saved_mode(self):
+        primary, replica = self.pair(appendonly="yes")
+        self.damage_files(primary, replica, "sync.conf*")
+        replica.start(sync_replication="no")
+        primary.start()
+        self.assert_all_copies_have("key", "new")
+
+    def test_a_member_without_any_sign_of_the_mode_reports_its_offset_at_once(self):
         primary, replica = self.pair(appendonly="yes")
         primary("SET", "key", "new")
         offset, shard = primary.replication()["master_repl_offset"], sync_info(primary)["record_id"]
@@ -176,7 +201,44 @@ class Files(fixture.PatientCase):
         replica.kill()
         lose_files(replica, "sync.conf*", "nodes.conf.mode")
         replica.start(sync_replication="no")
-        self.assertRegex(replica("REPLCONF", "SYNC", replica.id, f"v2=query about={shard} in-term=0"), rf" offset={offset} .*\+stream=")
+        self.assertIn(f" offset={offset} ", replica("REPLCONF", "SYNC", replica.id, f"v2=query about={shard} in-term=0"))
+
+    def test_a_primary_with_files_from_an_earlier_term_yields_to_a_replica_without_state_files(self):
+        replica, primary = self.pair(appendonly="yes")
+        replica("SET", "first", "value")
+        replica("SET", "second", "value")
+        self.fail_over(self.shards[0])
+        self.damage_files(primary, replica, "sync.conf*")
+        cut_append_only_file(primary, b"*3\r\n$3\r\nSET\r\n$6\r\nsecond")
+        replica.start()
+        primary.start()
+        self.assert_all_copies_have("key", "new")
+
+    def test_a_replica_without_state_files_still_wins_after_a_promotion_that_its_disk_has_undone(self):
+        primary, replica = self.pair(appendonly="yes", cluster_replica_no_failover="yes")
+        self.damage_files(primary, replica, "sync.conf*")
+        replica.start()
+        primary.start()
+        until_missing(replica, "CLUSTER FAILOVER FORCE makes it take over")
+        loaded_id = replica.replication()["master_replid"]
+        resource.prlimit(replica.process.pid, resource.RLIMIT_FSIZE, (0, resource.RLIM_INFINITY))
+        replica("CLUSTER", "FAILOVER", "TAKEOVER")
+        until(lambda: replica.replication()["master_replid"] != loaded_id and replica.role != "master", "the promotion to be undone")
+        resource.prlimit(replica.process.pid, resource.RLIMIT_FSIZE, (resource.RLIM_INFINITY, resource.RLIM_INFINITY))
+        until_missing(replica, "CLUSTER FAILOVER FORCE makes it take over")
+        replica("CLUSTER", "FAILOVER", "TAKEOVER")
+        self.assert_all_copies_have("key", "new")
+
+    def test_a_primary_without_state_files_that_wins_a_term_does_not_wait_for_a_dead_replica(self):
+        primary, replica, dead = self.form(3, spares=2, appendonly="yes", sync_witnesses=3, cluster_data_check_timeout=10 * PATIENCE_MS)[0].members
+        dead.kill()
+        primary("CONFIG", "SET", "sync-replica-timeout", 200)
+        until_served(primary, "SET", "key", "first")
+        primary("CONFIG", "SET", "sync-replica-timeout", PATIENCE_MS)
+        self.damage_files(replica, primary, "sync.conf*")
+        primary.start(sync_replica_timeout=200)
+        replica.start()
+        self.assertEqual(until_served(primary, "SET", "key", "last", "GET"), "new")
 
     def test_a_shortened_primary_waits_for_a_replica_without_state_files_that_does_not_fail_over(self):
         primary, replica = self.pair(appendonly="yes", cluster_replica_no_failover="yes")

@@ -54,6 +54,8 @@ void DataCheckHost::AdoptCopy() {
 void DataCheckHost::Step() {
   if (link_.up()) restarted_at_.reset();
   AdoptCopy();
+  // The check also runs on a node that has lost its record. A term proves more than the check can.
+  if (data_.commit.term != 0 && !copied_) loaded_ = LoadedData::kLatest;
   if (data_.loading_sync || !std::exchange(copied_, false)) return;
   loaded_ = LoadedData::kLatest;
   data_.unchecked_position.reset();

@@ -117,11 +117,11 @@ Durability StateKeeper::configured() const {
 }
 
 void StateKeeper::OnLoaded() {
-  if (data_term_ && data_.log.end() < data_term_->offset) data_term_->term = 0;
+  older_than_term_ = data_term_ && data_.log.end() < data_term_->offset;
 }
 
 uint64_t StateKeeper::DataTermOf(const std::string& shard) const {
-  return data_term_ && data_term_->shard == shard ? data_term_->term : 0;
+  return data_term_ && data_term_->shard == shard && !older_than_term_ ? data_term_->term : 0;
 }
 
 uint64_t StateKeeper::StreamTermOf(const std::string& shard) const {
@@ -134,15 +134,17 @@ uint64_t StateKeeper::StreamTermOf(const std::string& shard) const {
   return on_stream ? DataTermOf(shard) : 0;
 }
 
-uint64_t StateKeeper::TermStreamHash() const {
-  return data_term_ ? HashText(data_term_->joined.id) : 0;
+sync_replication::TermStream StateKeeper::LastJoined(const std::string& shard) const {
+  if (!data_term_ || data_term_->shard != shard || data_term_->joined.id.empty()) return {};
+  return {data_term_->term, HashText(data_term_->joined.id)};
 }
 
 void StateKeeper::SetDataTerm(const std::string& shard, uint64_t term) {
   const ReplicationLog& log = data_.log;
-  if (data_term_ && data_term_->term == term && data_term_->shard == shard &&
+  if (data_term_ && data_term_->shard == shard && DataTermOf(shard) == term &&
       data_term_->joined.id == log.id())
     return;
+  older_than_term_ = false;
   data_term_ = {shard, term, log.last_write_end(), {log.end(), log.id(), log.id_to_follow()}};
   const absl::Status written = env_.disk.WriteAtomically(DataTermPath(), DataTermText(*data_term_));
   if (!written.ok())
@@ -152,7 +154,7 @@ void StateKeeper::SetDataTerm(const std::string& shard, uint64_t term) {
 }
 
 bool StateKeeper::HasAbandonedData() const {
-  if (!data_term_ || data_term_->term == 0) return false;
+  if (!data_term_ || DataTermOf(data_term_->shard) == 0) return false;
   const sync_replication::Entry* const entry = store_.Find(data_term_->shard);
   return entry != nullptr && IsAbandoned(entry->record);
 }

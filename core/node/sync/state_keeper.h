@@ -13,6 +13,7 @@
 #include "core/node/environment/environment.h"
 #include "core/storage/append_only_file.h"
 #include "core/sync/state/store.h"
+#include "core/sync/state/view.h"
 
 namespace gossamer::server {
 
@@ -48,8 +49,8 @@ class StateKeeper {
   uint64_t DataTermOf(const std::string& shard) const;
   // Returns the same, or 0 unless the replication ID shows that the data have not left that stream.
   uint64_t StreamTermOf(const std::string& shard) const;
-  // Returns a hash of the replication ID under which the primary of that term wrote, or 0.
-  uint64_t TermStreamHash() const;
+  // Returns the last term of that shard whose stream this node has joined.
+  sync_replication::TermStream LastJoined(const std::string& shard) const;
   // The data are now those of an in-sync copy in `term`, or with 0 those of another replica.
   void SetDataTerm(const std::string& shard, uint64_t term);
   // True if the data have a term, and their shard's record is abandoned.
@@ -78,6 +79,7 @@ class StateKeeper {
   const Environment& env_;
   std::optional<std::string> boot_id_;
   std::optional<sync_replication::DataTerm> data_term_;
+  bool older_than_term_ = false;  // the loaded files end before its offset
   sync_replication::SavedMode loaded_mode_;
   Instant next_attempt_;  // after a failure
 };

@@ -255,7 +255,7 @@ sync_replication::DataView SyncHost::ViewOfData() {
       .slots_unsettled = participant_.facts().has_record()
                              ? handover_.DelaysDisabling()
                              : data_.commit.enabled() || found_asynchronous_,
-      .term_stream = compared ? keeper_.TermStreamHash() : 0};
+      .last_joined = compared ? keeper_.LastJoined(view.shard) : sync_replication::TermStream{}};
 }
 
 void SyncHost::Advance() {

@@ -46,6 +46,8 @@ class SyncHost final : private sync_replication::Participant::Host, private Prim
   absl::Status OnLoaded(sync_replication::LoadedFiles loaded);
   // Says whether the node was a member of a synchronous shard when sync.conf was written.
   bool has_copy() const { return !participant_.store().state().shard.empty(); }
+  // Says whether the mode was on when the last process ended, even if sync.conf is lost.
+  bool was_on() const { return keeper_.loaded_mode().mode == sync_replication::Mode::kOn; }
   void NoteFirstStart() { participant_.NoteFirstStart(); }
   void OnShutdown() { keeper_.OnShutdown(); }
 
@@ -132,6 +134,7 @@ class SyncHost final : private sync_replication::Participant::Host, private Prim
     return keeper_.SaveMode(saved);
   }
   void ProveCopy() override { keeper_.MayAcknowledge(); }
+  void ForgetDataTerm() override { keeper_.SetDataTerm(participant_.view().shard, 0); }
   void TakeOver(bool without_voters) override;
   void ExtendLog(uint64_t stream, int64_t offset, std::string_view commands,
                  const std::string& later_id) override;

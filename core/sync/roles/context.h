@@ -26,6 +26,8 @@ class ParticipantHost : public Store::Host {
   virtual bool SaveMode(const SavedMode& /*saved*/) { return true; }
   // Saves the best proof that holds for the copy.
   virtual void ProveCopy() {}
+  // Makes the terms in DataView unknown, permanently.
+  virtual void ForgetDataTerm() {}
   // Has gossip make this replica the primary: by the voters, or `without_voters`.
   virtual void TakeOver(bool without_voters) = 0;
   // Runs commands that follow that offset of that stream, if the log still ends there. The log

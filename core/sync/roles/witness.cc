@@ -8,10 +8,8 @@
 namespace gossamer::sync_replication {
 namespace {
 
-// Two nodes that begin a generation at the same time have the same terms, but unrelated logs.
 bool IsOfRival(const Request& request, const Record& known) {
-  if (request.record)
-    return request.record->term == known.term && request.record->primary != known.primary;
+  if (request.record) return AreRivals(*request.record, known);
   return request.term == known.term && request.leader != 0 &&
          request.leader != HashText(known.primary);
 }

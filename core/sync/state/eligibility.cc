@@ -10,11 +10,13 @@ struct LogEnd {
   uint64_t stream = 0;
   uint64_t stream_term = 0;
   int64_t offset = 0;
-  uint64_t term_stream = 0;  // as ShardFacts::TermStream
+  // As in Answer.
+  uint64_t term_stream = 0;
+  bool seeks_term = false;
 };
 
 LogEnd LogEndOf(const Answer& answer) {
-  return {answer.stream, answer.stream_term, answer.offset, answer.term_stream};
+  return {answer.stream, answer.stream_term, answer.offset, answer.term_stream, answer.seeks_term};
 }
 
 // Says whether the log of a member outside the set has every acknowledged write, and more than
@@ -23,9 +25,10 @@ LogEnd LogEndOf(const Answer& answer) {
 bool Supersedes(LogEnd member, bool by_itself, const std::string& holder, LogEnd held,
                 const Record& record) {
   if (held.stream == 0 || member.offset <= held.offset) return false;
-  // Either of them may have lost the file that links the replication ID to the term.
+  // The member may have lost the file that links its replication ID to the term. Both nodes have to
+  // reach the same result, or each would wait for the other.
   const bool of_this_term = (member.stream_term != 0 && member.stream_term == record.term) ||
-                            (member.stream != 0 && member.stream == held.term_stream);
+                            (member.seeks_term && member.stream == held.term_stream);
   if (of_this_term) return by_itself || holder == record.primary;
   return by_itself && member.stream == held.stream;
 }
@@ -55,7 +58,7 @@ const NodeView* MemberAhead(const ShardFacts& facts) {
   const LogEnd own{
       facts.data.stream, facts.data.stream_term,
       std::max(facts.log_end, facts.restart ? facts.restart->shutdown_offset.value_or(0) : 0),
-      facts.TermStream()};
+      facts.StreamOfTerm()};
   return facts.view.FindSibling([&](const std::string& id) {
     const Answer* const answer = facts.peers.AnswerOf(id);
     if (answer == nullptr) return false;
@@ -100,13 +103,16 @@ const Holder* Sponsor(const ShardFacts& facts) {
     return nullptr;
   const bool by_itself =
       facts.view.is_primary() || (facts.options.eligible && facts.view.may_fail_over);
+  const LogEnd own{.stream = facts.data.stream,
+                   .stream_term = facts.data.stream_term,
+                   .offset = facts.log_end,
+                   .seeks_term = facts.SeeksTerm()};
   const Holder* sponsor = nullptr;
   for (const Holder& other : facts.record()->copies) {
     const Answer* const answer = facts.peers.AnswerOf(other);
     if (answer == nullptr) continue;
     if (answer->offset >= facts.log_end) return nullptr;
-    if (Supersedes({facts.data.stream, facts.data.stream_term, facts.log_end}, by_itself,
-                   other.node, LogEndOf(*answer), *facts.record()))
+    if (Supersedes(own, by_itself, other.node, LogEndOf(*answer), *facts.record()))
       sponsor = &other;
   }
   return sponsor;

@@ -29,7 +29,8 @@ constexpr std::pair<std::string_view, bool Answer::*> kFlagHints[] = {
     {"restarted", &Answer::restarted},       {"preparing", &Answer::preparing},
     {"asynchronous", &Answer::asynchronous}, {"lease-free", &Answer::lease_free},
     {"aof-fails", &Answer::aof_fails},       {"changing", &Answer::changing},
-    {"disk-error", &Answer::disk_error},     {"owner", &Answer::owner}};
+    {"disk-error", &Answer::disk_error},     {"owner", &Answer::owner},
+    {"seeks-term", &Answer::seeks_term}};
 
 template <class Message, class Hints>
 std::string NumberHintsText(const Message& message, const Hints& hints) {

@@ -97,7 +97,8 @@ struct Answer {
   // Instead of a tail: the replication ID of its log, which continues the requested stream.
   std::string later_id = {};
   bool owner = false;        // it has no record, and is a primary of the shard with slots
-  uint64_t term_stream = 0;  // after a restart: as ShardFacts::TermStream
+  uint64_t term_stream = 0;  // after a restart: as ShardFacts::StreamOfTerm
+  bool seeks_term = false;   // it does not know the term of its stream, and reads `term_stream`
 };
 
 // The texts are single lines. InvalidArgument names the field that is wrong.

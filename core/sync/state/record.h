@@ -87,6 +87,10 @@ bool IsAbandoned(const Record& record);
 
 // Orders the records of one shard.
 bool IsNewer(const Record& a, const Record& b);
+// Two nodes that begin a generation at the same time have the same terms, but unrelated logs.
+inline bool AreRivals(const Record& a, const Record& b) {
+  return a.shard == b.shard && a.term == b.term && a.primary != b.primary;
+}
 
 // Returns one line of `key=value` fields, without a line end.
 std::string RecordText(const Record& record);

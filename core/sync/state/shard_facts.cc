@@ -39,9 +39,9 @@ bool ShardFacts::preparing() const {
   return !has_file && data.streaming && data.configured == Durability::kSynced;
 }
 
-uint64_t ShardFacts::TermStream() const {
-  const bool current = has_record() && data.stream_term != 0 && data.stream_term == record()->term;
-  return current ? data.term_stream : 0;
+uint64_t ShardFacts::StreamOfTerm() const {
+  const TermStream& joined = data.last_joined;
+  return in_sync() && joined.term != 0 && joined.term == record()->term ? joined.stream : 0;
 }
 
 bool ShardFacts::IsNewContact(const std::string& node) const {

@@ -41,8 +41,11 @@ struct ShardFacts {
   bool cut_off() const;
   // True if this replica stays out of the in-sync set until its append-only file is written.
   bool preparing() const;
-  // Returns the hash of the replication ID of the record's term, or 0 if that is unknown.
-  uint64_t TermStream() const;
+  // Returns the hash of the replication ID of the record's term, or 0 unless this node is in
+  // the set and knows it.
+  uint64_t StreamOfTerm() const;
+  // True if this node knows the replication ID of its data, but not the term of that ID.
+  bool SeeksTerm() const { return data.stream != 0 && data.stream_term == 0; }
 
   // ---- Other members ----
 

@@ -94,6 +94,12 @@ struct ReplicaProgress {
   int64_t acknowledged = -1;
 };
 
+// A term, and a hash of the replication ID under which its primary wrote.
+struct TermStream {
+  uint64_t term = 0;  // 0: unknown
+  uint64_t stream = 0;
+};
+
 struct DataView {
   int64_t log_end = 0;
   // The offset that this node's own copy acknowledges.
@@ -123,8 +129,7 @@ struct DataView {
   // A change of the mode would leave a decision about slots unfinished: an asynchronous node has
   // yet to drop or claim some, or gossip does not show a handover that the record has decided.
   bool slots_unsettled = false;
-  // As `stream`, for the replication ID under which the primary of `stream_term` wrote.
-  uint64_t term_stream = 0;
+  TermStream last_joined = {};  // even if the files end before it
 };
 
 }  // namespace gossamer::sync_replication

@@ -28,7 +28,7 @@ struct TestNode final : Participant::Host {
   int64_t log_end = 1;
   uint64_t stream_term = 0;
   std::optional<uint64_t> stream;  // by default, each node has one of its own
-  uint64_t term_stream = 0;
+  TermStream last_joined;
   bool up = true;
   bool heard = true;    // by gossip, since the others have started
   bool known = true;    // the others have not forgotten it
@@ -113,7 +113,7 @@ class ParticipantTest : public ::testing::Test {
               .replicas = replicas,
               .stream_term = nodes_[id].stream_term,
               .stream = nodes_[id].stream.value_or(id[0]),
-              .term_stream = nodes_[id].term_stream},
+              .last_joined = nodes_[id].last_joined},
              now_);
     for (const std::string& contact : std::vector(own.contacts())) Talk(id, contact);
   }

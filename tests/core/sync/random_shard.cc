@@ -55,6 +55,7 @@ struct Node final : Participant::Host {
   uint64_t Random() override { return rng.Next64(); }
   void Notice(const DataEvent& /*event*/, const std::string& /*text*/) override {}
   void TakeOver(bool /*without_voters*/) override { takes_over = true; }
+  void ForgetDataTerm() override { stream_term = 0; }
   int64_t end() const { return std::ssize(log); }
   Writes data() const { return log.empty() ? Writes() : log.back(); }
 

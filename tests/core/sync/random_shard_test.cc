@@ -68,8 +68,9 @@ TEST(RandomShardTest, KeepsThePromiseFromEnableToDisable) {
   EXPECT_GT(recoveries, seeds / 2);
 }
 
-TEST(RandomShardTest, RecoversAfterTwoMembersHaveEnabledTheModeAtOnce) {
+TEST(RandomShardTest, TwoMembersMayEnableTheModeAtOnce) {
   EXPECT_EQ(RunSwitchingShard(8831, {}).violation, "");
+  EXPECT_EQ(RunSwitchingShard(10800, {}).violation, "");
 }
 
 TEST(RandomShardTest, FindsEachMissingSafeguard) {

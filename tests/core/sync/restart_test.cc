@@ -148,7 +148,7 @@ class ShortenedLogTest : public ParticipantTest {
   }
   void KeepTermFile(const std::string& id) {
     nodes_[id].stream_term = 1;
-    nodes_[id].term_stream = kStream;
+    nodes_[id].last_joined = {1, kStream};
   }
   void ExpectOnlyBCanLead() {
     PassWithPrimary("a", Seconds(5));
@@ -205,13 +205,29 @@ TEST_F(ShortenedLogTest, APrimaryThatHasLostAllWritesOfItsTermRecognizesItsStrea
   KeepTermFile("a");
   Restart("a", "b");
   nodes_["a"].stream = kStream - 1;
+  nodes_["a"].stream_term = 0;
   ExpectOnlyBCanLead();
+}
+
+// That member would find no sponsor, so the shard would stay down.
+TEST_F(ShortenedLogTest, APrimaryDoesNotYieldToAMemberThatCannotLearnTheTermOfItsStream) {
+  KeepTermFile("a");
+  Restart("a", "b");
+  nodes_["a"].stream = kStream - 1;
+  Turn("a");
+  const Question question{{.shard = "s", .record = *a().record()}, now_};
+  Answer answer = b().OnRequest(question.request, false, now_);
+  a().OnAnswer("b", question, ParseAnswer(AnswerText(answer)).value());
+  EXPECT_EQ(MayLead(a().facts()).obstacle, Obstacle::kMemberAhead);
+  answer.seeks_term = false;
+  a().OnAnswer("b", question, answer);
+  EXPECT_TRUE(MayLead(a().facts()).ok());
 }
 
 // The member may only have unacknowledged writes of the previous primary.
 TEST_F(ShortenedLogTest, AnEarlierStreamIsNoReasonToWaitForAnOperator) {
   KeepTermFile("a");
-  nodes_["a"].term_stream = kStream + 1;
+  nodes_["a"].last_joined.stream = kStream + 1;
   nodes_["b"].may_fail_over = false;
   Restart("a", "b");
   PassWithPrimary("a", Seconds(1));
