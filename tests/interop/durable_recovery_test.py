@@ -227,7 +227,8 @@ class Files(fixture.PatientCase):
         resource.prlimit(replica.process.pid, resource.RLIMIT_FSIZE, (resource.RLIM_INFINITY, resource.RLIM_INFINITY))
         until_missing(replica, "CLUSTER FAILOVER FORCE makes it take over")
         replica("CLUSTER", "FAILOVER", "TAKEOVER")
-        self.assert_all_copies_have("key", "new")
+        # The withdrawal has closed the bus links, and their next attempt depends on the node timeout.
+        self.assertEqual(until_served(replica, "GET", "key"), "new")
 
     def test_a_primary_without_state_files_that_wins_a_term_does_not_wait_for_a_dead_replica(self):
         primary, replica, dead = self.form(3, spares=2, appendonly="yes", sync_witnesses=3, cluster_data_check_timeout=10 * PATIENCE_MS)[0].members
@@ -257,6 +258,16 @@ class Files(fixture.PatientCase):
         primary.start(cluster_replica_no_failover="yes")
         replica.start()
         self.assert_all_copies_have("key", "new")
+
+    def test_a_witness_that_has_lost_its_state_file_gets_a_seat_again(self):
+        primary, _ = self.pair()
+        witness = self.spares[0]
+        version = int(sync_info(primary)["record_version"])
+        witness.kill()
+        lose_files(witness, "sync.conf")
+        witness.start()
+        until(lambda: int(sync_info(primary)["record_version"]) > version, "the lost seat to be replaced")
+        until_sync(primary, committee_seats_up=3, missing="")
 
     def test_a_witness_shows_that_the_only_copy_was_shortened(self):
         primary = self.form(1, spares=2, appendonly="yes")[0].primary

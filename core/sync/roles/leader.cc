@@ -115,6 +115,8 @@ void Leader::OnUnreachable(const std::string& node) {
 void Leader::OnAnswer(const std::string& node, const Answer& answer, Instant sent_at,
                       uint64_t round) {
   Peer& peer = peers_[node];
+  // A witness that has lost its file asks nobody, so only a heartbeat can bring the record back.
+  if (answer.term < record_.term) peer.has_record = false;
   // A node that cannot save is as good as silent.
   if (answer.seat == 0 || answer.term < record_.term) return;
   const bool in_term = answer.term == record_.term;

@@ -219,6 +219,15 @@ TEST_F(ParticipantTest, AWitnessThatCannotSaveCountsAsDownUntilItCan) {
   EXPECT_EQ(a().status().missing, "");
 }
 
+TEST_F(ParticipantTest, AWitnessThatHasLostItsFileGetsANewSeat) {
+  Enable();
+  Store& store = nodes_["w"].participant.store();
+  ASSERT_TRUE(store.Load("format=1 seat=999\nrecords=0\n").ok());
+  PassWithPrimary("a", Seconds(2));
+  EXPECT_TRUE(Contains(a().record()->seats, {"w", 999}));
+  EXPECT_EQ(a().status().missing, "");
+}
+
 TEST_F(ParticipantTest, AShardReportsThatNoReplicaWouldTakeOver) {
   Enable();
   nodes_["b"].may_fail_over = false;
