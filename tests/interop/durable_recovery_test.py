@@ -231,7 +231,8 @@ class Files(fixture.PatientCase):
         self.assertEqual(until_served(replica, "GET", "key"), "new")
 
     def test_a_primary_without_state_files_that_wins_a_term_does_not_wait_for_a_dead_replica(self):
-        primary, replica, dead = self.form(3, spares=2, appendonly="yes", sync_witnesses=3, cluster_data_check_timeout=10 * PATIENCE_MS)[0].members
+        shard, = self.form(3, spares=2, appendonly="yes", sync_witnesses=3, cluster_data_check_timeout=10 * PATIENCE_MS)
+        primary, replica, dead = shard.members
         dead.kill()
         primary("CONFIG", "SET", "sync-replica-timeout", 200)
         until_served(primary, "SET", "key", "first")
