@@ -221,10 +221,10 @@ class Files(fixture.PatientCase):
         primary.start()
         until_missing(replica, "CLUSTER FAILOVER FORCE makes it take over")
         loaded_id = replica.replication()["master_replid"]
-        resource.prlimit(replica.process.pid, resource.RLIMIT_FSIZE, (0, resource.RLIM_INFINITY))
+        self.limit_files(replica, 0)
         replica("CLUSTER", "FAILOVER", "TAKEOVER")
         until(lambda: replica.replication()["master_replid"] != loaded_id and replica.role != "master", "the promotion to be undone")
-        resource.prlimit(replica.process.pid, resource.RLIMIT_FSIZE, (resource.RLIM_INFINITY, resource.RLIM_INFINITY))
+        self.limit_files(replica, resource.RLIM_INFINITY)
         until_missing(replica, "CLUSTER FAILOVER FORCE makes it take over")
         replica("CLUSTER", "FAILOVER", "TAKEOVER")
         # The withdrawal has closed the bus links, and their next attempt depends on the node timeout.

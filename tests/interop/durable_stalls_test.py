@@ -30,9 +30,6 @@ class FailingDisks(fixture.PatientCase):
         finally:
             signal.pthread_sigmask(signal.SIG_SETMASK, before)
 
-    def limit_files(self, server, size):
-        resource.prlimit(server.process.pid, resource.RLIMIT_FSIZE, (size, resource.RLIM_INFINITY))
-
     def test_a_replica_whose_append_only_file_fails_is_dropped(self):
         primary, replica = self.pair(appendonly="yes")
         self.limit_files(replica, self.LIMIT)

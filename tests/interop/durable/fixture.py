@@ -3,6 +3,7 @@
 import contextlib
 import os
 import re
+import resource
 
 import case
 from servers import PATIENCE_MS, Client, Reply, info, until, until_agree
@@ -71,6 +72,9 @@ class Case(case.Case):
         self.run_program("openssl", "req", "-x509", "-newkey", "ec", "-pkeyopt", "ec_paramgen_curve:P-256", "-noenc",
                          "-subj", f"/CN={name}", "-keyout", key, "-out", certificate)
         return key, certificate
+
+    def limit_files(self, server, size):
+        resource.prlimit(server.process.pid, resource.RLIMIT_FSIZE, (size, resource.RLIM_INFINITY))
 
     def connect(self, server):
         return self.enterContext(contextlib.closing(Client(server.port)))
