@@ -165,7 +165,7 @@ bool Participant::Learn(const Record& other) {
                  "This node's files are older than a record that it wrote, as after a restore");
     GiveUpCopy();
   }
-  // Otherwise these data would pass for those of a rival that has begun a generation too.
+  // A rival's record has the same term, so this node's data would pass for data of that record.
   if (is_new && facts_.has_record() && AreRivals(other, *record()) && IsInForce(&other)) {
     host_.ForgetDataTerm();
     facts_.data.data_term = facts_.data.stream_term = 0;

@@ -55,7 +55,8 @@ class Participant {
   // Call it several times a second even without a change: it has the committee reviewed.
   void SetView(ClusterView view);
   const ClusterView& view() const { return facts_.view; }
-  // Step calls this. A node that is not concerned needs it to answer a request about its shard.
+  // Step calls this. A host that skips Step (see IsConcerned) calls it before a request about this
+  // node's shard.
   void SetData(const DataView& data, Instant now);
   // REQUIRES: OnLoaded and SetView were called.
   void Step(const DataView& data, Instant now);
@@ -140,8 +141,9 @@ class Participant {
   void ReviewContacts();
   // Stores a record that another node has sent. Returns false if it cannot.
   bool Learn(const Record& other);
-  // These add what another member compares its own data with, and what only a copy can report.
+  // Adds this member's log and whether it would take over. It needs no record.
   void DescribeData(Answer* answer) const;
+  // Adds the state of this member's role. REQUIRES: it has a record and a copy ID.
   void DescribeRole(Answer* answer) const;
   std::string Missing() const;
 

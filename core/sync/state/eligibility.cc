@@ -119,7 +119,7 @@ const Holder* Sponsor(const ShardFacts& facts) {
 }
 
 std::optional<PeerStates::RankedNode> BetterCopy(const ShardFacts& facts) {
-  // An asynchronous member has no copy ID, but gossip tells its offset.
+  // A member without a copy ID may run a server that reports its offset only in gossip.
   std::vector<PeerStates::RankedNode> others;
   for (const NodeView& node : facts.view.nodes) {
     if (node.shard != facts.view.shard || node.id == facts.view.myself || node.suspected) continue;

@@ -35,7 +35,8 @@ class PeerStates {
     std::optional<Answer> answer = {};  // none: it is unreachable or loading
     Instant asked_at = {};
     Failure failure = Failure::kOther;
-    Instant answers_since = {};  // Set keeps the first `asked_at` since the last failure here
+    // When the first request was sent that it has answered since its last failure. Set computes it.
+    Instant answers_since = {};
   };
   struct RankedNode {
     std::string node;

@@ -129,7 +129,8 @@ struct DataView {
   // A change of the mode would leave a decision about slots unfinished: an asynchronous node has
   // yet to drop or claim some, or gossip does not show a handover that the record has decided.
   bool slots_unsettled = false;
-  TermStream last_joined = {};  // even if the files end before it
+  // The last term whose stream this node has joined, even if its files end before that term.
+  TermStream last_joined = {};
 };
 
 }  // namespace gossamer::sync_replication
