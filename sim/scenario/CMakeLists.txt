@@ -40,6 +40,7 @@ gossamer_layer(sim_scenario
     layout/terminal_text.cc
     layout/terminal_text.h
     layout/zones.cc
+    load/keywords.h
     load/load_app.cc
     load/load_cluster.cc
     load/load_data.cc

@@ -16,7 +16,7 @@ namespace {
 // Writes a duration in whole units of `unit` microseconds, as Valkey's configuration does.
 bool TranslateDuration(const TreeNode& value, const OptionInfo& info, DiagnosticSink* sink,
                        std::string* text) {
-  const Parsed<Duration> length = ParseDuration(value.text);
+  const Parsed<Duration> length = ParseDuration(value.trimmed());
   const int64_t unit = info.type == OptionType::kSeconds ? 1'000'000 : 1'000;
   if (!length.ok()) {
     const bool bare = IsNumber(value.text);
@@ -45,9 +45,7 @@ bool Translate(const TreeNode& value, const OptionInfo& info, DiagnosticSink* si
     case OptionType::kSeconds:
       return TranslateDuration(value, info, sink, text);
     case OptionType::kYesNo: {
-      // Valkey's own words are what an operator copies from a valkey.conf.
-      if (value.text == "yes" || value.text == "no") break;
-      const Parsed<bool> yes = ParseBoolean(value.text);
+      const Parsed<bool> yes = ParseBoolean(value.trimmed());
       if (!yes.ok()) {
         ErrorAt(sink, value, name + ": " + yes.error().message, yes.error().help);
         return false;
@@ -57,7 +55,7 @@ bool Translate(const TreeNode& value, const OptionInfo& info, DiagnosticSink* si
     }
     case OptionType::kBytes: {
       const Parsed<uint64_t> size =
-          SameValue(value.text, "0") ? Parsed<uint64_t>(0) : ParseSize(value.text);
+          SameValue(value.text, "0") ? Parsed<uint64_t>(0) : ParseSize(value.trimmed());
       if (!size.ok()) {
         ErrorAt(sink, value, name + ": " + size.error().message, size.error().help);
         return false;
@@ -67,11 +65,9 @@ bool Translate(const TreeNode& value, const OptionInfo& info, DiagnosticSink* si
     }
     case OptionType::kInteger:
     case OptionType::kPort: {
-      const Parsed<int64_t> number = ParseInteger(value.text);
-      if (!number.ok() || value.quoted) {
-        ErrorAt(sink, value,
-                name + ": " +
-                    (number.ok() ? "write the number without quotes" : number.error().message));
+      const Parsed<int64_t> number = ParseInteger(value.trimmed());
+      if (!number.ok()) {
+        ErrorAt(sink, value, name + ": " + number.error().message);
         return false;
       }
       *text = std::to_string(number.value());

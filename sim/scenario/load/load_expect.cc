@@ -4,6 +4,7 @@
 #include "core/base/strings.h"
 #include "core/base/words.h"
 #include "sim/scenario/expect/expectations.h"
+#include "sim/scenario/load/keywords.h"
 #include "sim/scenario/load/load_parts.h"
 #include "sim/scenario/schema/describe.h"
 #include "sim/scenario/types/added_nodes.h"
@@ -46,7 +47,7 @@ bool ReadName(const MapReader& reader, const KindInfo& kind, Expectation* e) {
     return false;
   }
   if (e->kind != ExpectKind::kMetric) return true;
-  const std::string typed = std::exchange(e->name, MetricNamed(e->name));
+  const std::string typed = std::exchange(e->name, MetricNamed(NormalWord(e->name)));
   if (MetricUnitOf(e->name)) return true;
   std::vector<std::string> names = MetricNames();
   for (const MomentName& moment : MomentNames()) {
@@ -86,20 +87,19 @@ void ReadAbout(const MapReader& reader, const KindInfo& kind, Expectation* e) {
 // Reads a bound in the unit of what it bounds.
 void ReadBound(const MapReader& reader, std::string_view key, MetricUnit unit,
                std::optional<int64_t>* out) {
-  const bool count = unit == MetricUnit::kCount;
-  const TreeNode* value = reader.Has(key) ? reader.Scalar(key, count) : nullptr;
+  const TreeNode* value = reader.Has(key) ? reader.Scalar(key) : nullptr;
   if (value == nullptr) return;
   UnitError error;
   if (unit == MetricUnit::kMicroseconds) {
-    const Parsed<Duration> length = ParseDuration(value->text);
+    const Parsed<Duration> length = ParseDuration(value->trimmed());
     if (length.ok()) *out = length.value().us;
     error = length.error();
   } else if (unit == MetricUnit::kShare) {
-    const Parsed<Ppm> share = ParseShare(value->text);
+    const Parsed<Ppm> share = ParseShare(value->trimmed());
     if (share.ok()) *out = share.value().value;
     error = share.error();
   } else {
-    const Parsed<int64_t> number = ParseInteger(value->text);
+    const Parsed<int64_t> number = ParseInteger(value->trimmed());
     if (number.ok()) *out = number.value();
     error = number.error();
   }
@@ -127,7 +127,7 @@ void ReadBounds(const MapReader& reader, Expectation* e) {
 void ReadBy(const MapReader& reader, const LoadContext& context, Expectation* e) {
   const TreeNode* value = reader.Has("by") ? reader.Scalar("by") : nullptr;
   if (value == nullptr) return;
-  if (value->text == "end") {
+  if (NormalWord(value->text) == "end") {
     e->by = context.scenario->duration;
     return;
   }

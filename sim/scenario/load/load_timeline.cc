@@ -5,6 +5,7 @@
 #include "core/base/strings.h"
 #include "core/base/words.h"
 #include "sim/scenario/load/load_directives.h"
+#include "sim/scenario/load/keywords.h"
 #include "sim/scenario/load/load_parts.h"
 #include "sim/scenario/schema/describe.h"
 #include "sim/scenario/types/triggers.h"
@@ -284,7 +285,7 @@ void ReadAddedNodes(const MapReader& reader, int64_t times, LoadContext* context
 }
 
 void CheckDrift(const MapReader& reader, Duration drift) {
-  const bool may_stop = reader.Has("mode") && reader.Value("mode")->text == "monotonic";
+  const bool may_stop = reader.Has("mode") && NormalWord(reader.Value("mode")->text) == "monotonic";
   if (drift.us == 0) {
     ErrorAt(reader.sink(), *reader.Value("drift"), "a drift of zero has no effect");
   } else if (drift.us < (may_stop ? -1'000'000 : -999'999) || drift.us > 1'000'000) {

@@ -108,9 +108,7 @@ class MatrixReader {
     const bool range = dots != std::string_view::npos;
     const Parsed<uint64_t> first = ParseUnsigned(range ? text.substr(0, dots) : text);
     const Parsed<uint64_t> last = range ? ParseUnsigned(text.substr(dots + 2)) : first;
-    // JSON can write a range only in quotes.
-    const bool scalar = value.kind == TreeNode::Kind::kScalar && (range || !value.quoted);
-    if (!scalar || !first.ok() || !last.ok()) {
+    if (value.kind != TreeNode::Kind::kScalar || !first.ok() || !last.ok()) {
       const Parsed<uint64_t>& wrong = first.ok() ? last : first;
       const bool says_more = !wrong.ok() && (range || IsNumber(text));
       ErrorAt(sink_, value, "seeds takes a range such as 1..30, or one seed",

@@ -6,6 +6,7 @@
 #include "core/base/check.h"
 #include "core/base/strings.h"
 #include "core/base/words.h"
+#include "sim/scenario/load/keywords.h"
 #include "sim/scenario/load/reader_help.h"
 #include "sim/scenario/types/client_library.h"
 #include "sim/scenario/types/units.h"
@@ -61,7 +62,7 @@ constexpr std::pair<std::string_view, std::string_view> kSynonyms[] = {
 bool ReadRange(const TreeNode& node, const KeyInfo& row, DiagnosticSink* sink,
                std::vector<int64_t>* out) {
   if (node.refused) return false;
-  const std::string_view text = node.text;
+  const std::string_view text = node.trimmed();
   const size_t dash = text.find('-', 1);
   const bool is_range = dash != std::string_view::npos && !IsNumber(text);
   if (node.kind != TreeNode::Kind::kScalar) {
@@ -102,19 +103,18 @@ bool ReadRange(const TreeNode& node, const KeyInfo& row, DiagnosticSink* sink,
 bool ReadName(const TreeNode& node, const KeyInfo& row, DiagnosticSink* sink,
               std::vector<std::string>* out) {
   if (node.refused) return false;
-  if (node.kind != TreeNode::Kind::kScalar || !IsName(node.text)) {
+  std::optional<std::string_view> name = node.trimmed();
+  if (node.kind != TreeNode::Kind::kScalar || !IsName(*name)) {
     ErrorAt(sink, node, std::string(row.key) + " takes names of letters, digits, '-', '_' and '.'");
     return false;
   }
-  if (row.words != nullptr) {
-    const std::vector<std::string_view> words = row.words();
-    if (std::find(words.begin(), words.end(), node.text) == words.end()) {
-      ErrorAt(sink, node, "unknown name " + Quoted(node.text) + " in " + std::string(row.key),
-              NearestHelp(node.text, words));
-      return false;
-    }
+  if (row.words != nullptr) name = FindWord(*name, row.words());
+  if (!name) {
+    ErrorAt(sink, node, "unknown name " + Quoted(node.text) + " in " + std::string(row.key),
+            NearestHelp(node.text, row.words()));
+    return false;
   }
-  out->push_back(node.text);
+  out->emplace_back(*name);
   return true;
 }
 
@@ -137,7 +137,7 @@ std::optional<Duration> LatencyOf(const TreeNode& node, DiagnosticSink* sink) {
                 std::string(KindText(node)));
     return std::nullopt;
   }
-  const Parsed<Duration> value = ParseDuration(node.text);
+  const Parsed<Duration> value = ParseDuration(node.trimmed());
   if (!value.ok()) {
     ErrorAt(sink, node, value.error().message, value.error().help);
     return std::nullopt;
@@ -360,15 +360,15 @@ bool MapReader::Read(std::string_view key, std::string* out) const {
             std::string(key) + " is longer than " + std::to_string(kMaxTextLength) + " bytes");
     return false;
   }
-  if (row.words != nullptr) {
-    const std::vector<std::string_view> words = row.words();
-    if (std::find(words.begin(), words.end(), value->text) == words.end()) {
-      ErrorAt(sink_, *value, "unknown " + std::string(key) + " " + Quoted(value->text),
-              row.words == LibraryWords ? UnknownLibraryHelp() : NearestHelp(value->text, words));
-      return false;
-    }
+  std::optional<std::string_view> text = value->text;
+  if (row.words != nullptr) text = FindWord(*text, row.words());
+  if (!text) {
+    ErrorAt(sink_, *value, "unknown " + std::string(key) + " " + Quoted(value->text),
+            row.words == LibraryWords ? UnknownLibraryHelp()
+                                      : NearestHelp(value->text, row.words()));
+    return false;
   }
-  *out = value->text;
+  *out = *text;
   return true;
 }
 
@@ -390,7 +390,7 @@ bool Take(const Parsed<T>& parsed, std::string_view key, const TreeNode& node, D
 
 bool ReadSize(const TreeNode* node, const KeyInfo& row, DiagnosticSink* sink, uint64_t* out) {
   uint64_t bytes = 0;
-  if (node == nullptr || !Take(ParseSize(node->text), row.key, *node, sink, &bytes)) return false;
+  if (node == nullptr || !Take(ParseSize(node->trimmed()), row.key, *node, sink, &bytes)) return false;
   const auto min = static_cast<uint64_t>(row.min);
   const auto max = static_cast<uint64_t>(row.max);
   if (bytes < min || bytes > max) {
@@ -407,15 +407,15 @@ bool ReadSize(const TreeNode* node, const KeyInfo& row, DiagnosticSink* sink, ui
 
 bool MapReader::Read(std::string_view key, bool* out) const {
   Row(key, {ValueType::kBoolean});
-  const TreeNode* value = Scalar(key, true);
-  return value != nullptr && Take(ParseBoolean(value->text), key, *value, sink_, out);
+  const TreeNode* value = Scalar(key);
+  return value != nullptr && Take(ParseBoolean(value->trimmed()), key, *value, sink_, out);
 }
 
 bool MapReader::Read(std::string_view key, int64_t* out) const {
   const KeyInfo& row = Row(key, {ValueType::kInteger, ValueType::kHosts});
-  const TreeNode* value = Scalar(key, true);
+  const TreeNode* value = Scalar(key);
   int64_t number = 0;
-  if (value == nullptr || !Take(ParseInteger(value->text), key, *value, sink_, &number))
+  if (value == nullptr || !Take(ParseInteger(value->trimmed()), key, *value, sink_, &number))
     return false;
   if (number < row.min || number > row.max) {
     const std::string range = row.min == row.max
@@ -433,8 +433,8 @@ bool MapReader::Read(std::string_view key, int64_t* out) const {
 bool MapReader::Read(std::string_view key, uint32_t* out) const {
   const KeyInfo& row = Row(key, {ValueType::kInteger, ValueType::kFactor});
   if (row.type == ValueType::kFactor) {
-    const TreeNode* value = Scalar(key, true);
-    return value != nullptr && Take(ParseFactor(value->text), key, *value, sink_, out);
+    const TreeNode* value = Scalar(key);
+    return value != nullptr && Take(ParseFactor(value->trimmed()), key, *value, sink_, out);
   }
   int64_t number = 0;
   if (!Read(key, &number)) return false;
@@ -446,10 +446,10 @@ bool MapReader::Read(std::string_view key, uint64_t* out) const {
   const KeyInfo& row = Row(key, {ValueType::kSeed, ValueType::kRate, ValueType::kSize});
   if (row.type == ValueType::kSize) return ReadSize(Scalar(key), row, sink_, out);
   const bool seed = row.type == ValueType::kSeed;
-  const TreeNode* value = Scalar(key, seed);
+  const TreeNode* value = Scalar(key);
   if (value == nullptr) return false;
   uint64_t number = 0;
-  if (!Take(seed ? ParseUnsigned(value->text) : ParseRate(value->text), key, *value, sink_,
+  if (!Take(seed ? ParseUnsigned(value->trimmed()) : ParseRate(value->trimmed()), key, *value, sink_,
             &number)) {
     return false;
   }
@@ -471,7 +471,7 @@ namespace {
 bool ReadDuration(const TreeNode& node, const KeyInfo& row, DiagnosticSink* sink, Duration* out) {
   Duration length;
   const bool offset = row.type == ValueType::kOffset;
-  if (!Take(offset ? ParseOffset(node.text) : ParseDuration(node.text), row.key, node, sink,
+  if (!Take(offset ? ParseOffset(node.trimmed()) : ParseDuration(node.trimmed()), row.key, node, sink,
             &length)) {
     return false;
   }
@@ -533,7 +533,7 @@ bool MapReader::Read(std::string_view key, TimeRange* out) const {
 bool MapReader::Read(std::string_view key, Ppm* out) const {
   Row(key, {ValueType::kShare});
   const TreeNode* value = Scalar(key);
-  return value != nullptr && Take(ParseShare(value->text), key, *value, sink_, out);
+  return value != nullptr && Take(ParseShare(value->trimmed()), key, *value, sink_, out);
 }
 
 bool MapReader::Read(std::string_view key, LatencySpec* out) const {

@@ -11,6 +11,8 @@
 #include <sstream>
 #include <utility>
 
+#include "absl/strings/ascii.h"
+#include "core/base/strings.h"
 #include "core/base/utf8.h"
 #include "core/base/words.h"
 #include "sim/scenario/load/syntax_error.h"
@@ -264,6 +266,8 @@ bool HasNoWords(std::string_view text) {
 }
 
 }  // namespace
+
+std::string_view TreeNode::trimmed() const { return ToStd(absl::StripAsciiWhitespace(text)); }
 
 const TreeNode* TreeNode::Find(std::string_view key) const {
   for (size_t i = 0; i < keys.size() && i < items.size(); ++i) {

@@ -27,7 +27,7 @@ struct TreeNode {
   enum class Kind : uint8_t { kNull, kScalar, kList, kMap };
 
   Kind kind = Kind::kNull;
-  bool quoted = false;   // a scalar in quotes or a block scalar: text, never a number
+  bool quoted = false;   // a scalar in quotes or a block scalar
   bool refused = false;  // reported already: readers pass over it in silence
   SourcePlace place;
   int length = 1;               // bytes in the file that messages underline
@@ -37,6 +37,8 @@ struct TreeNode {
 
   // Returns the value under `key`, or null.
   const TreeNode* Find(std::string_view key) const;
+  // Returns the text without the blanks that quotes may keep around a number or a keyword.
+  std::string_view trimmed() const;
 };
 
 // Returns the only document in `text`, or nothing when it cannot be read at all. Errors that leave

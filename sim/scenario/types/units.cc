@@ -255,14 +255,12 @@ Parsed<int64_t> ParseInteger(std::string_view text) {
 }
 
 Parsed<bool> ParseBoolean(std::string_view text) {
-  if (text == "true" || text == "True" || text == "TRUE") return true;
-  if (text == "false" || text == "False" || text == "FALSE") return false;
   const std::string lower = Lower(text);
-  for (const std::string_view yes : {"yes", "on", "y", "true", "1"}) {
-    if (lower == yes) return UnitError{Quoted(text) + " is not true or false", "write true"};
-  }
-  for (const std::string_view no : {"no", "off", "n", "false", "0"}) {
-    if (lower == no) return UnitError{Quoted(text) + " is not true or false", "write false"};
+  if (lower == "true" || lower == "yes" || lower == "on") return true;
+  if (lower == "false" || lower == "no" || lower == "off") return false;
+  if (lower == "y" || lower == "1" || lower == "n" || lower == "0") {
+    return UnitError{Quoted(text) + " is not true or false",
+                     lower == "y" || lower == "1" ? "write true" : "write false"};
   }
   return UnitError{Quoted(text) + " is not true or false", ""};
 }

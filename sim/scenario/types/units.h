@@ -59,7 +59,7 @@ Parsed<uint64_t> ParseRate(std::string_view text);
 // and no separators.
 Parsed<int64_t> ParseInteger(std::string_view text);
 Parsed<uint64_t> ParseUnsigned(std::string_view text);
-// Reads the booleans of YAML 1.2: true, True, TRUE, false, False, FALSE.
+// Reads true, yes or on, and false, no or off, in any case.
 Parsed<bool> ParseBoolean(std::string_view text);
 // Reads a factor with at most two decimals, in percent: "2" is 200, "1.5" is 150.
 Parsed<uint32_t> ParseFactor(std::string_view text);
