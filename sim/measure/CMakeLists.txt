@@ -8,7 +8,7 @@ gossamer_layer(sim_measure
     missed_failovers.cc
     missed_failovers.h  # internal, and not installed
     needless_failovers.cc
-    outage_log.cc
+    common/outage_log.cc
     outcome.cc
     outcome_text.cc
     phase_facts.cc
@@ -22,7 +22,7 @@ gossamer_layer(sim_measure
     settled.h  # internal, and not installed
     slot_service.cc
     stages.cc
-    statistics.cc
+    common/statistics.cc
     sync_counter.cc
     view_sampler.cc
   HEADERS
@@ -32,7 +32,7 @@ gossamer_layer(sim_measure
     impact.h
     load_sampler.h
     needless_failovers.h
-    outage_log.h
+    common/outage_log.h
     outcome.h
     outcome_text.h
     phase_facts.h
@@ -41,12 +41,12 @@ gossamer_layer(sim_measure
     rolling_restart.h
     run_recorder.h
     run_report.h
-    sample_series.h
+    common/sample_series.h
     seeds_summary.h
-    slot_counts.h
+    common/slot_counts.h
     slot_service.h
     stages.h
-    statistics.h
+    common/statistics.h
     sync_counter.h
     view_sampler.h
   DEPS gossamer::sim_app gossamer::sim_check gossamer::sim_model gossamer::sim_scenario absl::flat_hash_map

@@ -3,8 +3,8 @@
 #include <optional>
 #include <vector>
 
+#include "sim/measure/common/statistics.h"
 #include "sim/measure/failover_timeline.h"
-#include "sim/measure/statistics.h"
 
 namespace gossamer::sim {
 namespace {

@@ -11,7 +11,7 @@
 
 #include "core/base/time.h"
 #include "sim/engine/delay_histogram.h"
-#include "sim/measure/sample_series.h"
+#include "sim/measure/common/sample_series.h"
 #include "sim/model/common/observer.h"
 #include "sim/model/common/run_options.h"
 

@@ -40,8 +40,8 @@
 #include "core/slots/slot_set.h"
 #include "sim/check/common/cluster_probe.h"
 #include "sim/check/common/reach.h"
-#include "sim/measure/outage_log.h"
-#include "sim/measure/slot_counts.h"
+#include "sim/measure/common/outage_log.h"
+#include "sim/measure/common/slot_counts.h"
 
 namespace gossamer::sim {
 

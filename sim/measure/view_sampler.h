@@ -11,8 +11,8 @@
 #include <vector>
 
 #include "sim/check/common/cluster_probe.h"
+#include "sim/measure/common/sample_series.h"
 #include "sim/measure/failover_timeline.h"
-#include "sim/measure/sample_series.h"
 #include "sim/model/common/observer.h"
 
 namespace gossamer::sim {

@@ -6,7 +6,7 @@
 #include <utility>
 
 #include "core/base/rng.h"
-#include "sim/measure/statistics.h"
+#include "sim/measure/common/statistics.h"
 #include "sim/text/text_format.h"
 
 namespace gossamer::tool {

@@ -75,6 +75,7 @@ SUBFOLDERS: dict[str, tuple[str, ...]] = {
     "sim/audit": ("common", "observe", "remedy", "health"),
     "sim/model": ("common", "network cpu", "host", "lanes start", "timeline", "outside"),
     "sim/check": ("common", "safety liveness quality"),
+    "sim/measure": ("common",),
     "sim/report": ("common", "json", "text", "formats html", "audit"),
     "tools/gossamer_server": ("os", "net", "disk", "bus clients"),
     "tools/guest": ("shim", "host", "kernel", "calls"),

@@ -2,7 +2,7 @@
 #include <string>
 #include <vector>
 
-#include "sim/measure/statistics.h"
+#include "sim/measure/common/statistics.h"
 #include "sim/report/json/json_fields.h"
 #include "tools/real_cluster/comparison.h"
 

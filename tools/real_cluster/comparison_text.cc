@@ -3,8 +3,8 @@
 
 #include "absl/strings/str_cat.h"
 #include "core/base/strings.h"
+#include "sim/measure/common/statistics.h"
 #include "sim/measure/phases.h"
-#include "sim/measure/statistics.h"
 #include "sim/text/text_format.h"
 #include "tools/real_cluster/comparison.h"
 

@@ -17,7 +17,7 @@
 #include <vector>
 
 #include "nlohmann/json_fwd.hpp"
-#include "sim/measure/statistics.h"
+#include "sim/measure/common/statistics.h"
 #include "tools/sweep/figures.h"
 #include "tools/sweep/outcome_tally.h"
 #include "tools/sweep/results.h"

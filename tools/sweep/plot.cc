@@ -11,7 +11,7 @@
 #include "core/base/rng.h"
 #include "core/base/strings.h"
 #include "core/base/words.h"
-#include "sim/measure/statistics.h"
+#include "sim/measure/common/statistics.h"
 #include "sim/scenario/types/units.h"
 #include "sim/text/text_format.h"
 

@@ -9,7 +9,7 @@
 #include "core/base/rng.h"
 #include "core/base/strings.h"
 #include "core/base/words.h"
-#include "sim/measure/statistics.h"
+#include "sim/measure/common/statistics.h"
 #include "tools/sweep/run_figures.h"
 
 namespace gossamer::tool {

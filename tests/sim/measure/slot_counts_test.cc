@@ -1,4 +1,4 @@
-#include "sim/measure/slot_counts.h"
+#include "sim/measure/common/slot_counts.h"
 
 #include <gtest/gtest.h>
 

@@ -1,5 +1,5 @@
 // Statistics against values that were worked out by hand or stand in tables.
-#include "sim/measure/statistics.h"
+#include "sim/measure/common/statistics.h"
 
 #include <gtest/gtest.h>
 

@@ -3,8 +3,8 @@
 //
 // The counters are bit-sliced: one word holds the same binary digit of 64 of them. Thread safety:
 // none.
-#ifndef GOSSAMER_SIM_MEASURE_SLOT_COUNTS_H_
-#define GOSSAMER_SIM_MEASURE_SLOT_COUNTS_H_
+#ifndef GOSSAMER_SIM_MEASURE_COMMON_SLOT_COUNTS_H_
+#define GOSSAMER_SIM_MEASURE_COMMON_SLOT_COUNTS_H_
 
 #include <algorithm>
 #include <array>
@@ -46,4 +46,4 @@ class SlotCounts {
 
 }  // namespace gossamer::sim
 
-#endif  // GOSSAMER_SIM_MEASURE_SLOT_COUNTS_H_
+#endif  // GOSSAMER_SIM_MEASURE_COMMON_SLOT_COUNTS_H_

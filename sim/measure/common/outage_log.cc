@@ -1,4 +1,4 @@
-#include "sim/measure/outage_log.h"
+#include "sim/measure/common/outage_log.h"
 
 #include <algorithm>
 #include <utility>

@@ -7,8 +7,8 @@
 // (1979), "A simple sequentially rejective multiple test procedure"; Efron (1979), "Bootstrap
 // methods"; Wilcoxon (1945), "Individual comparisons by ranking methods"; Pratt and Gibbons (1981),
 // "Concepts of Nonparametric Theory" (ties, continuity).
-#ifndef GOSSAMER_SIM_MEASURE_STATISTICS_H_
-#define GOSSAMER_SIM_MEASURE_STATISTICS_H_
+#ifndef GOSSAMER_SIM_MEASURE_COMMON_STATISTICS_H_
+#define GOSSAMER_SIM_MEASURE_COMMON_STATISTICS_H_
 
 #include <cstddef>
 #include <cstdint>
@@ -71,4 +71,4 @@ std::vector<bool> HolmRejections(std::span<const double> p_values, double alpha)
 
 }  // namespace gossamer::sim
 
-#endif  // GOSSAMER_SIM_MEASURE_STATISTICS_H_
+#endif  // GOSSAMER_SIM_MEASURE_COMMON_STATISTICS_H_

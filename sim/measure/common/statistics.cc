@@ -1,4 +1,4 @@
-#include "sim/measure/statistics.h"
+#include "sim/measure/common/statistics.h"
 
 #include <algorithm>
 #include <cmath>

@@ -1,8 +1,8 @@
 // An OutageLog turns the changes of a set of unavailable slots into outages, by shard and time.
 //
 // Thread safety: none.
-#ifndef GOSSAMER_SIM_MEASURE_OUTAGE_LOG_H_
-#define GOSSAMER_SIM_MEASURE_OUTAGE_LOG_H_
+#ifndef GOSSAMER_SIM_MEASURE_COMMON_OUTAGE_LOG_H_
+#define GOSSAMER_SIM_MEASURE_COMMON_OUTAGE_LOG_H_
 
 #include <cstdint>
 #include <functional>
@@ -50,4 +50,4 @@ class OutageLog {
 
 }  // namespace gossamer::sim
 
-#endif  // GOSSAMER_SIM_MEASURE_OUTAGE_LOG_H_
+#endif  // GOSSAMER_SIM_MEASURE_COMMON_OUTAGE_LOG_H_

@@ -2,8 +2,8 @@
 //
 // A step is a second at first. Beyond kMaxSteps of them, every two neighbours become one, so all
 // steps of a series are equally long; the last one may be incomplete. Thread safety: none.
-#ifndef GOSSAMER_SIM_MEASURE_SAMPLE_SERIES_H_
-#define GOSSAMER_SIM_MEASURE_SAMPLE_SERIES_H_
+#ifndef GOSSAMER_SIM_MEASURE_COMMON_SAMPLE_SERIES_H_
+#define GOSSAMER_SIM_MEASURE_COMMON_SAMPLE_SERIES_H_
 
 #include <cstddef>
 #include <cstdint>
@@ -45,4 +45,4 @@ class SampleSeries {
 
 }  // namespace gossamer::sim
 
-#endif  // GOSSAMER_SIM_MEASURE_SAMPLE_SERIES_H_
+#endif  // GOSSAMER_SIM_MEASURE_COMMON_SAMPLE_SERIES_H_
