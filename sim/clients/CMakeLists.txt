@@ -42,6 +42,7 @@ gossamer_layer(sim_clients
     request_series.h
     clients.h
     data_request.h
+    failure_periods.h
     key_values.h
     map_refresher.h
     retry_policy.h

@@ -14,6 +14,7 @@
 
 #include "core/base/time.h"
 #include "core/slots/slot_set.h"
+#include "sim/clients/failure_periods.h"
 #include "sim/clients/request_series.h"
 #include "sim/engine/delay_histogram.h"
 
@@ -68,6 +69,7 @@ struct ClientAtEnd {
   Instant failing_at = kNever;
   // When its oldest hanging request began, or kNever.
   Instant hanging_since = kNever;
+  bool has_vacant_address = false;  // its slot map names a primary's address that no node has
 };
 
 // The invariants that are checked on the history of the mixed clients (sim/history).
@@ -156,6 +158,15 @@ struct OutsideVerdicts {
   HistoryVerdict restored_data;  // of binaries
 };
 
+// The acknowledged writes of one shard that one loss has taken.
+struct LossWindow {
+  Duration length() const { return last - first; }
+
+  Instant first;  // when the oldest one was acknowledged
+  Instant last;
+  Instant lost_at;  // the time of the stop, failover or deletion that lost them
+};
+
 struct ClientResult {
   // Limit on individually reported lost writes.
   static constexpr size_t kNamed = 20;
@@ -176,6 +187,7 @@ struct ClientResult {
 
   uint64_t acknowledged = 0;  // writes
   // Of those, the ones that the final read does not find, also if their key stays unreadable.
+  // Evicted keys do not count.
   uint64_t lost = 0;
   Instant first_lost;  // acknowledgement times of the first and last lost write
   Instant last_lost;
@@ -199,6 +211,11 @@ struct ClientResult {
   // Acknowledged writes of which the final read could not decide whether they exist.
   uint64_t unknown = 0;
   OutsideVerdicts outside = {};
+
+  FailurePeriods failed_reads = {};
+  FailurePeriods failed_writes = {};
+  uint64_t evicted = 0;         // acknowledged writes whose keys were evicted
+  LossWindow loss_window = {};  // the longest one
 
   uint64_t failed() const {
     uint64_t all = 0;

@@ -1,6 +1,7 @@
 #include "sim/clients/clients.h"
 
 #include <algorithm>
+#include <array>
 #include <functional>
 #include <utility>
 
@@ -16,6 +17,17 @@ namespace kind = workload_kind;
 constexpr Duration kFirstRetransmission = Millis(200);
 // Errors further apart than this are told apart.
 constexpr Duration kErrorGap = Seconds(1);
+
+// The causes of failure periods, by ClientError.
+constexpr std::array<std::string_view, kClientErrors> kFailureCauses = {
+    "connection errors",
+    "timeouts",
+    "CLUSTERDOWN",
+    "too many redirections",
+    "NOREPLICAS",
+    "WAIT counts too few replicas",
+    "errors"};
+constexpr std::string_view kNoAnswer = "no answer";
 
 // Returns a row that is free, or a new one.
 template <class Row>
@@ -157,6 +169,11 @@ void Clients::Succeed(uint32_t row, const Try& by) {
   const Instant now = queue_.now();
   result_.latency.Add(now - request.began);
   result_.retried += request.errors > 0 ? 1 : 0;
+  if (now - request.began > ClientResult::kHangsAfter) {
+    FailuresLike(request).AddFailure(request.began, now, kNoAnswer);
+  } else {
+    FailuresLike(request).AddSuccess();
+  }
   if (request.write) {
     history_.Acknowledge(by.sent.version, now);
   } else if (request.expected != 0 && history_.IsOlder(by.reply.version, request.expected)) {
@@ -177,10 +194,13 @@ void Clients::NoteFailedWrite(const Request& request) {
   history_.Note({request.key, 0, node, true, false, request.began, queue_.now()});
 }
 
-void Clients::Fail(uint32_t row, ClientError why) {
+void Clients::Fail(uint32_t row, ClientError why, std::string_view error_code) {
   const Instant began = requests_[row].began;
   const Instant now = queue_.now();
   ++result_.errors[static_cast<size_t>(why)];
+  FailuresLike(requests_[row])
+      .AddFailure(began, now,
+                  error_code.empty() ? kFailureCauses[static_cast<size_t>(why)] : error_code);
   std::vector<ErrorTime>& times = result_.error_times;
   ErrorTime period = {began, now, 1};
   // A request that has waited for long can span several periods.
@@ -204,17 +224,22 @@ ClientResult Clients::Finish() {
     result_.longest_wait = std::max(result_.longest_wait, queue_.now() - request.began);
     if (queue_.now() - request.began <= ClientResult::kHangsAfter) continue;
     ++result_.hanging;
+    FailuresLike(request).AddFailure(request.began, queue_.now(), kNoAnswer);
     NoteFailedWrite(request);
     ++result_.series.At(request.began + ClientResult::kHangsAfter).hanging_change;
     Instant& since = result_.at_end[request.client].hanging_since;
     since = std::min(since, request.began);
   }
   SlotSet slots;
-  for (uint32_t key = 0; key < history_.keys() && slots.count() < kSlots; ++key) {
+  for (uint32_t key = 0; key < spec_.keys && slots.count() < kSlots; ++key) {
     slots.set(KeySlot(KeyText(key)));
   }
   for (size_t i = 0; i < clients_.size(); ++i) {
     result_.at_end[i].failing_at = clients_[i].routes.FailingAt(slots);
+    result_.at_end[i].has_vacant_address =
+        formed_ && std::ranges::any_of(clients_[i].routes.Primaries(), [this](uint16_t address) {
+          return backend_->HolderOf(address) == kNoServer;
+        });
   }
   return std::move(result_);
 }
@@ -353,7 +378,7 @@ void Clients::AnswerArrives(uint32_t index) {
     case Answer::kNoReplicas:
       return Fail(one.request, ClientError::kNoReplicas);
     case Answer::kError:
-      return Fail(one.request, ClientError::kOther);
+      return Fail(one.request, ClientError::kOther, one.reply.error_code);
   }
 }
 

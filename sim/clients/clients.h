@@ -15,6 +15,7 @@
 #include <map>
 #include <memory>
 #include <set>
+#include <string_view>
 #include <vector>
 
 #include "core/base/rng.h"
@@ -133,7 +134,10 @@ class Clients {
   void Arrive(uint64_t number);
   void Connect();
   void Succeed(uint32_t row, const Try& by);
-  void Fail(uint32_t row, ClientError why);
+  void Fail(uint32_t row, ClientError why, std::string_view error_code = {});
+  FailurePeriods& FailuresLike(const Request& request) {
+    return request.write ? result_.failed_writes : result_.failed_reads;
+  }
   void End(uint32_t row, bool failed);
   // Enters a write that has failed or hangs into the history.
   void NoteFailedWrite(const Request& request);

@@ -4,6 +4,7 @@
 #define GOSSAMER_SIM_CLIENTS_DATA_REQUEST_H_
 
 #include <cstdint>
+#include <string>
 
 #include "core/base/time.h"
 #include "sim/node/servers.h"
@@ -56,9 +57,10 @@ struct DataRequest {
 
 struct DataReply {
   Answer answer = Answer::kOk;
-  uint32_t node = kNoServer;  // of kMoved and kAsk: an address (Servers::AddressOf)
-  uint32_t version = 0;       // what a read found; 0: nothing
-  int64_t replicas = 0;       // the number of replicas that WAIT returned
+  uint32_t node = kNoServer;    // of kMoved and kAsk: an address (Servers::AddressOf)
+  uint32_t version = 0;         // what a read found; 0: nothing
+  int64_t replicas = 0;         // the number of replicas that WAIT returned
+  std::string error_code = {};  // of kError: "OOM"
 };
 
 }  // namespace gossamer::sim

@@ -30,7 +30,7 @@ DataReply DataReplyOf(const resp::Reply* reply,
   if (begins("CLUSTERDOWN")) return {.answer = Answer::kClusterDown};
   if (begins("LOADING") || begins("MASTERDOWN")) return {.answer = Answer::kLoading};
   if (begins("NOREPLICAS") || begins("NOSYNCREPLICAS")) return {.answer = Answer::kNoReplicas};
-  return {.answer = Answer::kError};
+  return {.answer = Answer::kError, .error_code = std::string(line.substr(0, line.find(' ')))};
 }
 
 RespClient* RequestPool::ConnectionFor(uint32_t client, uint32_t machine, uint32_t node,

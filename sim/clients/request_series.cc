@@ -29,6 +29,7 @@ void RequestSeries::DoubleStep() {
     sum.sent += steps_[i].sent;
     sum.ok += steps_[i].ok;
     sum.errors += steps_[i].errors;
+    sum.lost += steps_[i].lost;
     sum.hanging_change += steps_[i].hanging_change;
   }
   steps_ = std::move(merged);

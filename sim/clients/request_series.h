@@ -16,6 +16,7 @@ struct RequestStep {
   uint64_t ok = 0;
   uint64_t errors = 0;
   int64_t hanging_change = 0;  // requests that began to hang, minus those that stopped
+  uint64_t lost = 0;           // writes that were acknowledged in this step, and are lost
 };
 
 class RequestSeries {

@@ -8,6 +8,13 @@ uint32_t WriteHistory::Add(uint32_t key) {
   return static_cast<uint32_t>(writes_.size() - 1);
 }
 
+uint32_t WriteHistory::AddInitial(uint32_t key) {
+  if (key >= newest_.size()) newest_.resize(key + 1);
+  const uint32_t version = Add(key);
+  writes_[version].initial = true;
+  return version;
+}
+
 void WriteHistory::Run(uint32_t version, uint32_t before, uint32_t node, Instant at) {
   Write& write = writes_[version];
   write.before = before;

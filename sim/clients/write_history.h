@@ -40,6 +40,8 @@ class WriteHistory {
     bool excused = false;         // it may be lost with asynchronous replication
     Instant deleted_at = kNever;  // by an eviction or an operator
     const char* exemption = "";   // why it is excused
+    bool evicted = false;         // its key was evicted
+    bool initial = false;         // no client wrote it; see WorkloadSpec::initial_keys
   };
   // A request that went to a primary.
   struct Request {
@@ -57,6 +59,8 @@ class WriteHistory {
   size_t keys() const { return newest_.size(); }
   // Returns the version of a new try. Versions count from 1.
   uint32_t Add(uint32_t key);
+  // The same for an initial key, whose number may be beyond keys().
+  uint32_t AddInitial(uint32_t key);
   // Records that `node` executed the write, overwriting the version `before`.
   void Run(uint32_t version, uint32_t before, uint32_t node, Instant at);
   // For a write whose predecessor is not known yet.
@@ -69,6 +73,7 @@ class WriteHistory {
   void NoteDeleted(uint32_t version, Instant at) {
     writes_[version].deleted_at = std::min(writes_[version].deleted_at, at);
   }
+  void NoteEvicted(uint32_t version) { writes_[version].evicted = true; }
   // Notes that the client has the answer.
   void Acknowledge(uint32_t version, Instant at);
   // Returns the newest version of the key that was acknowledged, or 0.

@@ -32,7 +32,7 @@ class WriteAudit::Process final : public Keyspace::Observer {
     const bool evicted = std::exchange(evictions_, data.stats.evicted) != data.stats.evicted;
     if (!changed_) return;
     const auto [key, before] = *std::exchange(changed_, std::nullopt);
-    if (evicted) audit_.NoteDeletion(before);
+    if (evicted) audit_.NoteDeletion(before, /*evicted=*/true);
     audit_.NoteRun(node_, audit_.VersionOf(node_, key), before);
   }
 
@@ -72,10 +72,11 @@ void WriteAudit::NoteRun(uint32_t node, uint32_t version, uint32_t before) {
   history_.SetSlot(version, KeySlot(KeyText(history_.at(version).key)));
 }
 
-void WriteAudit::NoteDeletion(uint32_t version) {
+void WriteAudit::NoteDeletion(uint32_t version, bool evicted) {
   for (; version != 0 && version < history_.size(); version = history_.at(version).before) {
     history_.Excuse(version, WriteHistory::kDeleted);
     history_.NoteDeleted(version, now());
+    if (evicted) history_.NoteEvicted(version);
   }
 }
 
@@ -89,7 +90,8 @@ void WriteAudit::AfterCommand(uint32_t node, const Session& session, const Reque
                               const Command* /*command*/, std::string_view /*reply*/) {
   if (session.name != kOperatorName) return;
   for (uint32_t key = 0; key < before_operator_.size(); ++key) {
-    if (VersionOf(node, key) != before_operator_[key]) NoteDeletion(before_operator_[key]);
+    if (VersionOf(node, key) != before_operator_[key])
+      NoteDeletion(before_operator_[key], /*evicted=*/false);
   }
   before_operator_.clear();
 }

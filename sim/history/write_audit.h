@@ -43,7 +43,7 @@ class WriteAudit final : public NodeObserver {
   Instant now() const { return machines_.scheduler().now(); }
   void NoteRun(uint32_t node, uint32_t version, uint32_t before);
   // The key was evicted or removed by an operator, with that version and all before it.
-  void NoteDeletion(uint32_t version);
+  void NoteDeletion(uint32_t version, bool evicted);
 
   Machines& machines_;
   WriteHistory& history_;

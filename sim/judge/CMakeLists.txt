@@ -9,6 +9,7 @@ gossamer_layer(sim_judge
     list_versions.cc list_versions.h
     loss_policy.h
     loss_rules.cc loss_rules.h
+    loss_windows.cc loss_windows.h
     operation_checks.cc operation_checks.h
     outage_rules.cc outage_rules.h
     passwords.cc passwords.h

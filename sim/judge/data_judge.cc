@@ -9,6 +9,7 @@
 #include "sim/judge/emptied_shards.h"
 #include "sim/judge/list_versions.h"
 #include "sim/judge/loss_rules.h"
+#include "sim/judge/loss_windows.h"
 #include "sim/judge/strict_order.h"
 #include "sim/judge/wait_counts.h"
 
@@ -52,6 +53,7 @@ class WriteJudge {
         history_.Survive(version);
       }
     }
+    result_.loss_window = windows_.Longest();
   }
 
   // Returns why a write to an unreadable key is exempt from `no_lost_write`, or an empty string.
@@ -62,9 +64,17 @@ class WriteJudge {
                : "";
   }
 
-  const EmptiedShards& emptied() const { return emptied_; }
+  DataFindings Findings() const {
+    return {emptied_.Find(evidence_.end),
+            emptied_.FindUnverified(evidence_.guarantees, evidence_.end), lost_initial_keys_};
+  }
 
  private:
+  enum class Fate : uint8_t { kKept, kLost, kEvicted, kUnknown };
+
+  // Replication and `appendfsync everysec` have secured a write after this time.
+  static constexpr Duration kSettlingTime = Seconds(3);
+
   bool knows_faults() const { return !evidence_.log.status().empty(); }
   bool IsUndecided(const WriteHistory::Write& write) const {
     return !readings_.conclusive || rules_.IsLockedAway(write, readings_.calm_needed_at);
@@ -114,6 +124,8 @@ class WriteJudge {
       return ruling;
     const bool unexplained = ruling.permitted == nullptr;
     const char* const eviction = rules_.OnKeyGone(write, first.at, unexplained);
+    // A write that a fault may have lost as well counts as lost.
+    if (unexplained && eviction == WriteHistory::kDeleted) history_.NoteEvicted(version);
     if (unexplained || eviction == WriteHistory::kDeleted) ruling.permitted = eviction;
     return ruling;
   }
@@ -138,7 +150,6 @@ class WriteJudge {
 
   void Judge(uint32_t version) {
     const WriteHistory::Write& write = history_.at(version);
-    ++result_.acknowledged;
     const char* permitted = nullptr;
     if (!history_.survived(version)) {
       const Ruling ruling = RuleOn(version);
@@ -149,25 +160,58 @@ class WriteJudge {
     }
     const bool kept = history_.survived(version);
     result_.kept_writes.Count(kept || permitted == nullptr ? "" : permitted);
+    if (write.initial && WasHitAtOnce(write)) {
+      if (!kept && permitted != nullptr) history_.Excuse(version, permitted);
+      return;
+    }
     if (knows_faults() && (kept || readings_.healed.contains(write.key))) {
       using enum EmptiedShards::Fate;
       const bool deleted = permitted == WriteHistory::kDeleted || permitted == kMaybeEvicted;
       emptied_.Add(write, deleted ? kDeleted : kept ? kKept : kLost);
     }
-    if (kept) {
-      if (!readings_.at_end.contains(write.key)) ++result_.out_of_reach;
-    } else if (permitted == kUndecided && !readings_.searched_all_nodes) {
-      ++result_.unknown;
-    } else if (permitted == kMaybeEvicted) {
-      history_.Excuse(version, permitted);
-      ++result_.unknown;
-    } else {
-      if (permitted != nullptr) history_.Excuse(version, permitted);
-      CountLoss(write);
+    const bool undecided = permitted == kUndecided && !readings_.searched_all_nodes;
+    if (!kept && !undecided && permitted != nullptr) history_.Excuse(version, permitted);
+    Count(write, kept                                      ? Fate::kKept
+                 : undecided || permitted == kMaybeEvicted ? Fate::kUnknown
+                 : write.evicted                           ? Fate::kEvicted
+                                                           : Fate::kLost);
+  }
+
+  // An initial key stands for old data, unless a fault came before it could be copied and saved.
+  bool WasHitAtOnce(const WriteHistory::Write& write) const {
+    using enum LogEntry::Kind;
+    using enum Fault::Kind;
+    if (!knows_faults()) return false;
+    const Instant settled = write.acknowledged_at + kSettlingTime;
+    return evidence_.log.Count({kKill, kShutdown, kExit}, write.node, write.run_at, settled) > 0 ||
+           evidence_.log.Disturbed(write.node, write.node, write.run_at, settled,
+                                   {kStopped, kPartition, kBlackhole});
+  }
+
+  void Count(const WriteHistory::Write& write, Fate fate) {
+    if (write.initial) {
+      if (fate == Fate::kLost) ++lost_initial_keys_;
+      return;
+    }
+    ++result_.acknowledged;
+    switch (fate) {
+      case Fate::kKept:
+        if (!readings_.at_end.contains(write.key)) ++result_.out_of_reach;
+        return windows_.Add(write, /*lost=*/false);
+      case Fate::kLost:
+        return CountLoss(write);
+      case Fate::kEvicted:
+        ++result_.evicted;
+        return;
+      case Fate::kUnknown:
+        ++result_.unknown;
+        return;
     }
   }
 
   void CountLoss(const WriteHistory::Write& write) {
+    windows_.Add(write, /*lost=*/true);
+    ++result_.series.At(write.acknowledged_at).lost;
     if (result_.lost++ == 0) result_.first_lost = result_.last_lost = write.acknowledged_at;
     result_.first_lost = std::min(result_.first_lost, write.acknowledged_at);
     result_.last_lost = std::max(result_.last_lost, write.acknowledged_at);
@@ -183,12 +227,13 @@ class WriteJudge {
   const std::vector<uint32_t> first_without_;
   std::vector<bool> read_earlier_;  // by version: before the healing, or from another node
   EmptiedShards emptied_{evidence_.log, history_};
+  LossWindows windows_{evidence_.log};
+  uint64_t lost_initial_keys_ = 0;
 };
 
 }  // namespace
 
-std::vector<uint32_t> JudgeData(const Evidence& evidence, WriteHistory* history,
-                                ClientResult* result) {
+DataFindings JudgeData(const Evidence& evidence, WriteHistory* history, ClientResult* result) {
   WriteJudge judge(evidence, history, result);
   judge.JudgeAll();
   if (!evidence.log.status().empty()) {
@@ -206,7 +251,7 @@ std::vector<uint32_t> JudgeData(const Evidence& evidence, WriteHistory* history,
         [&judge](const auto& write) { return judge.StrictExemption(write); }, evidence.end,
         &*result->durability);
   }
-  return judge.emptied().Find(evidence.end);
+  return judge.Findings();
 }
 
 }  // namespace gossamer::sim::judge

@@ -31,11 +31,16 @@ struct Evidence {
   Instant end;         // of the measured run
 };
 
-// Marks the writes that have survived, and adds the verdicts to *result. Returns the nodes that
-// have emptied their shard. REQUIRES: no write is marked yet, and the history
-// has kept its requests if the guarantees are strict.
-std::vector<uint32_t> JudgeData(const Evidence& evidence, WriteHistory* history,
-                                ClientResult* result);
+// What is known of the data even if no client has written any.
+struct DataFindings {
+  std::vector<uint32_t> emptied_by;     // the nodes that have emptied their shard
+  std::vector<uint32_t> unverified_by;  // see EmptiedShards::FindUnverified
+  uint64_t lost_initial_keys = 0;
+};
+
+// Marks the writes that have survived, and adds the verdicts to *result. REQUIRES: no write is
+// marked yet, and the history has kept its requests if the guarantees are strict.
+DataFindings JudgeData(const Evidence& evidence, WriteHistory* history, ClientResult* result);
 
 }  // namespace gossamer::sim::judge
 

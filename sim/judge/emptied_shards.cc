@@ -2,7 +2,17 @@
 
 #include <algorithm>
 
+#include "sim/judge/copy_tracker.h"
+
 namespace gossamer::sim::judge {
+namespace {
+
+bool TakesOver(const LogEntry& entry) {
+  using enum LogEntry::Kind;
+  return entry.status.is_primary && entry.IsOneOf({kStart, kPromotion, kPromotionAfterFail});
+}
+
+}  // namespace
 
 void EmptiedShards::Add(const WriteHistory::Write& write, Fate fate) {
   const uint32_t shard = log_.ShardAt(write.node, write.run_at);
@@ -49,12 +59,9 @@ bool EmptiedShards::KeyCountFellToZero(const LogEntry& takeover) const {
 }
 
 std::vector<uint32_t> EmptiedShards::Find(Instant end) const {
-  using enum LogEntry::Kind;
   std::vector<uint32_t> nodes;
   for (const LogEntry& entry : log_.changes()) {
-    const bool takes_over =
-        entry.status.is_primary && entry.IsOneOf({kStart, kPromotion, kPromotionAfterFail});
-    if (!takes_over || entry.at > end || !writes_.contains(entry.status.shard)) continue;
+    if (!TakesOver(entry) || entry.at > end || !writes_.contains(entry.status.shard)) continue;
     Oldest all;
     for (const auto& [left_at, some] : writes_.at(entry.status.shard)) {
       if (left_at <= entry.at) continue;
@@ -64,6 +71,43 @@ std::vector<uint32_t> EmptiedShards::Find(Instant end) const {
     if (all.kept <= entry.at) continue;
     if (all.lost <= entry.at || (all.deleted <= entry.at && KeyCountFellToZero(entry)))
       nodes.push_back(entry.node);
+  }
+  return nodes;
+}
+
+bool EmptiedShards::HasWriteBefore(uint32_t shard, Instant at) const {
+  const auto writes = writes_.find(shard);
+  return writes != writes_.end() && std::ranges::any_of(writes->second, [at](const auto& some) {
+           return std::min({some.second.kept, some.second.lost, some.second.deleted}) <= at;
+         });
+}
+
+std::vector<uint32_t> EmptiedShards::FindUnverified(const Guarantees& guarantees,
+                                                    Instant end) const {
+  // A synchronous shard stays down rather than go on without its data.
+  if (guarantees.synchronous) return {};
+  // A restarted primary that has since become a replica decides nothing.
+  std::map<uint32_t, const LogEntry*> last_takeovers;  // by shard
+  for (const LogEntry& entry : log_.changes()) {
+    if (TakesOver(entry) && entry.at <= end && log_.status()[entry.node].is_primary)
+      last_takeovers[entry.status.shard] = &entry;
+  }
+  std::vector<uint32_t> nodes;
+  const std::vector<NodeStatus>& first = log_.first_status();
+  for (uint32_t writer = 0; writer < first.size(); ++writer) {
+    const auto takeover = last_takeovers.find(first[writer].shard);
+    if (!first[writer].running || !first[writer].is_primary || takeover == last_takeovers.end() ||
+        HasWriteBefore(first[writer].shard, takeover->second->at))
+      continue;
+    const Instant long_before = Instant{} - Seconds(600);
+    const WriteHistory::Write older = {.key = kAllKeys,
+                                       .depth = 1,
+                                       .node = writer,
+                                       .run_at = long_before,
+                                       .acknowledged_at = long_before};
+    const uint32_t primary = takeover->second->node;
+    if (CopyTracker(log_, guarantees, history_, older).WhyMayLack(primary, end) != nullptr)
+      nodes.push_back(primary);
   }
   return nodes;
 }

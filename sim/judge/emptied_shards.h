@@ -8,6 +8,7 @@
 #include <vector>
 
 #include "sim/clients/write_history.h"
+#include "sim/judge/guarantees.h"
 #include "sim/judge/run_log.h"
 
 namespace gossamer::sim::judge {
@@ -24,6 +25,9 @@ class EmptiedShards {
   void Add(const WriteHistory::Write& write, Fate fate);
   // Returns the nodes whose start or promotion before `end` has emptied their shard.
   std::vector<uint32_t> Find(Instant end) const;
+  // Returns the last primaries of the shards that the guarantees allow to have lost older data in a
+  // restart or a failover, before which they had no write that would show it.
+  std::vector<uint32_t> FindUnverified(const Guarantees& guarantees, Instant end) const;
 
  private:
   struct Oldest {
@@ -32,6 +36,8 @@ class EmptiedShards {
     Instant deleted = kNever;
   };
 
+  // Says whether a write that the shard acknowledged by then was read back.
+  bool HasWriteBefore(uint32_t shard, Instant at) const;
   // Says whether the shard had keys before that entry, and its new primary began without any.
   bool KeyCountFellToZero(const LogEntry& takeover) const;
 

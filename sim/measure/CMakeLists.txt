@@ -1,9 +1,13 @@
 gossamer_layer(sim_measure
   SOURCES
     cluster_history.cc
+    downtime.cc
+    downtime.h  # internal, and not installed
     event_counter.cc
     failover_timeline.cc
     incident_times.cc
+    interruptions.cc
+    interruptions.h  # internal, and not installed
     load_sampler.cc
     missed_failovers.cc
     missed_failovers.h  # internal, and not installed

@@ -7,7 +7,10 @@
 #include <vector>
 
 #include "absl/strings/str_cat.h"
+#include "sim/measure/downtime.h"
+#include "sim/measure/interruptions.h"
 #include "sim/measure/phases.h"
+#include "sim/scenario/expect/default_limits.h"
 #include "sim/scenario/expect/run_length.h"
 #include "sim/scenario/schema/schema_table.h"
 #include "sim/text/text_format.h"
@@ -133,6 +136,7 @@ void AddSlots(const RunReport& run, Outcome* out) {
   const OutageTotals refused = TotalsOf(run.refused_slots, end);
   out->slots_refused = refused.slots;
   if (!refused.back.empty()) out->refused_worst = refused.back.back();
+  out->slots_read_only_at_end = TotalsOf(run.read_only_slots, end).open.count();
   for (const RefusedTime& refusal : run.refusals) {
     out->refused += refusal.until.value_or(end) - refusal.from;
     out->refused_at_end = !refusal.until;
@@ -159,26 +163,12 @@ void AddSlots(const RunReport& run, Outcome* out) {
 std::vector<Interruption> AllInterruptions(const RunReport& run) {
   std::vector<Interruption> all;
   if (!run.formed) all.push_back({Instant{}, {}});
-  for (const auto* outages : {&run.outages, &run.refused_slots}) {
-    for (const SlotOutage& outage : *outages) all.push_back({outage.from, outage.until});
-  }
+  AddPeriods(run.outages, &all);
+  AddPeriods(run.refused_slots, &all);
   for (const RefusedTime& refusal : run.refusals) all.push_back({refusal.from, refusal.until});
   std::stable_sort(all.begin(), all.end(),
                    [](const Interruption& a, const Interruption& b) { return a.from < b.from; });
   return all;
-}
-
-// Joins interruptions that are at most `gap` apart. REQUIRES: they are sorted by begin.
-std::vector<Interruption> Merged(const std::vector<Interruption>& all, Duration gap) {
-  std::vector<Interruption> merged;
-  for (const Interruption& next : all) {
-    if (merged.empty() || (merged.back().until && *merged.back().until + gap < next.from)) {
-      merged.push_back(next);
-    } else if (auto& until = merged.back().until; until && (!next.until || *until < *next.until)) {
-      until = next.until;
-    }
-  }
-  return merged;
 }
 
 // Returns the last fault, action or change of a process up to `at`, or the start of the run.
@@ -227,8 +217,7 @@ void AddService(const RunReport& run, Outcome* out) {
 // REQUIRES: `outages` are sorted by begin.
 uint32_t CountPeriods(const std::vector<SlotOutage>& outages) {
   std::vector<Interruption> all;
-  all.reserve(outages.size());
-  for (const SlotOutage& outage : outages) all.push_back({outage.from, outage.until});
+  AddPeriods(outages, &all);
   return static_cast<uint32_t>(Merged(all, Duration{}).size());
 }
 
@@ -245,10 +234,7 @@ void AddRollingRestarts(const RunReport& run, Outcome* out) {
     periods.push_back({restart.began, {}});
     if (restart.took) periods.back().until = restart.began + *restart.took;
   }
-  std::ranges::stable_sort(periods, {}, &Interruption::from);
-  for (const Interruption& period : Merged(periods, Duration{})) {
-    out->restart_length += period.until.value_or(run.result.ended_at) - period.from;
-  }
+  out->restart_length = TotalTime(std::move(periods), run.result.ended_at);
 }
 
 // ---- Operations ----
@@ -324,7 +310,9 @@ ClientOutcome ClientsOf(const RunReport& run, const Outcome& service) {
   out.unknown = seen.unknown;
   out.out_of_reach = seen.out_of_reach;
   out.stale_reads = seen.stale_reads;
+  out.stalest = seen.stalest;
   out.acknowledged = seen.acknowledged;
+  out.evicted = seen.evicted;
   for (const uint64_t hanging : seen.series.Hanging()) {
     out.peak_hanging = std::max(out.peak_hanging, hanging);
   }
@@ -342,7 +330,9 @@ ClientOutcome ClientsOf(const RunReport& run, const Outcome& service) {
     if (fails) since = std::min({since, client.failing_at, seen.error_times.back().from});
     since = std::min(since, client.hanging_since);
     out.errors_at_end = out.errors_at_end || fails;
-    if (fails || client.hanging_since != kNever) ++out.unrecovered;
+    if (!fails && client.hanging_since == kNever) continue;
+    out.lost_addresses = out.lost_addresses || client.has_vacant_address;
+    ++out.unrecovered;
   }
   out.too_soon =
       out.unrecovered > 0 && (service.down_at_end() ? service.too_soon : EndsTooSoon(run, since));
@@ -362,10 +352,8 @@ std::optional<Duration> RecoveryTime(const RunReport& run, const Outcome& outcom
     }
     for (const HangTime& time : run.result.clients->hang_times) all.push_back({time.from, time.to});
   }
-  std::stable_sort(all.begin(), all.end(),
-                   [](const Interruption& a, const Interruption& b) { return a.from < b.from; });
   Duration longest;
-  for (const Interruption& one : Merged(all, Duration{})) {
+  for (const Interruption& one : SortedAndMerged(std::move(all))) {
     const Instant until = one.until.value_or(run.result.ended_at);
     // A request that a fault hits was sent shortly before it.
     const auto next = std::lower_bound(run.disturbances.begin(), run.disturbances.end(), one.from);
@@ -378,10 +366,30 @@ std::optional<Duration> RecoveryTime(const RunReport& run, const Outcome& outcom
   return longest;
 }
 
-// Only an interruption explains the loss of the last moment's writes.
+// ---- Data ----
+
+void AddLosses(const RunReport& run, Outcome* out) {
+  out->emptied_shards = run.result.emptied_shards;
+  out->unverified_shards = run.result.unverified_shards;
+  out->lost_initial_keys = run.result.lost_initial_keys;
+  out->explained_loss = ExplainedLoss(run.scenario);
+  if (const ClientResult* seen = run.result.clients.get(); seen != nullptr && seen->lost > 0) {
+    out->loss_window = seen->loss_window.length();
+    out->lost_at = seen->loss_window.lost_at;
+  }
+  if (run.scenario.replication.write_bytes_per_s == 0) return;
+  out->lost_bytes = 0;
+  for (const LostWrites& lost : run.lost_writes) {
+    *out->lost_bytes += static_cast<uint64_t>(lost.bytes);
+    out->lost_writes = std::max(out->lost_writes, lost.writes);
+  }
+  out->loss_window = out->lost_writes;
+}
+
+// Only an interruption explains a loss, and only of the writes that an isolated primary accepted.
 bool HasExcessLoss(const Outcome& o, bool interrupted) {
-  if (o.clients) return o.clients->lost * 100 > (interrupted ? o.clients->acknowledged : 0);
-  return interrupted ? o.lost_writes >= Seconds(1) : o.lost_bytes.value_or(0) > 0;
+  const bool loses = o.clients ? o.clients->lost > 0 : o.lost_bytes.value_or(0) > 0;
+  return o.lost_initial_keys > 0 || (loses && (!interrupted || o.loss_window > o.explained_loss));
 }
 
 }  // namespace
@@ -440,15 +448,10 @@ Outcome OutcomeOf(const RunReport& run) {
   if (run.result.clients != nullptr) out.clients = ClientsOf(run, out);
   if (run.app) out.application = run.app->outcome;
   out.recovery_time = RecoveryTime(run, out);
-  out.emptied_shards = run.result.emptied_shards;
+  AddDowntime(run, &out);
+  AddLosses(run, &out);
   out.copies = run.copies;
   out.failed_operations = FailedOperationsOf(run);
-  if (run.scenario.replication.write_bytes_per_s == 0) return out;
-  out.lost_bytes = 0;
-  for (const LostWrites& lost : run.lost_writes) {
-    *out.lost_bytes += static_cast<uint64_t>(lost.bytes);
-    out.lost_writes = std::max(out.lost_writes, lost.writes);
-  }
   return out;
 }
 
@@ -485,12 +488,15 @@ Damage DamageOf(const Outcome& outcome) {
   damage[kClientsStuck] = all_clients == Recovery::kNever ? 1 : 0;
   damage[kUndecided] =
       service == Recovery::kUndecided || all_clients == Recovery::kUndecided ? 1 : 0;
-  damage[kUnknownWrites] = static_cast<int64_t>(clients.unknown);
+  damage[kUnknownWrites] =
+      static_cast<int64_t>(clients.unknown) + std::ssize(outcome.unverified_shards);
   damage[kSingleCopies] = std::ssize(outcome.copies.single);
   damage[kUnsyncedShards] = std::ssize(outcome.copies.unsynced);
   damage[kFailedOperations] = std::ssize(outcome.failed_operations);
   damage[kOutageExtent] = interrupted ? std::max(outcome.slots_out_peak, 1U) : 0;
   damage[kOutageLength] = interrupted ? outcome.recovery_time.value_or(Duration{}).us : 0;
+  damage[kStaleReads] =
+      clients.stalest >= Seconds(1) ? static_cast<int64_t>(clients.stale_reads) : 0;
   return damage;
 }
 

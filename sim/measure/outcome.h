@@ -1,5 +1,5 @@
-// The Outcome of a run says what its faults meant for the users of the cluster: whether service
-// came back and stayed, what the clients saw, and which writes and primaries were lost.
+// The Outcome of a run says what its faults meant for the users of the cluster: how long reads
+// and writes failed, whether service came back and stayed, and which writes were lost.
 //
 // The headline, the default verdict, the summary over seeds and the figures of sweeps are all
 // derived from this one value; none of them looks at outages or clients by itself. Every command
@@ -52,10 +52,13 @@ struct ClientOutcome {
   // Clients with a request that hangs, or whose requests still fail.
   uint32_t unrecovered = 0;
   bool errors_at_end = false;
-  bool too_soon = false;      // the run ends too soon to say that they never recover
-  uint64_t acknowledged = 0;  // writes
-  uint64_t peak_hanging = 0;  // the most requests that hung at the end of a RequestStep
-  uint64_t unknown = 0;       // acknowledged writes that may or may not be lost
+  bool too_soon = false;        // the run ends too soon to say that they never recover
+  uint64_t acknowledged = 0;    // writes
+  uint64_t peak_hanging = 0;    // the most requests that hung at the end of a RequestStep
+  uint64_t unknown = 0;         // acknowledged writes that may or may not be lost
+  uint64_t evicted = 0;         // acknowledged writes whose keys were evicted; they are not lost
+  Duration stalest = {};        // the age of the oldest write that a stale read missed
+  bool lost_addresses = false;  // an unrecovered client uses an address that no node has
 
   Recovery recovery() const;
 };
@@ -141,6 +144,23 @@ struct Outcome {
   std::vector<std::string> failed_operations = {};
   std::optional<ApplicationOutcome> application = std::nullopt;
 
+  // The total time in which some writes, or some reads, were refused or unanswered, whatever the
+  // cause. It counts up to the end of the run.
+  Duration write_downtime = {};
+  Duration read_downtime = {};
+  // Set if requests fail for much longer than slots are without a server: "NOREPLICAS", "timeouts".
+  std::string downtime_cause = {};
+  Instant downtime_began = {};          // of its longest period
+  uint32_t slots_read_only_at_end = 0;  // the part of slots_unserved whose reads are answered
+  bool refuses_only_writes = false;     // every refusal has spared the reads
+  // The longest period of a shard's acknowledged writes that one loss took, and when that happened.
+  Duration loss_window = {};
+  std::optional<Instant> lost_at = std::nullopt;
+  Duration explained_loss = Seconds(1);  // the window that an isolated primary explains
+  uint64_t lost_initial_keys = 0;
+  // A restart may have erased these shards, but they had no keys that would show it. Sorted.
+  std::vector<int64_t> unverified_shards = {};
+
   bool down_at_end() const { return slots_unserved > 0 || slots_out_at_end > 0 || refused_at_end; }
   // Says whether slots were down at different times, so that slots_out overstates the outage.
   bool down_in_turn() const {
@@ -162,7 +182,7 @@ Outcome OutcomeOf(const RunReport& run);
 enum class DamageKind : uint8_t {
   // Data kept.
   kErasedShards,
-  kLostWrites,  // more than the last moment's, which every asynchronous failover may lose
+  kLostWrites,  // more than an asynchronous failover may lose
   // Service at the end.
   kDown,
   kDeadShards,  // the part of kDown that has no node to take over
@@ -180,8 +200,10 @@ enum class DamageKind : uint8_t {
   // An outage that has ended.
   kOutageExtent,
   kOutageLength,
+  // Reads that missed a write which was at least a second old.
+  kStaleReads,
 };
-inline constexpr size_t kDamageKinds = static_cast<size_t>(DamageKind::kOutageLength) + 1;
+inline constexpr size_t kDamageKinds = static_cast<size_t>(DamageKind::kStaleReads) + 1;
 // Says whether data or service is known to be lost.
 inline bool IsSevere(DamageKind kind) { return kind <= DamageKind::kClientsStuck; }
 // Says whether the damage is still there when the run ends.

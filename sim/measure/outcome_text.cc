@@ -31,6 +31,7 @@ constexpr DamageWords kDamageWords[] = {
     {"failed-operations", "Unfinished", "operations fail or do not finish"},
     {"outage", "Recovers", "service is interrupted"},
     {"outage", "Recovers", "service is interrupted"},
+    {"stale-reads", "Stale reads", "reads return old data"},
 };
 static_assert(std::size(kDamageWords) == kDamageKinds);
 
@@ -38,8 +39,10 @@ static_assert(std::size(kDamageWords) == kDamageKinds);
 
 std::string LengthText(Duration length) {
   const int64_t ms = length.us / 1000;
-  if (ms >= 120'000) return absl::StrCat(ms / 60'000, " min ", ms / 1000 % 60, " s");
-  if (ms >= 1000) return absl::StrFormat("%d.%d s", ms / 1000, ms / 100 % 10);
+  const int64_t seconds = (ms + 500) / 1000;
+  const int64_t tenths = (ms + 50) / 100;
+  if (ms >= 120'000) return absl::StrCat(seconds / 60, " min ", seconds % 60, " s");
+  if (ms >= 1000) return absl::StrFormat("%d.%d s", tenths / 10, tenths % 10);
   return ms == 0 && length.us > 0 ? "less than 1 ms" : absl::StrCat(ms, " ms");
 }
 
@@ -76,7 +79,10 @@ std::string UnservedText(const Outcome& outcome) {
   const uint32_t assigned = no_server ? outcome.slots_out_at_end : outcome.slots_unserved;
   std::string text =
       absl::StrCat(SlotShareText(assigned + outcome.slots_unassigned), " of the slots ",
-                   no_server ? "have no server" : "are refused", " at the end");
+                   no_server                                    ? "have no server"
+                   : outcome.slots_read_only_at_end == assigned ? "refuse writes"
+                                                                : "are refused",
+                   " at the end");
   if (outcome.unserved_shards.empty()) return text;
   return absl::StrCat(text, " (", ShardsText(outcome.unserved_shards),
                       outcome.slots_unassigned > 0 ? ", and the unassigned slots)" : ")");
@@ -114,10 +120,13 @@ std::string ClientProblem(const Outcome& outcome) {
   }
   if (c.errors_at_end)
     text += c.waiting == 0 ? "requests still fail at the end" : "requests still fail, and ";
-  if (c.waiting == 0) return text;
-  return absl::StrCat(text, Plural(c.waiting, "request"),
-                      c.waiting == 1 ? " still waits" : " still wait",
-                      " for an answer at the end, for up to ", LengthText(c.longest_wait));
+  if (c.waiting > 0) {
+    absl::StrAppend(&text, Plural(c.waiting, "request"),
+                    c.waiting == 1 ? " still waits" : " still wait",
+                    " for an answer at the end, for up to ", LengthText(c.longest_wait));
+  }
+  if (c.lost_addresses) text += "; slot maps still name addresses that no node has";
+  return text;
 }
 
 std::string ApplicationProblem(const Outcome& outcome) {
@@ -127,6 +136,10 @@ std::string ApplicationProblem(const Outcome& outcome) {
 std::string UnknownWritesText(uint64_t writes) {
   return absl::StrCat("it is unknown whether ", Plural(writes, "acknowledged write"),
                       writes == 1 ? " is lost" : " are lost");
+}
+
+std::string UnverifiedText(std::span<const int64_t> shards) {
+  return "a restart may have erased " + ShardsText(shards) + ", which had no keys to show it";
 }
 
 std::string CopiesText(const ShardCopies& copies) {
@@ -153,9 +166,10 @@ std::vector<std::string> ProblemsOf(const Outcome& outcome) {
   problems.push_back(ServiceProblem(outcome));
   problems.push_back(ClientProblem(outcome));
   problems.push_back(ApplicationProblem(outcome));
-  if (damage.Has(kUnknownWrites)) {
-    problems.push_back(UnknownWritesText(static_cast<uint64_t>(damage[kUnknownWrites])));
-  }
+  if (outcome.clients && outcome.clients->unknown > 0)
+    problems.push_back(UnknownWritesText(outcome.clients->unknown));
+  if (!outcome.unverified_shards.empty())
+    problems.push_back(UnverifiedText(outcome.unverified_shards));
   if (damage.Has(kUnsyncedShards)) problems.push_back(CopiesText(outcome.copies));
   const std::vector<std::string>& failed = outcome.failed_operations;
   problems.insert(problems.end(), failed.begin(), failed.end());

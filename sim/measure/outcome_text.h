@@ -38,6 +38,8 @@ std::string ApplicationProblem(const Outcome& outcome);
 
 // Returns "it is unknown whether 12 acknowledged writes are lost".
 std::string UnknownWritesText(uint64_t writes);
+// Returns "a restart may have erased shard 2, which had no keys to show it".
+std::string UnverifiedText(std::span<const int64_t> shards);
 // Returns "shard 0 has no replica in sync at the end", or an empty text if no shard has been
 // without one of its copies.
 std::string CopiesText(const ShardCopies& copies);

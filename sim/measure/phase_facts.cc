@@ -94,6 +94,7 @@ void AddClientMetrics(const ClientResult& clients, RunFacts* facts) {
     facts->unjudged["client-lost-writes"] = "no write was acknowledged";
   if (clients.requests == clients.writes)
     facts->unjudged["client-stale-reads"] = "nothing was read";
+  metrics["client-evicted-writes"] = static_cast<int64_t>(clients.evicted);
   metrics["client-stale-reads"] = static_cast<int64_t>(clients.stale_reads);
   AddDelays("client-latency", clients.latency, facts);
 }
@@ -189,12 +190,57 @@ StateHistory ServedHistory(const Outcome& outcome, Duration end) {
   return history;
 }
 
+void AddServiceValues(const Outcome& outcome, RunFacts* facts) {
+  facts->metrics["unserved-slots"] = outcome.slots_unserved;
+  facts->metrics["unassigned-slots"] = outcome.slots_unassigned;
+  facts->metrics["unstable"] = outcome.unstable ? 1 : 0;
+  facts->metrics["write-downtime"] = outcome.write_downtime.us;
+  facts->metrics["read-downtime"] = outcome.read_downtime.us;
+  const Recovery service = outcome.service();
+  if (!IsRecovered(service)) {
+    facts->metric_notes["unserved-slots"] = {ServiceProblem(outcome),
+                                             service == Recovery::kUndecided};
+    facts->metric_notes["unstable"] = {ServiceProblem(outcome)};
+  }
+  if (!outcome.downtime_cause.empty())
+    facts->metric_notes["write-downtime"] =
+        facts->metric_notes["read-downtime"] = {outcome.downtime_cause};
+  const bool clients_fail = outcome.clients && !IsRecovered(outcome.clients->recovery());
+  if (clients_fail || !IsRecovered(service)) facts->unjudged["write-downtime"] = "it has not ended";
+  if (clients_fail || outcome.slots_unserved > outcome.slots_read_only_at_end)
+    facts->unjudged["read-downtime"] = "it has not ended";
+}
+
+void AddLossValues(const Outcome& outcome, RunFacts* facts) {
+  facts->metrics["emptied-shards"] = std::ssize(outcome.emptied_shards);
+  facts->metrics["unverified-shards"] = std::ssize(outcome.unverified_shards);
+  facts->metrics["lost-initial-keys"] = static_cast<int64_t>(outcome.lost_initial_keys);
+  if (!outcome.emptied_shards.empty()) {
+    facts->metric_notes["emptied-shards"] = {"all data of " + ShardsText(outcome.emptied_shards) +
+                                             " is lost"};
+  }
+  if (!outcome.unverified_shards.empty()) {
+    facts->uncertainty["emptied-shards"] = std::ssize(outcome.unverified_shards);
+    facts->metric_notes.try_emplace("emptied-shards",
+                                    MetricNote{UnverifiedText(outcome.unverified_shards) +
+                                               "; add initial_keys: true to the workload"});
+  }
+  facts->metric_notes["lost-initial-keys"] = {"data from before the run is lost"};
+  if (!outcome.clients && !outcome.lost_bytes) return;
+  facts->metrics["loss-window"] = outcome.loss_window.us;
+  if (outcome.loss_window > outcome.explained_loss)
+    facts->metric_notes["loss-window"] = {WordsOf(DamageKind::kLostWrites).clause};
+  if (outcome.clients && outcome.clients->unknown > 0)
+    facts->unjudged["loss-window"] = UnknownWritesText(outcome.clients->unknown);
+}
+
 }  // namespace
 
 void AddOutcomeFacts(const Outcome& outcome, RunFacts* facts) {
   facts->states["served"] = ServedHistory(outcome, facts->ended_at);
   facts->metrics["lost-shards"] = static_cast<int64_t>(outcome.lost_shards.size());
-  facts->metrics["emptied-shards"] = static_cast<int64_t>(outcome.emptied_shards.size());
+  AddServiceValues(outcome, facts);
+  AddLossValues(outcome, facts);
   if (!outcome.clients) return;
   facts->metrics["client-unrecovered"] = outcome.clients->unrecovered;
   if (IsRecovered(outcome.clients->recovery())) return;
@@ -296,7 +342,6 @@ void AddScalingMetrics(const std::vector<TimelineStep>& steps, RunFacts* facts) 
 void AddDamageValues(const Outcome& outcome, RunFacts* facts) {
   const Damage damage = DamageOf(outcome);
   facts->metrics["excess-loss"] = damage[DamageKind::kLostWrites];
-  facts->metrics["unassigned-slots"] = outcome.slots_unassigned;
   facts->metrics["single-copy-shards"] = damage[DamageKind::kSingleCopies];
   facts->metrics["unsynced-shards"] = damage[DamageKind::kUnsyncedShards];
   facts->metrics["failed-operations"] = damage[DamageKind::kFailedOperations];
@@ -382,7 +427,6 @@ void AddRunValues(const RunReport& run, const Outcome& outcome, RunFacts* facts)
   set("entries", SumOf(run.result.traffic.entries));
   set("unavailable-slot-us", run.unavailability.survivors);
   set("lost-slot-us", run.unavailability.lost);
-  set("unserved-slots", outcome.slots_unserved);
   set("never-recovers", outcome.service() >= Recovery::kUnstable);
   if (IsRecovered(outcome.service())) {
     set("slots-out", outcome.out_median.us);
@@ -396,6 +440,8 @@ void AddRunValues(const RunReport& run, const Outcome& outcome, RunFacts* facts)
   }
   if (outcome.clients || run.app)
     set("clients-never-recover", outcome.all_clients() == Recovery::kNever);
+  if (!run.scenario.workload || !run.scenario.workload->initial_keys)
+    facts->unjudged["lost-initial-keys"] = "it needs a workload with initial_keys";
   if (run.app) AddApplicationFacts(*run.app, facts);
   if (!run.rolling_restarts.empty()) {
     const RollingRestart& first = run.rolling_restarts.front();

@@ -35,7 +35,7 @@ void AddServiceStates(std::vector<SlotOutage> outages, std::optional<Instant> fo
 StateHistory HistoryOf(const std::vector<FailoverTimeline::CountChange>& changes,
                        std::string_view what);
 
-// Adds the state `served` and the metrics of lost shards and of clients that have not recovered.
+// Adds the state `served`, and the metrics of downtime, lost data and unrecovered clients.
 // REQUIRES: facts->ended_at is set.
 void AddOutcomeFacts(const Outcome& outcome, RunFacts* facts);
 

@@ -128,11 +128,11 @@ class RunRecorder::Frame : public Observer {
     if (std::exchange(last_loss_at, at) == at) {
       LostWrites& last = lost_writes.back();
       if (last.from == lost.successor && last.successor == lost.successor) {
-        last = {lost.from, lost.successor, last.bytes + lost.bytes, last.writes + lost.writes};
+        last = {lost.from, lost.successor, last.bytes + lost.bytes, last.writes + lost.writes, at};
         return;
       }
     }
-    lost_writes.push_back(lost);
+    lost_writes.emplace_back(lost).at = at;
   }
   void OnEnd(Instant) override {
     // Restarts at a fault's end and rolling restarts are refused long after the incident.
@@ -224,6 +224,8 @@ void RunRecorder::AddService(RunReport* report) const {
   const SlotService& service = timeline_.service();
   report->outages = service.outages();
   report->refused_slots = service.refused();
+  report->read_only_slots = service.read_only();
+  report->read_only_cause = service.ReadOnlyCause();
   report->refusals = timeline_.refusals();
   report->formed = service.formed_at().has_value();
   report->unassigned_slots = service.unassigned();

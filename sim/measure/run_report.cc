@@ -12,6 +12,7 @@
 #include "sim/measure/outcome.h"
 #include "sim/measure/outcome_text.h"
 #include "sim/model/common/guest_programs.h"
+#include "sim/scenario/expect/default_limits.h"
 #include "sim/scenario/expect/durable_promise.h"
 #include "sim/scenario/expect/run_length.h"
 #include "sim/scenario/schema/describe.h"
@@ -236,6 +237,9 @@ void DecideVerdict(bool complete, RunReport* report) {
     // What the early end left open needs no line each.
     if (!complete && result.verdict == Verdict::kInconclusive) continue;
     report->reasons.push_back(DescribeResult(expected, result.reason));
+    if (result.over_default)
+      report->reasons.push_back(kAcceptHint +
+                                AcceptingExpectation(expected.name, *result.over_default));
   }
   report->reasons.insert(report->reasons.end(), check.reasons.begin(), check.reasons.end());
   DropRepeatedCrash(report);

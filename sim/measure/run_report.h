@@ -141,6 +141,8 @@ struct RunReport {
   std::vector<FailedFailover> failed_failovers = {};         // by time
   std::shared_ptr<const Application> application = nullptr;  // see RunOptions
   std::optional<ApplicationReport> app = std::nullopt;       // of that program
+  std::vector<SlotOutage> read_only_slots = {};  // the part of refused_slots that answers reads
+  std::string read_only_cause = {};              // "NOREPLICAS"
 
   uint64_t virtual_us() const { return static_cast<uint64_t>(result.ended_at.us); }
 };
@@ -151,6 +153,9 @@ bool IsComplete(const RunReport& report);
 // Sets verdict, reasons and warnings from everything else. `complete` says that the run came to its
 // scenario's end.
 void DecideVerdict(bool complete, RunReport* report);
+
+// A reason that begins with this text shows how to accept a harm that exceeds a default limit.
+inline constexpr char kAcceptHint[] = "to accept this, add to expect: ";
 
 // RunCheck is what counts for the verdict besides the expectations: an early end, a codec that
 // changed messages, phases that are missing although recovery is demanded. REQUIRES: `expectations`

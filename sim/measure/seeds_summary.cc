@@ -153,7 +153,10 @@ bool SeedsSummary::AddVerdicts(const RunReport& run) {
   for (size_t i = 0; i < report_.expectations.size(); ++i) {
     const Verdict verdict =
         i < run.expectations.size() ? run.expectations[i].verdict : Verdict::kInconclusive;
-    first = report_.expectations[i].Add(run.seed, verdict) || first;
+    SeedVerdicts& seeds = report_.expectations[i];
+    first = seeds.Add(run.seed, verdict) || first;
+    if (verdict == Verdict::kFail)
+      seeds.over_default = std::max(seeds.over_default, run.expectations[i].over_default);
   }
   for (const Violation& violation : run.violations) {
     std::vector<uint64_t>& seeds = report_.violated[violation.invariant];

@@ -52,6 +52,7 @@ struct SeedIncident {
 struct SeedVerdicts {
   std::vector<uint64_t> failed;
   std::vector<uint64_t> inconclusive;
+  std::optional<int64_t> over_default = std::nullopt;  // the greatest; see ExpectationResult
 
   size_t size() const { return failed.size() + inconclusive.size(); }
   Verdict verdict() const;
@@ -64,7 +65,8 @@ struct SeedVerdicts {
 struct SeedsComparison {
   std::string name;  // of the figure: "covered"
   Verdict verdict = Verdict::kPass;
-  std::string text;  // both medians, the difference, the seeds
+  std::string text;        // both medians, the difference, the seeds
+  bool comparable = true;  // false: the two series measured it by different definitions
 };
 
 struct SeedsReport {

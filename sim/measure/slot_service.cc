@@ -13,6 +13,14 @@ namespace {
 
 constexpr Duration kBlockedAfter = Seconds(1);
 
+constexpr char kClusterDownCode[] = "CLUSTERDOWN";
+
+// Returns the leading words in capitals: "NOREPLICAS" or "CLIENT PAUSE".
+std::string ErrorCodeOf(std::string_view error) {
+  const size_t lower = error.find_first_not_of("ABCDEFGHIJKLMNOPQRSTUVWXYZ ");
+  return std::string(error.substr(0, error.rfind(' ', lower)));
+}
+
 SlotSet Without(SlotSet slots, const SlotSet& removed) {
   slots -= removed;
   return slots;
@@ -129,9 +137,11 @@ void SlotService::OnSecond(Instant at) {
     if (stale_[i] != 0) LookAtAll(NodeIndex{i});
     blocked_[i] = Up(NodeIndex{i}) && probe_->busy_until(NodeIndex{i}) > at + kBlockedAfter ? 1 : 0;
     const bool refuses_all = SampleErrors(NodeIndex{i});
-    const bool refuses = !refuses_all && !probe_->write_refusal(NodeIndex{i}).empty();
-    refuses_writes_[i] = refuses ? 1 : 0;
+    const std::string refusal = refuses_all ? "" : probe_->write_refusal(NodeIndex{i});
+    refuses_writes_[i] = refusal.empty() ? 0 : 1;
     LookAtAnswer(NodeIndex{i});
+    if (answer_[i] == Answer::kServesReads && !claims_[i].empty())
+      ++read_only_seconds_[refusal.empty() ? kClusterDownCode : ErrorCodeOf(refusal)];
   }
 }
 
@@ -234,11 +244,12 @@ SlotService::Answer SlotService::AnswerOf(NodeIndex node) {
   if (probe_->state_ok(node)) {
     starting_[node.value] = 0;
     const bool refuses = refuses_writes_[node.value] != 0 && !probe_->write_refusal(node).empty();
-    return refuses ? Answer::kRefuses : Answer::kServes;
+    return refuses ? Answer::kServesReads : Answer::kServes;
   }
   const StateReason reason = probe_->state_reason(node);
   const bool starting = starting_[node.value] != 0 && reason != StateReason::kMinority;
-  return starting || reason == StateReason::kNotFullCoverage ? Answer::kRefuses : Answer::kNoServer;
+  if (!starting && reason != StateReason::kNotFullCoverage) return Answer::kNoServer;
+  return probe_->options(node).allow_reads_when_down ? Answer::kServesReads : Answer::kRefuses;
 }
 
 void SlotService::LookAtAnswer(NodeIndex node) {
@@ -283,6 +294,7 @@ void SlotService::SetClaims(NodeIndex node, const SlotSet& slots, Answer answer)
     };
     owned_by_.Move(w, before.word(w), slots.word(w));
     move(Answer::kRefuses, &claimed_by_);
+    move(Answer::kServesReads, &read_by_);
     move(Answer::kServes, &answered_by_);
     Judge(w, touched);
   }
@@ -319,6 +331,7 @@ void SlotService::Judge(size_t word, uint64_t slots) {
   };
   set(covered, &covered_);
   set(served, &served_);
+  set(served & read_by_.AtLeast(word, 1), &readable_);
   set(served & answered_by_.AtLeast(word, 1), &answered_);
 }
 
@@ -360,6 +373,16 @@ void SlotService::Record() {
   uncovered_.Record(changed_at_, Without(owned_, covered_), by_shard);
   outages_.Record(changed_at_, Without(owned_, served_), by_shard);
   refused_.Record(changed_at_, Without(served_, answered_), by_shard);
+  read_only_.Record(changed_at_, Without(readable_, answered_), by_shard);
+}
+
+std::string SlotService::ReadOnlyCause() const {
+  if (read_only().empty()) return {};
+  // Only a cluster that is down can be read-only between two samples.
+  if (read_only_seconds_.empty()) return kClusterDownCode;
+  return std::ranges::max_element(read_only_seconds_, {},
+                                  [](const auto& one) { return one.second; })
+      ->first;
 }
 
 // Returns the shard of a slot that nobody ever served: its owner's, whom the nodes' files name.
@@ -392,7 +415,7 @@ void SlotService::OnEnd(Instant at) {
   }
   Record();
   const SlotSet kept = KeptSlots();
-  for (OutageLog* log : {&uncovered_, &outages_, &refused_}) log->Finish(kept);
+  for (OutageLog* log : {&uncovered_, &outages_, &refused_, &read_only_}) log->Finish(kept);
 }
 
 std::vector<SlotOutage> SlotService::Uncovered() const {

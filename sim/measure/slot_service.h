@@ -17,7 +17,8 @@
 // A slot that has a server is refused, and so not served either, while that server answers
 // CLUSTERDOWN because it requires full coverage or because the cluster is starting for the first
 // time, or accepts no writes (World::WriteRefusal, checked at each full second). These times are
-// kept apart, so that they do not hide which shard caused them.
+// kept apart, so that they do not hide which shard caused them. A refused slot is read-only if its
+// server still answers reads.
 //
 // Only slots that ever had an owner count. A cluster that starts without any (`start: meet`) is to
 // get all of them, and is forming until all are served for the first time.
@@ -33,6 +34,7 @@
 #include <cstdint>
 #include <map>
 #include <optional>
+#include <string>
 #include <vector>
 
 #include "core/base/time.h"
@@ -71,6 +73,10 @@ class SlotService {
   const std::vector<SlotOutage>& outages() const { return outages_.outages(); }
   // Returns, in the same way, when slots had a server that refused them.
   const std::vector<SlotOutage>& refused() const { return refused_.outages(); }
+  // Returns the part of refused() in which reads were answered.
+  const std::vector<SlotOutage>& read_only() const { return read_only_.outages(); }
+  // Returns the most frequent reason for that, such as "NOREPLICAS", or nothing.
+  std::string ReadOnlyCause() const;
   // Returns when slots were not covered, sorted by `from`. Slots that have no server at the end
   // count as not covered since they lost it. Valid after OnEnd.
   std::vector<SlotOutage> Uncovered() const;
@@ -85,7 +91,7 @@ class SlotService {
 
  private:
   // What a primary does with requests for its own slots.
-  enum class Answer : uint8_t { kNoServer, kRefuses, kServes };
+  enum class Answer : uint8_t { kNoServer, kRefuses, kServesReads, kServes };
   // The slots that a primary answers with an error.
   struct Errors {
     SlotSet latest;   // at the last full second
@@ -144,12 +150,14 @@ class SlotService {
   SlotCounts seen_by_;
   SlotCounts owned_by_;
   SlotCounts claimed_by_;       // nodes whose answer is not kNoServer
+  SlotCounts read_by_;          // nodes whose answer is kServesReads or kServes
   SlotCounts answered_by_;      // nodes whose answer is kServes
   std::vector<int32_t> shard_;  // by slot
   SlotSet owned_;               // had an owner once
   SlotSet covered_;
   SlotSet served_;    // of those, the ones that have a server
-  SlotSet answered_;  // of those, the ones that it does not refuse
+  SlotSet readable_;  // of those, the ones whose reads it answers
+  SlotSet answered_;  // of those, the ones whose writes it accepts
   std::optional<Instant> formed_at_;
 
   bool changed_ = false;
@@ -157,6 +165,8 @@ class SlotService {
   OutageLog uncovered_;
   OutageLog outages_;
   OutageLog refused_;
+  OutageLog read_only_;
+  std::map<std::string, uint64_t> read_only_seconds_;  // of all primaries, by cause
 };
 
 }  // namespace gossamer::sim

@@ -67,8 +67,9 @@ std::optional<StageSpan> SpanOf(Stage stage, const IncidentTimes& incident, cons
 }
 
 void StageSamples::Add(Stage stage, const IncidentTimes& incident) {
+  const bool has_primaries = incident.primaries() > 0;
   for (const VictimTimes& victim : incident.victims) {
-    if (!Counts(stage, victim)) continue;
+    if (!Counts(stage, victim) || (has_primaries && !victim.was_primary)) continue;
     ++expected;
     const std::optional<StageSpan> span = SpanOf(stage, incident, victim);
     if (!span) continue;
@@ -93,9 +94,28 @@ void StageSamples::Sort() {
 
 StageSamples SamplesOf(Stage stage, std::span<const IncidentTimes> incidents) {
   StageSamples samples;
-  for (const IncidentTimes& incident : incidents) samples.Add(stage, incident);
+  const auto has_primaries = [](const IncidentTimes& one) { return one.primaries() > 0; };
+  const bool any_primary = std::ranges::any_of(incidents, has_primaries);
+  for (const IncidentTimes& incident : incidents) {
+    if (has_primaries(incident) || !any_primary) samples.Add(stage, incident);
+  }
   samples.Sort();
   return samples;
+}
+
+std::vector<Duration> ReplicaDetectionTimes(std::span<const IncidentTimes> incidents) {
+  std::vector<Duration> times;
+  bool any_primary = false;
+  for (const IncidentTimes& incident : incidents) {
+    for (const VictimTimes& victim : incident.victims) {
+      any_primary = any_primary || victim.was_primary;
+      if (!victim.was_primary && victim.first_fail)
+        times.push_back(*victim.first_fail - incident.at);
+    }
+  }
+  if (!any_primary) return {};
+  std::ranges::sort(times);
+  return times;
 }
 
 }  // namespace gossamer::sim

@@ -5,10 +5,10 @@
 // - elect: from the first FAIL until the new owner covers the slots.
 // - spread: from then until they are covered in the view of 100 %.
 //
-// agree and elect begin together and overlap: a replica does not wait for everybody to know. A
-// stage has one sample per victim; elect and spread have samples only of victim primaries whose
-// shard has a survivor. failover_timeline.h explains the terms. Thread safety: constants and
-// values.
+// agree and elect begin together and overlap: a replica does not wait for everybody to know. The
+// stages explain an outage, so they have one sample per victim primary, and samples of replicas
+// only if no primary was hit. elect and spread need a survivor in the shard. failover_timeline.h
+// explains the terms. Thread safety: constants and values.
 #ifndef GOSSAMER_SIM_MEASURE_STAGES_H_
 #define GOSSAMER_SIM_MEASURE_STAGES_H_
 
@@ -54,6 +54,8 @@ struct StageSamples {
 };
 // Returns the samples over all incidents of a run.
 StageSamples SamplesOf(Stage stage, std::span<const IncidentTimes> incidents);
+// Returns the sorted times until the first FAIL of the replicas that the stages leave out.
+std::vector<Duration> ReplicaDetectionTimes(std::span<const IncidentTimes> incidents);
 
 }  // namespace gossamer::sim
 

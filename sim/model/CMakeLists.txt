@@ -73,6 +73,8 @@ gossamer_layer(sim_model
     outside/data_examination.h
     outside/final_read.cc
     outside/final_read.h
+    outside/initial_keys.cc
+    outside/initial_keys.h
     outside/run_logger.cc
     outside/run_logger.h
     common/client_side.h

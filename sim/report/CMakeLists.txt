@@ -46,6 +46,8 @@ gossamer_layer(sim_report
     common/application_text.h
     common/brief.cc
     common/brief.h
+    common/headline.cc
+    common/headline.h
     common/client_report.cc
     common/document.cc
     common/document.h
@@ -92,6 +94,8 @@ gossamer_layer(sim_report
     html/markup.h
     html/replay_data.cc
     html/replay_data.h
+    html/loss_chart.cc
+    html/loss_chart.h
     html/slot_curve.cc
     html/slot_curve.h
     html/svg.cc

@@ -13,6 +13,8 @@ gossamer_layer(sim_scenario
     types/steady_state.cc
     types/steady_state.h
     types/units.cc
+    expect/default_limits.cc
+    expect/default_limits.h
     expect/durable_promise.cc
     expect/durable_promise.h
     expect/expectations.cc

@@ -174,8 +174,11 @@ class Remover {
     if (e.kind == sim::ExpectKind::kEvent) return !RefuseUnobserved(e.name);
     if (e.name == "emptied-shards") {
       const bool keeps_disks = std::ranges::all_of(s_.timeline, &sim::TimelineItem::with_disk);
-      return !RefuseIf(!keeps_disks && !s_.workload, "'emptied-shards' with a blank disk",
-                       kUseWorkload);
+      if (keeps_disks || s_.workload) return true;
+      // Version 1 runs without this default on a binary.
+      const bool is_required = e.place.line > 0 || e.is_default_limit;
+      RefuseIf(is_required, "'emptied-shards' with a blank disk", kUseWorkload);
+      return false;
     }
     return !RefuseIf(std::ranges::count(kModelMetrics, e.name) > 0, "the metric " + Quoted(e.name),
                      "only the model measures it");

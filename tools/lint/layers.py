@@ -88,7 +88,7 @@ JUDGE = "sim/judge/"
 OUTSIDE_HEADERS = (
     JUDGE, "core/base/", "core/slots/", "core/resp/reply_parser.h", "core/cluster/settings/", "sim/engine/delay_histogram.h",
     "sim/scenario/types/", "sim/scenario/expect/", "sim/clients/client_result.h", "sim/clients/history.h", "sim/clients/key_values.h",
-    "sim/clients/request_series.h", "sim/clients/write_history.h",
+    "sim/clients/failure_periods.h", "sim/clients/request_series.h", "sim/clients/write_history.h",
 )
 
 # Subfolders that are one layer with their parent. The rules of the protocol call each other in both directions.

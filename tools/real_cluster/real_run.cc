@@ -167,6 +167,9 @@ RealResult ResultOf(const RealSpec& spec, const Journal& journal, const RealClus
   report.refusals = RefusalsOf(seen);
   for (const Duration step : facts.steps) report.disturbances.push_back(Instant{} + step);
   AddOutcomeFacts(OutcomeOf(report), &facts);
+  // Real runs write no initial keys, and do not measure these.
+  for (const char* name : {"lost-initial-keys", "loss-window", "client-evicted-writes"})
+    facts.metrics.erase(name);
   report.elections = seen.elections;
   report.false_pfails = static_cast<uint64_t>(facts.metrics.at("false-pfails").value_or(0));
   report.false_fails = static_cast<uint64_t>(facts.metrics.at("false-fails").value_or(0));

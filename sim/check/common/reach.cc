@@ -26,6 +26,8 @@ void Reach::Begin(const ClusterProbe* probe, bool voters_only) {
   probe_ = probe;
   cut_off_.assign(probe->node_count(), false);
   since_.assign(probe->node_count(), Instant{});
+  stalls_.assign(probe->node_count(), 0);
+  slowdowns_.assign(probe->node_count(), 0);
 }
 
 void Reach::BeginForFailureDetection(const ClusterProbe* probe) {
@@ -101,7 +103,16 @@ void Reach::LookAtVoters(Instant at) {
   }
 }
 
+void Reach::CountSilencing(const Incident& incident, int change) {
+  if (!incident.item->is_fault) return;
+  for (const NodeIndex node : incident.victims) {
+    if (incident.item->fault == FaultKind::kStall) stalls_[node.value] += change;
+    if (incident.item->fault == FaultKind::kSlow) slowdowns_[node.value] += change;
+  }
+}
+
 std::vector<NodeIndex> Reach::OnIncident(Instant /*at*/, const Incident& incident) {
+  CountSilencing(incident, 1);
   if (!Cuts(*incident.item)) return {};
   const std::vector<bool> before = cut_off_;
   in_force_.push_back({incident.number, FaultOf(incident, cut_off_.size())});
@@ -114,6 +125,7 @@ std::vector<NodeIndex> Reach::OnIncident(Instant /*at*/, const Incident& inciden
 }
 
 void Reach::OnIncidentEnd(Instant at, const Incident& incident) {
+  CountSilencing(incident, -1);
   for (const NodeIndex node : incident.victims) since_[node.value] = at;
   const auto ended = std::remove_if(in_force_.begin(), in_force_.end(),
                                     [&](const Cut& cut) { return cut.number == incident.number; });

@@ -4,10 +4,9 @@
 // voting primaries, itself included; it is cut off otherwise. A cut between two nodes that reach
 // all others cuts nobody off. Reach looks when a partition begins or ends; a link that is cut one
 // way counts as cut. Faults that only slow a node or its links down leave it reachable: whoever
-// declares it dead is wrong. A node of a synchronous shard needs a majority of its committee
-// instead, on the client port. It is no
-// observer by itself: whoever owns one passes the calls on.
-// Thread safety: none.
+// declares it dead is wrong, unless the node is too slow to answer at all. A node of a synchronous
+// shard needs a majority of its committee instead, on the client port. It is no observer by itself:
+// whoever owns one passes the calls on. Thread safety: none.
 #ifndef GOSSAMER_SIM_CHECK_COMMON_REACH_H_
 #define GOSSAMER_SIM_CHECK_COMMON_REACH_H_
 
@@ -42,7 +41,7 @@ class Reach {
   bool SoundFor(NodeIndex node, Instant now, Duration length) const {
     return node.value < since_.size() && probe_->live(node) && !cut_off_[node.value] &&
            (since_[node.value].us == 0 || now - since_[node.value] >= length) &&
-           now - probe_->last_blocked(node).until >= length;
+           now - probe_->last_blocked(node).until >= length && !IsSilenced(node, now);
   }
   bool cut_off(NodeIndex node) const { return cut_off_[node.value]; }
   bool any_cut() const { return !in_force_.empty(); }
@@ -57,6 +56,13 @@ class Reach {
     std::shared_ptr<const LinkFault> fault;
   };
 
+  // Says whether a stall holds one of the node's threads, or it is slowed down and still at work.
+  bool IsSilenced(NodeIndex node, Instant now) const {
+    return stalls_[node.value] > 0 ||
+           (slowdowns_[node.value] > 0 && probe_->busy_until(node) > now);
+  }
+  // Adds `change` to the counts of the victims of a stall or a slowdown.
+  void CountSilencing(const Incident& incident, int change);
   std::vector<uint32_t> LiveVoters() const;
   bool ReachesMost(uint32_t node) const;
   bool ReachesVoters(uint32_t node) const;
@@ -68,6 +74,8 @@ class Reach {
   bool needs_voters_ = false;
   std::vector<bool> cut_off_;   // by node
   std::vector<Instant> since_;  // by node: when it last returned; zero: it was never away
+  std::vector<int> stalls_;     // by node: faults in force
+  std::vector<int> slowdowns_;
   std::vector<Cut> in_force_;
   std::vector<uint32_t> voters_;  // when it last looked
 };

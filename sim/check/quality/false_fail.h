@@ -1,7 +1,7 @@
 // false_fail: nobody sets FAIL on a node that is live and reachable.
 //
 // The protocol does not promise it: a quorum that cannot hear a node for a node timeout declares it
-// dead, also when the node was only slow. So it is counted here, and the scenario's expectations
+// dead, also when only its links were slow. So it is counted here, and the scenario's expectations
 // decide. A node that was away counts again once it has been back for a node timeout: until then
 // late reports about its absence are true. SOURCE: core/cluster/PROTOCOL.md 7.
 #ifndef GOSSAMER_SIM_CHECK_QUALITY_FALSE_FAIL_H_

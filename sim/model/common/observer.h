@@ -82,6 +82,7 @@ struct LostWrites {
   NodeIndex successor;  // who serves without them
   int64_t bytes = 0;    // of the replication stream
   Duration writes;      // how long clients wrote them: bytes / write_rate
+  Instant at = {};      // of the loss; set in a RunReport
 };
 
 // A SyncEnd is the end of a replica's attempt to synchronize, in a scenario with `data`.

@@ -125,6 +125,9 @@ struct RunResult {
   absl::Status error = {};
   // Null without RunOptions::application. A RunReport has the judgment in its place.
   std::shared_ptr<const app::ApplicationLog> application = nullptr;
+  // The sorted shards that a restart may have erased, but that had no keys to show it.
+  std::vector<int64_t> unverified_shards = {};
+  uint64_t lost_initial_keys = 0;  // see WorkloadSpec::initial_keys
 };
 
 }  // namespace gossamer::sim

@@ -58,20 +58,23 @@ DataExamination::DataExamination(const Scenario& scenario, const std::vector<Nod
       side_(std::move(side)),
       hazards_(hazards),
       guarantees_(scenario),
-      logger_(scenario, nodes, hosts, side_, hazards) {}
+      logger_(scenario, nodes, hosts, side_, hazards) {
+  if (scenario.workload->initial_keys) initial_keys_.emplace(scenario, side_);
+}
 
-std::vector<uint32_t> DataExamination::Judge(const judge::Readings& readings, WriteHistory* history,
-                                             ClientResult* result) {
-  std::vector<uint32_t> emptied = judge::JudgeData(
+judge::DataFindings DataExamination::Judge(const judge::Readings& readings, WriteHistory* history,
+                                           ClientResult* result) {
+  judge::DataFindings findings = judge::JudgeData(
       {guarantees_, logger_.log(), hazards_, readings, side_.history->commands, side_.lists, end_},
       history, result);
   CountStaleReads(*history, *side_.clients, result);
   result->outside.replica_data = logger_.replicas().data_verdict();
-  return emptied;
+  return findings;
 }
 
 ClientResult DataExamination::Stop() {
   end_ = side_.streams->scheduler().now();
+  if (initial_keys_) initial_keys_->Stop();
   measured_ = side_.stop(hazards_);
   ExemptUnreplicatedChanges(logger_.log(), &measured_.outside.restored_data);
   ClientResult preliminary = measured_;
@@ -101,10 +104,17 @@ void DataExamination::Finish(Timeline* timeline, FinalRead::RunUntil run_until, 
 
 void DataExamination::Conclude(const judge::Readings& readings, RunResult* result) {
   std::set<int64_t> emptied(result->emptied_shards.begin(), result->emptied_shards.end());
-  for (const uint32_t node : Judge(readings, &side_.history->writes, &measured_)) {
+  const judge::DataFindings findings = Judge(readings, &side_.history->writes, &measured_);
+  for (const uint32_t node : findings.emptied_by) {
     if (!HasOlderData(hosts_, logger_.log(), node)) emptied.insert(nodes_[node].shard);
   }
   result->emptied_shards.assign(emptied.begin(), emptied.end());
+  std::set<int64_t> unverified;
+  for (const uint32_t node : findings.unverified_by) {
+    if (!emptied.contains(nodes_[node].shard)) unverified.insert(nodes_[node].shard);
+  }
+  result->unverified_shards.assign(unverified.begin(), unverified.end());
+  result->lost_initial_keys = findings.lost_initial_keys;
   // Reports end with the measured run.
   OutsideVerdicts& verdicts = measured_.outside;
   for (HistoryVerdict* verdict : {&verdicts.wait_counts, &verdicts.replica_data,

@@ -4,11 +4,14 @@
 #define GOSSAMER_SIM_MODEL_OUTSIDE_DATA_EXAMINATION_H_
 
 #include <cstdint>
+#include <optional>
 #include <vector>
 
+#include "sim/judge/data_judge.h"
 #include "sim/judge/guarantees.h"
 #include "sim/model/common/client_side.h"
 #include "sim/model/outside/final_read.h"
+#include "sim/model/outside/initial_keys.h"
 #include "sim/model/outside/run_logger.h"
 
 namespace gossamer::sim {
@@ -27,15 +30,15 @@ class DataExamination {
 
   // Stops the clients, and returns what is known without changing the nodes.
   ClientResult Stop();
-  // One of these two follows. They set `clients`, and add to `emptied_shards`.
+  // One of these two follows. They set `clients`, and what the result says of the shards' data.
   void Finish(Timeline* timeline, FinalRead::RunUntil run_until, RunResult* result);
   void FinishWithoutReading(RunResult* result) {
     Conclude(side_.peek(/*with_files=*/true), result);
   }
 
  private:
-  std::vector<uint32_t> Judge(const judge::Readings& readings, WriteHistory* history,
-                              ClientResult* result);
+  judge::DataFindings Judge(const judge::Readings& readings, WriteHistory* history,
+                            ClientResult* result);
   void Conclude(const judge::Readings& readings, RunResult* result);
 
   const Scenario& scenario_;
@@ -45,6 +48,7 @@ class DataExamination {
   const HazardLog& hazards_;
   const judge::Guarantees guarantees_;
   RunLogger logger_;
+  std::optional<InitialKeys> initial_keys_;
   Instant end_;
   ClientResult measured_;
 };

@@ -6,151 +6,26 @@
 #include <utility>
 
 #include "absl/strings/str_cat.h"
+#include "absl/strings/str_join.h"
 #include "core/base/strings.h"
 #include "sim/measure/outcome_text.h"
 #include "sim/report/common/application_text.h"
+#include "sim/report/common/headline.h"
 #include "sim/report/common/rounded_text.h"
 #include "sim/report/common/step_text.h"
+#include "sim/scenario/expect/default_limits.h"
+#include "sim/scenario/schema/schema_table.h"
 #include "sim/text/text_format.h"
 
 namespace gossamer::sim {
 namespace {
-
-std::string ShareOfSlots(uint32_t slots) { return RoundedShare(slots, kSlots); }
-
-std::string RoundedPlural(uint64_t count, const std::string& noun) {
-  return RoundedCount(count) + " " + noun + (count == 1 ? "" : "s");
-}
 
 // REQUIRES: `run` is one of `seeds`.
 const Outcome& OutcomeIn(const SeedsReport& seeds, const RunReport& run) {
   return std::ranges::find(seeds.impacts, run.seed, &SeedImpact::seed)->impact;
 }
 
-bool ApplicationIs(const Outcome& o, ApplicationState state) {
-  return o.application && o.application->state == state;
-}
-
-bool HasUnknownWrites(const Outcome& o) { return o.clients && o.clients->unknown > 0; }
-
-bool HasLostWrites(const Outcome& o) {
-  if (o.clients) return o.clients->lost > 0;
-  return o.lost_bytes.value_or(0) > 0;
-}
-
-// Returns "for 23 s", or "for up to 23 s" if the slots differ.
-std::string OutageLength(const Outcome& o) {
-  const bool alike = o.out_median * 10 >= o.out_worst * 9 && !o.down_unevenly();
-  const bool repeated = o.recovery_time && o.out_worst > *o.recovery_time;
-  return absl::StrCat(alike ? "for " : "for up to ", RoundedLength(o.out_worst),
-                      repeated ? " in total" : "");
-}
-
-uint32_t SlotsDownAtEnd(const Outcome& o) {
-  return std::max(o.slots_unserved, o.slots_out_at_end) + o.slots_unassigned;
-}
-
-// ---- The verdict ----
-
-void AddLastingOutage(const Outcome& o, std::vector<std::string>* effects) {
-  const size_t lost = o.lost_shards.size();
-  if (lost > 0) {
-    effects->push_back("wipes out " +
-                       (lost == 1 ? ShardsText(o.lost_shards) : Plural(lost, "shard")));
-  }
-  const uint32_t slots = SlotsDownAtEnd(o);
-  const bool all = o.refused_at_end || slots >= kSlots;
-  effects->push_back(all ? "stops the whole cluster"
-                         : "leaves " + ShareOfSlots(slots) + " of the slots down");
-  if (o.too_soon) effects->back() += " until the run ends";
-}
-
-void AddServiceEffects(const Outcome& o, std::vector<std::string>* effects) {
-  if (o.service() == Recovery::kUnstable) {
-    effects->emplace_back("takes the service down again and again");
-    return;
-  }
-  if (o.down_at_end()) return AddLastingOutage(o, effects);
-  if (o.down_in_turn()) {
-    effects->push_back(
-        absl::StrCat("takes ", ShareOfSlots(o.slots_out_peak), " of the slots down ",
-                     o.outage_periods > 1 ? Plural(o.outage_periods, "time") : "at a time",
-                     " (each slot ", OutageLength(o), ")"));
-  } else if (o.slots_out > 0) {
-    effects->push_back(
-        absl::StrCat("takes ", ShareOfSlots(o.slots_out), " of the slots down ", OutageLength(o)));
-  }
-  if (o.slots_unassigned > 0) {
-    effects->push_back("leaves " + ShareOfSlots(o.slots_unassigned) + " of the slots unassigned");
-  }
-  if (o.refused_within_outage()) return;
-  if (o.refused >= kNotableRefusal || (o.slots_out == 0 && o.refused > Duration{})) {
-    effects->push_back("stops the whole cluster for " + RoundedLength(o.refused));
-  } else if (o.slots_out == 0 && o.slots_refused > 0) {
-    effects->push_back(absl::StrCat("blocks ", ShareOfSlots(o.slots_refused), " of the slots for ",
-                                    RoundedLength(o.refused_worst)));
-  }
-}
-
-void AddClientEffects(const Outcome& o, std::vector<std::string>* effects) {
-  if (o.clients) {
-    const ClientOutcome& c = *o.clients;
-    if (!IsRecovered(c.recovery()) && !o.down_at_end()) {
-      effects->push_back(absl::StrCat("leaves ", c.unrecovered, " of ", Plural(c.count, "client"),
-                                      c.waiting > 0 ? " hanging" : " failing"));
-    } else if (effects->empty() && c.errors > 0) {
-      effects->push_back("fails " + RoundedPlural(c.errors, "request"));
-    } else if (effects->empty() && c.recovery() == Recovery::kRecovered) {
-      effects->push_back("delays requests by up to " + RoundedLength(c.slowest));
-    }
-  }
-  if (ApplicationIs(o, ApplicationState::kStuck))
-    effects->emplace_back("leaves the application stuck");
-  if (ApplicationIs(o, ApplicationState::kFailed))
-    effects->emplace_back("ends with a failed application");
-  if (!HasLostWrites(o) || !o.emptied_shards.empty()) return;
-  effects->push_back("loses " + (o.clients ? RoundedPlural(o.clients->lost, "write")
-                                           : BytesText(*o.lost_bytes) + " of writes"));
-}
-
-std::string Subject(const std::vector<std::string>& causes) {
-  if (causes.empty()) return "The run";
-  if (causes.size() == 1) return Capitalized(causes[0]);
-  if (causes.size() > 2) return "A series of " + Plural(causes.size(), "event");
-  return Capitalized(causes[0]) + (causes[0] == causes[1] ? " twice" : ", then " + causes[1] + ",");
-}
-
-std::string OperationsClause(const Outcome& o) {
-  const std::vector<std::string>& failed = o.failed_operations;
-  if (failed.empty()) return {};
-  if (failed.size() > 1) return "; " + Plural(failed.size(), "operation") + " do not succeed";
-  return o.restart_unfinished ? "; the restart does not finish" : "; " + failed.front();
-}
-
-std::string VerdictSentence(const RunReport& run, const Outcome& o) {
-  if (!run.formed) return "The cluster never forms.";
-  std::vector<std::string> effects;
-  if (!o.emptied_shards.empty()) {
-    effects.push_back("loses all data of " + ShardsText(o.emptied_shards));
-  }
-  if (!run.violations.empty()) {
-    const auto first = std::ranges::min_element(run.violations, {}, &Violation::at);
-    effects.push_back("breaks the invariant " + first->invariant);
-  }
-  AddServiceEffects(o, &effects);
-  AddClientEffects(o, &effects);
-  if (effects.size() < 2 && o.needless_failovers() > 0) {
-    effects.push_back("causes " + Plural(o.needless_failovers(), "needless failover"));
-  }
-  if (HasUnknownWrites(o)) {
-    effects.push_back("leaves " + RoundedPlural(o.clients->unknown, "write") + " unverified");
-  }
-  if (!o.copies.unsynced.empty()) {
-    effects.push_back("leaves a replica of " + ShardsText(o.copies.unsynced) + " out of sync");
-  }
-  if (effects.empty()) effects.emplace_back("causes no outage");
-  return absl::StrCat(Subject(CausesOf(run)), " ", ListText(effects), OperationsClause(o), ".");
-}
+bool HasUnknownWrites(const Outcome& o) { return DamageOf(o).Has(DamageKind::kUnknownWrites); }
 
 void SetStatus(const SeedsReport& seeds, Brief* brief) {
   Damage runs;  // counts them by their headline
@@ -188,15 +63,21 @@ Tile SlotsTile(const RunReport& run, const Outcome& o) {
     std::string note = o.unserved_shards.empty() ? "" : Capitalized(ShardsText(o.unserved_shards));
     if (o.slots_unassigned > 0) note += note.empty() ? "Never assigned" : ", and unassigned slots";
     if (o.slots_unserved > o.slots_out_at_end) {
-      note = ShareOfSlots(no_server) + " have no server; the others are refused";
+      const bool read_only = o.slots_read_only_at_end == o.slots_unserved - o.slots_out_at_end;
+      note = ShareOfSlots(no_server) + " have no server; the others " +
+             (read_only ? "answer only reads" : "are refused");
     } else if (o.slots_out > o.slots_out_at_end) {
       note = "Another " + ShareOfSlots(o.slots_out - o.slots_out_at_end) + " " + OutageLength(o);
     }
-    return {title, ShareOfSlots(SlotsDownAtEnd(o)), "to the end", note, true};
+    return {title, ShareOfSlots(SlotsDownAtEnd(o) - o.slots_read_only_at_end), "to the end", note,
+            true};
   }
   if (o.down_at_end()) {
     return {title, o.slots_unserved > 0 ? ShareOfSlots(o.slots_unserved) : "Some",
-            "refused to the end", "Their primaries are running", true};
+            o.slots_read_only_at_end > 0 && o.slots_read_only_at_end == o.slots_unserved
+                ? "read-only to the end"
+                : "refused to the end",
+            "Their primaries are running", true};
   }
   if (o.slots_out > 0) {
     std::set<int64_t> shards;
@@ -208,7 +89,9 @@ Tile SlotsTile(const RunReport& run, const Outcome& o) {
             note, o.unstable};
   }
   if (o.slots_refused > 0) {
-    return {title, ShareOfSlots(o.slots_refused), "refused for " + RoundedLength(o.refused_worst),
+    return {title, ShareOfSlots(o.slots_refused),
+            (o.refuses_only_writes ? "read-only for " : "refused for ") +
+                RoundedLength(o.refused_worst),
             "Their primaries are running", o.unstable};
   }
   return {title, "0 %", "", "Every slot has a server throughout"};
@@ -226,12 +109,14 @@ Tile ApplicationTile(const ApplicationOutcome& app) {
           note.substr(0, note.find(';')), app.state > ApplicationState::kUndecided};
 }
 
-Tile ClientsTile(const Outcome& o) {
+Tile ClientsTile(const RunReport& run, const Outcome& o) {
   const std::string title = "What clients saw";
   // The details have both.
   if (o.application && (!o.clients || o.clients->recovery() < Recovery::kUndecided))
     return ApplicationTile(*o.application);
-  if (!o.clients) return {title, "", "Not measured", "The scenario has no workload"};
+  if (!o.clients)
+    return {title, "", "Not measured",
+            run.scenario.workload ? "The workload has no clients" : "The scenario has no workload"};
   const ClientOutcome& c = *o.clients;
   const std::string errors = c.errors == 1 ? "error" : "errors";
   if (c.waiting > 0 && (!c.errors_at_end || c.waiting > c.errors)) {
@@ -249,22 +134,60 @@ Tile ClientsTile(const Outcome& o) {
                              : share};
 }
 
+// Clients without `beside` have machines of their own.
+bool LinkFaultsSpareClients(const RunReport& run) {
+  const auto affects_links = [](const TimelineItem& item) {
+    return item.is_fault && FaultKinds()[static_cast<size_t>(item.fault)].link;
+  };
+  return run.scenario.workload && !run.scenario.workload->beside &&
+         std::ranges::any_of(run.scenario.timeline, affects_links);
+}
+
+// Returns sentences that follow the note of the clients' tile, each after ". ".
+std::string ClientRemarks(const RunReport& run, const Outcome& o) {
+  if (!o.clients) return {};
+  std::string remarks;
+  if (o.clients->stale_reads > 0) {
+    absl::StrAppend(&remarks, ". ", RoundedPlural(o.clients->stale_reads, "stale read"), ", up to ",
+                    RoundedLength(o.clients->stalest), " old");
+  }
+  if (o.clients->recovery() == Recovery::kUnaffected && LinkFaultsSpareClients(run))
+    remarks += ". Link faults reach clients only with workload.beside";
+  return remarks;
+}
+
+std::string LostWritesNote(const RunReport& run, const Outcome& o) {
+  const ClientOutcome& c = *o.clients;
+  std::vector<std::string> parts;
+  if (c.lost > 0) {
+    parts.push_back(o.loss_window == Duration{}
+                        ? "Missing or unreadable"
+                        : "Up to " + RoundedLength(o.loss_window) + " of a shard's writes");
+  }
+  if (o.lost_initial_keys > 0) parts.emplace_back("Data from before the run is lost");
+  if (c.unknown > 0) parts.push_back(Capitalized(UnknownWritesText(c.unknown)));
+  if (!o.unverified_shards.empty())
+    parts.push_back(Capitalized(UnverifiedText(o.unverified_shards)));
+  if (c.out_of_reach > 0) {
+    parts.push_back(absl::StrCat(RoundedCount(c.out_of_reach), c.lost == 0 ? "" : " more",
+                                 " cannot be read at the end"));
+  }
+  if (c.evicted > 0) parts.push_back("Not counting " + RoundedPlural(c.evicted, "evicted write"));
+  if (run.result.clients->mixed) parts.emplace_back("Not counting the mixed clients");
+  if (!parts.empty()) return absl::StrJoin(parts, ". ");
+  return c.acknowledged == 0 ? "No write was acknowledged" : "All can be read at the end";
+}
+
 Tile WritesTile(const RunReport& run, const Outcome& o) {
   const std::string title = "Acknowledged writes lost";
   const std::string shards = Plural(o.lost_shards.size(), "shard") + " without a live copy";
-  if (o.clients) {
+  if (o.clients && (o.clients->lost > 0 || o.emptied_shards.empty())) {
     const ClientOutcome& c = *o.clients;
     Tile tile = {title, RoundedCount(c.lost), "of " + RoundedCount(c.acknowledged),
-                 c.lost == 0 ? "All can be read at the end" : "Missing or unreadable"};
-    if (run.result.clients->mixed) tile.note = "Not counting the mixed clients";
-    if (c.out_of_reach > 0) {
-      tile.note = absl::StrCat(RoundedCount(c.out_of_reach), c.lost == 0 ? "" : " more",
-                               " cannot be read at the end");
-    }
-    if (c.unknown > 0) {
+                 LostWritesNote(run, o)};
+    if (c.unknown > 0 || !o.unverified_shards.empty()) {
       tile.value = c.lost == 0 ? "Unknown" : "At least " + tile.value;
       if (c.lost == 0) tile.unit.clear();
-      tile.note = Capitalized(UnknownWritesText(c.unknown));
     }
     return tile;
   }
@@ -272,6 +195,9 @@ Tile WritesTile(const RunReport& run, const Outcome& o) {
     return {title, "All", "of " + ShardsText(o.emptied_shards), "Replaced by an empty data set",
             true};
   }
+  if (o.lost_initial_keys > 0) return {title, "Some", "", "Data from before the run is lost", true};
+  if (!o.unverified_shards.empty())
+    return {title, "Unknown", "", Capitalized(UnverifiedText(o.unverified_shards))};
   if (!o.lost_bytes) {
     return {title, "", "Not measured",
             !o.lost_shards.empty() ? shards
@@ -283,6 +209,18 @@ Tile WritesTile(const RunReport& run, const Outcome& o) {
     tile.note = "Up to " + RoundedLength(o.lost_writes) + " of a shard's writes";
   if (!o.lost_shards.empty()) tile.note = "Not counting " + shards;
   return tile;
+}
+
+std::string RecoveryNote(const Outcome& o) {
+  const auto [shorter, longer] = std::minmax(o.read_downtime, o.write_downtime);
+  const Duration notable = std::max(shorter / 2, Seconds(1));
+  if (longer - shorter >= notable || longer - o.recovery_time.value_or(Duration{}) >= notable) {
+    return absl::StrCat("In total, writes fail or hang for ", RoundedLength(o.write_downtime),
+                        " and reads for ", RoundedLength(o.read_downtime));
+  }
+  if (o.all_clients() == Recovery::kRecovered) return "Until no request fails or hangs";
+  return o.slots_unassigned > 0 ? "Until every assigned slot is served"
+                                : "Until every slot is served";
 }
 
 Tile RecoveryTile(const RunReport& run, const Outcome& o) {
@@ -316,14 +254,11 @@ Tile RecoveryTile(const RunReport& run, const Outcome& o) {
     return {title, "Not yet", "", "The run ends too soon to tell", true};
   }
   if (damage.Has(DamageKind::kErasedShards)) {
-    return {title, "None", "of the data", "The slots are served, but their keys are gone", true};
+    return {title, "Without data", "", "The slots are served again, but their keys are gone", true};
   }
   if (damage.Has(DamageKind::kOutageExtent)) {
     return {title, RoundedLength(o.recovery_time.value_or(Duration{})),
-            CausesOf(run).size() > 1 ? "at most" : "after the fault",
-            o.all_clients() == Recovery::kRecovered ? "Until no request fails or hangs"
-            : o.slots_unassigned > 0                ? "Until every assigned slot is served"
-                                                    : "Until every slot is served"};
+            CausesOf(run).size() > 1 ? "at most" : "after the fault", RecoveryNote(o)};
   }
   if (o.slots_unassigned > 0)
     return {title, "None", "by the end of the run", "Slots are unassigned", true};
@@ -407,9 +342,12 @@ Brief BriefOf(const SeedsReport& seeds) {
   const Outcome& outcome = OutcomeIn(seeds, run);
   Brief brief;
   SetStatus(seeds, &brief);
-  brief.verdict = VerdictSentence(run, outcome);
-  brief.tiles = {SlotsTile(run, outcome), ClientsTile(outcome), WritesTile(run, outcome),
+  brief.verdict = HeadlineOf(run, outcome);
+  if (const std::string worst = WorstSeedSentence(seeds.impacts, outcome); !worst.empty())
+    brief.verdict += " " + worst;
+  brief.tiles = {SlotsTile(run, outcome), ClientsTile(run, outcome), WritesTile(run, outcome),
                  RecoveryTile(run, outcome)};
+  brief.tiles[1].note += ClientRemarks(run, outcome);
   if (const std::string copies = CopiesText(outcome.copies);
       !copies.empty() && !outcome.down_at_end()) {
     brief.tiles.back().note += "; " + copies;
@@ -440,6 +378,21 @@ std::vector<std::string> SetupOf(const SeedsReport& seeds) {
   return setup;
 }
 
+std::vector<std::string> ReasonsOf(const SeedsReport& seeds, const RunReport& run) {
+  if (seeds.runs == 1) return run.reasons;
+  std::vector<std::string> lines;
+  for (const std::string& reason : run.reasons) {
+    if (!reason.starts_with(kAcceptHint))
+      lines.push_back(absl::StrCat("seed ", run.seed, ": ", reason));
+  }
+  for (size_t i = 0; i < seeds.expectations.size(); ++i) {
+    const std::optional<int64_t>& worst = seeds.expectations[i].over_default;
+    if (worst)
+      lines.push_back(kAcceptHint + AcceptingExpectation(run.scenario.expect[i].name, *worst));
+  }
+  return lines;
+}
+
 std::vector<std::string> FailuresOf(const SeedsReport& seeds, size_t limit) {
   std::vector<std::string> lines;
   for (const SeedsComparison& comparison : seeds.comparisons) {
@@ -450,9 +403,7 @@ std::vector<std::string> FailuresOf(const SeedsReport& seeds, size_t limit) {
   const RunReport& shown = ShownRun(seeds);
   const RunReport* const other = seeds.FirstNotPassed();
   const RunReport& run = shown.verdict == Verdict::kPass && other != nullptr ? *other : shown;
-  for (const std::string& reason : run.reasons) {
-    lines.push_back(seeds.runs == 1 ? reason : absl::StrCat("seed ", run.seed, ": ", reason));
-  }
+  for (std::string& reason : ReasonsOf(seeds, run)) lines.push_back(std::move(reason));
   if (lines.size() <= limit) return lines;
   const size_t more = lines.size() - limit;
   lines.resize(limit);

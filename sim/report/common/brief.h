@@ -1,5 +1,5 @@
-// A Brief is the first screen of a report: a one-line verdict and four figures. The page and the
-// terminal show the same one, and all of it is derived from Outcomes. Thread safety: values and
+// A Brief is the first screen of a report: a headline and four figures. The page, the terminal
+// and a pipe show the same one, and all of it is derived from Outcomes. Thread safety: values and
 // pure functions.
 #ifndef GOSSAMER_SIM_REPORT_COMMON_BRIEF_H_
 #define GOSSAMER_SIM_REPORT_COMMON_BRIEF_H_
@@ -33,7 +33,7 @@ struct Tile {
 struct Brief {
   std::string status;  // "Recovers", "Stays down": of the worst seed
   Tone tone = Tone::kGood;
-  std::string verdict;        // one sentence
+  std::string verdict;        // the headline
   std::array<Tile, 4> tiles;  // slots, clients, lost writes, recovery
 };
 
@@ -46,6 +46,9 @@ Brief BriefOf(const SeedsReport& seeds);
 
 // Returns "30 nodes, 10 shards, 3 zones", "rules valkey-9.1", ..., "seed 4, typical of 20".
 std::vector<std::string> SetupOf(const SeedsReport& seeds);
+
+// Returns why one of the runs did not pass, and the expectations that would accept all seeds.
+std::vector<std::string> ReasonsOf(const SeedsReport& seeds, const RunReport& run);
 
 // Returns at most `limit` lines about what did not pass in ShownRun(seeds) or against a baseline,
 // and one more that counts the rest.

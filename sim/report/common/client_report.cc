@@ -106,6 +106,7 @@ std::vector<ClientLine> ClientLines(const RunReport& report) {
         {"without an answer at the end",
          absl::StrCat(CountText(c.hanging), ", for up to ", SecondsText(c.longest_wait), " s")});
   }
+  if (c.evicted > 0) lines.push_back({"evicted", Plural(c.evicted, "acknowledged write")});
   if (c.out_of_reach > 0) {
     lines.push_back({"out of reach", Plural(c.out_of_reach, "acknowledged write") +
                                          " to keys that are not served at the end"});

@@ -215,6 +215,16 @@ std::string LostShardsText(const std::vector<int64_t>& shards) {
   return ShardsText(shards) + (shards.size() == 1 ? " is lost" : " are lost");
 }
 
+// Returns " refuses requests" or " refuses writes".
+std::string Refuses(const Outcome& o) {
+  return o.refuses_only_writes ? " refuses writes" : " refuses requests";
+}
+
+std::string DowntimeText(const Outcome& o) {
+  return absl::StrCat("writes fail or hang for ", LengthText(o.write_downtime), " and reads for ",
+                      LengthText(o.read_downtime), " (", o.downtime_cause, ")");
+}
+
 bool IsWholeRefusalOver(const Outcome& o) {
   return o.refused > Duration{} && !o.refused_at_end && !o.refused_within_outage();
 }
@@ -256,7 +266,8 @@ bool LosesBytes(const Outcome& o) { return o.lost_bytes.value_or(0) > 0; }
 bool KeepsWrites(const Outcome& o) {
   const bool known = o.clients ? o.clients->out_of_reach + o.clients->unknown == 0
                                : o.lost_bytes && o.lost_shards.empty();
-  return known && !LosesWrites(o) && !LosesBytes(o) && o.emptied_shards.empty();
+  return known && !LosesWrites(o) && !LosesBytes(o) && o.emptied_shards.empty() &&
+         o.unverified_shards.empty() && o.lost_initial_keys == 0;
 }
 
 std::string LostBytesOfSeeds(const Seeds& s) {
@@ -340,8 +351,10 @@ constexpr Statement kStatements[] = {
                            worst.slots_unserved > 0 ? ", and " + UpTo(UnservedText(worst)) : "");
      }},
     {[](O o) { return o.refused_at_end; },
-     [](O) { return std::string("the whole cluster refuses requests up to the end"); },
-     [](S s) { return "the whole cluster refuses requests up to the end" + s.In(); }},
+     [](O o) { return "the whole cluster" + Refuses(o) + " up to the end"; },
+     [](S s) {
+       return "the whole cluster" + Refuses(s.first().impact) + " up to the end" + s.In();
+     }},
     {[](O o) { return !o.lost_shards.empty(); }, [](O o) { return LostShardsText(o.lost_shards); },
      [](S s) {
        return absl::StrCat("shards are lost", s.In(), ": ",
@@ -360,9 +373,9 @@ constexpr Statement kStatements[] = {
      [](O o) { return InTurnText(o.slots_out_peak, o.outage_periods) + LengthText(o.out_worst); },
      InTurnOfSeeds},
     {IsWholeRefusalOver,
-     [](O o) { return "the whole cluster refuses requests for " + LengthText(o.refused); },
+     [](O o) { return "the whole cluster" + Refuses(o) + " for " + LengthText(o.refused); },
      [](S s) {
-       return absl::StrCat(s.InSome(), "the whole cluster refuses requests for ",
+       return absl::StrCat(s.InSome(), "the whole cluster", Refuses(s.first().impact), " for ",
                            s.Lengths([](O o) { return o.refused; }));
      }},
     // Otherwise the sentence about the whole cluster includes this.
@@ -380,6 +393,12 @@ constexpr Statement kStatements[] = {
     {[](O o) { return o.needless_failovers() > 0; }, NeedlessText, NeedlessOfSeeds},
 
     // What the clients see.
+    {[](O o) { return !o.downtime_cause.empty() && o.recovery_time; }, DowntimeText,
+     [](S s) {
+       const SeedImpact& worst =
+           s.Worst([](O o) { return std::max(o.write_downtime, o.read_downtime); });
+       return absl::StrCat("in seed ", worst.seed, ", ", DowntimeText(worst.impact));
+     }},
     {[](O o) { return ClientsEnd(o, Recovery::kNever); }, ClientProblem,
      [](S s) { return "clients never recover" + UnrecoveredOfSeeds(s); }},
     {[](O o) { return ClientsEnd(o, Recovery::kUndecided); }, ClientProblem,
@@ -456,6 +475,12 @@ constexpr Statement kStatements[] = {
     {[](O o) { return o.clients && o.clients->unknown > 0; },
      [](O o) { return UnknownWritesText(o.clients->unknown); },
      [](S s) { return WordsOf(DamageKind::kUnknownWrites).clause + s.In(); }},
+    {[](O o) { return o.lost_initial_keys > 0 && o.emptied_shards.empty(); },
+     [](O) { return std::string("data from before the run is lost"); },
+     [](S s) { return "data from before the run is lost" + s.In(); }},
+    {[](O o) { return !o.unverified_shards.empty(); },
+     [](O o) { return UnverifiedText(o.unverified_shards); },
+     [](S s) { return s.InSome() + UnverifiedText(s.Shards(&Outcome::unverified_shards)); }},
     {KeepsWrites, [](O) { return std::string("no acknowledged write is lost"); }},
     {[](O o) { return o.clients && o.clients->out_of_reach > 0; },
      [](O o) {

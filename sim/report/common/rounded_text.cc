@@ -21,6 +21,10 @@ std::string TwoDigits(uint64_t numerator, uint64_t denominator) {
 
 std::string RoundedCount(uint64_t count) { return TwoDigits(count, 1); }
 
+std::string RoundedPlural(uint64_t count, const std::string& noun) {
+  return RoundedCount(count) + " " + noun + (count == 1 ? "" : "s");
+}
+
 std::string RoundedLength(Duration length) {
   constexpr uint64_t kSecond = 1'000'000;
   const auto us = static_cast<uint64_t>(length.us);

@@ -12,6 +12,8 @@ namespace gossamer::sim {
 
 // Returns "7", "760" or "32,000".
 std::string RoundedCount(uint64_t count);
+// Returns "1 write" or "2,500 writes".
+std::string RoundedPlural(uint64_t count, const std::string& noun);
 // Returns "0 s", "<1 ms", "240 ms", "7.2 s", "160 s", "25 min" or "3.5 h". REQUIRES: length >= 0.
 std::string RoundedLength(Duration length);
 // Returns "0 %", "<0.1 %", "6.7 %", "33 %", ">99 %" or "100 %". REQUIRES: part <= whole.

@@ -14,6 +14,8 @@
 namespace gossamer::sim {
 namespace {
 
+constexpr size_t kMaxCommandName = 20;
+
 // In both, '@' stands for the nodes.
 struct StepWords {
   std::string_view cause;
@@ -119,8 +121,38 @@ std::string WithTarget(std::string_view pattern, const std::string& target) {
   return text;
 }
 
+bool OnlySaves(const TimelineItem& item) {
+  const std::string command = Lower(item.command);
+  return item.Is(ActionKind::kCommand) &&
+         (command == "bgsave" || command == "save" || command == "bgrewriteaof");
+}
+
+// Returns "FLUSHALL" for a command, and otherwise "killing a primary".
+std::string CauseText(const RunReport& run, const ClusterHistory::Step& step) {
+  const TimelineItem& item = run.scenario.timeline[step.number];
+  const std::string_view name = std::string_view(item.command).substr(0, item.command.find(' '));
+  if (!name.empty() && name.size() <= kMaxCommandName &&
+      std::ranges::all_of(name, absl::ascii_isalpha))
+    return absl::AsciiStrToUpper(ToAbsl(name));
+  return WithTarget(StepWordsOf(item).cause, TargetText(run, step));
+}
+
 bool IsFaultThatHit(const RunReport& run, const ClusterHistory::Step& step) {
   return !step.nodes.empty() && run.scenario.timeline[step.number].is_fault;
+}
+
+std::vector<const ClusterHistory::Step*> CausingSteps(const RunReport& run) {
+  std::vector<const ClusterHistory::Step*> steps;
+  bool after_fault = false;
+  for (const ClusterHistory::Step& step : run.history.steps) {
+    const TimelineItem& item = run.scenario.timeline[step.number];
+    const bool repairs = after_fault && item.Is(ActionKind::kRestart);
+    after_fault = after_fault || IsFaultThatHit(run, step);
+    const bool only_looks = item.Is(ActionKind::kWait) || item.Is(ActionKind::kCopyDisk) ||
+                            (OnlySaves(item) && run.history.steps.size() > 1);
+    if (!step.nodes.empty() && !repairs && !only_looks) steps.push_back(&step);
+  }
+  return steps;
 }
 
 }  // namespace
@@ -152,14 +184,18 @@ std::vector<std::string> CausesOf(const RunReport& run) {
        std::ranges::any_of(run.refused_slots, precedes_steps))) {
     causes.emplace_back("the startup");
   }
-  bool after_fault = false;
-  for (const ClusterHistory::Step& step : run.history.steps) {
-    const TimelineItem& item = run.scenario.timeline[step.number];
-    const bool repairs = after_fault && !item.is_fault && item.action == ActionKind::kRestart;
-    after_fault = after_fault || IsFaultThatHit(run, step);
-    const bool only_looks = item.Is(ActionKind::kWait) || item.Is(ActionKind::kCopyDisk);
-    if (step.nodes.empty() || repairs || only_looks) continue;
-    causes.push_back(WithTarget(StepWordsOf(item).cause, TargetText(run, step)));
+  for (const ClusterHistory::Step* step : CausingSteps(run))
+    causes.push_back(CauseText(run, *step));
+  return causes;
+}
+
+std::vector<std::string> CausesAt(const RunReport& run, Instant at) {
+  std::vector<const ClusterHistory::Step*> steps = CausingSteps(run);
+  std::erase_if(steps, [at](const ClusterHistory::Step* step) { return step->at > at; });
+  std::vector<std::string> causes;
+  for (const ClusterHistory::Step* step : steps) {
+    const bool in_force = IsFaultThatHit(run, *step) && step->undone_at.value_or(kNever) >= at;
+    if (in_force || step->at == steps.back()->at) causes.push_back(CauseText(run, *step));
   }
   return causes;
 }

@@ -21,6 +21,8 @@ std::string StepLabel(const RunReport& run, const ClusterHistory::Step& step);
 // Returns what may have caused harm, in order: "losing zone a", "a manual failover". Restarts after
 // a fault are left out.
 std::vector<std::string> CausesOf(const RunReport& run);
+// Returns the last of those until `at`, after the faults that are still in force then.
+std::vector<std::string> CausesAt(const RunReport& run, Instant at);
 
 // Returns the zero of the replay's clock: the first fault, else the first action, else the start.
 Instant ClockZero(const RunReport& run);

@@ -9,6 +9,7 @@
 #include "core/base/strings.h"
 #include "sim/report/common/impact_text.h"
 #include "sim/report/text/text_report.h"
+#include "sim/scenario/expect/default_limits.h"
 #include "sim/text/escape.h"
 #include "sim/text/text_format.h"
 
@@ -116,6 +117,9 @@ void JunitWriter::Add(const RunReport& run) {
     test.verdict = result.verdict;
     test.type = "expectation";
     test.reason = result.reason;
+    if (result.over_default)
+      absl::StrAppend(&test.reason, "; ", kAcceptHint,
+                      AcceptingExpectation(expectation.name, *result.over_default));
     Append(run, test);
   }
 }

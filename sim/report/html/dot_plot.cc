@@ -35,7 +35,8 @@ std::string RowSummary(const DotRow& row, const DotAxis& axis) {
     text = absl::StrCat("median ", axis.text(twice_median / 2), ", worst ", text, " (", worst.name,
                         ")");
   } else if (sorted.size() > 1) {
-    text += " in each of " + Plural(sorted.size(), "run");
+    text = absl::StrCat(sorted.front()->value == worst.value ? "" : "about ", text, " in each of ",
+                        Plural(sorted.size(), "run"));
   }
   return XmlEscape(text) + (row.endless == 0 ? "" : "; " + Element("b", "harm", endless));
 }

@@ -111,7 +111,7 @@ std::string CpuSection(const std::string& id, const RunReport& run) {
                    ". Work takes no time in this run; --cpu redis-7 models its cost."));
 }
 
-std::string SummaryText(const SeedsReport& seeds, const RunReport& run) {
+std::string SummaryParagraphs(const SeedsReport& seeds, const RunReport& run) {
   std::string out = Paragraph(ImpactText(seeds.impacts));
   for (const std::string& text : {run.scenario.about, RulesNote(run)}) {
     if (!text.empty()) out += Paragraph(text, "soft");
@@ -143,7 +143,7 @@ std::string Details(const std::string& id, const SeedsReport& seeds, const RunRe
   const std::string traffic = TrafficFigures(id, run);
   const std::string sections[] = {
       Folded("Summary", "the outcome in full, with exact figures",
-             SummaryText(seeds, run) + Rendered(WriteTotals, run)),
+             SummaryParagraphs(seeds, run) + Rendered(WriteTotals, run)),
       Folded("Every event", CountText(story.size()) + " in the replay", StoryTable(run, story)),
       Folded("Checks", VerdictName(seeds.verdict), Rendered(WriteExpectations, seeds)),
       Folded("Baseline", seeds.baseline, Rendered(WriteBaseline, seeds)),

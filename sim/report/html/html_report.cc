@@ -10,6 +10,7 @@
 #include "sim/report/common/story.h"
 #include "sim/report/html/dot_plot.h"
 #include "sim/report/html/html_details.h"
+#include "sim/report/html/loss_chart.h"
 #include "sim/report/html/markup.h"
 #include "sim/report/html/replay_data.h"
 #include "sim/report/html/slot_curve.h"
@@ -28,7 +29,16 @@ std::string ChecksText(const SeedsReport& seeds) {
   if (seeds.runs > 1 && !seeds.failed.empty()) {
     return absl::StrCat(seeds.failed.size(), " of ", seeds.runs, " seeds fail");
   }
-  if (seeds.verdict == Verdict::kPass) return "all checks pass";
+  if (seeds.verdict == Verdict::kPass) {
+    const bool harmed = std::ranges::any_of(seeds.impacts, [](const SeedImpact& seed) {
+      const std::optional<DamageKind> kind = DamageOf(seed.impact).Headline();
+      return kind && IsLasting(*kind);
+    });
+    const bool loses = !LossCurveOf(ShownRun(seeds)).empty();
+    return harmed  ? "the scenario accepts this harm"
+           : loses ? "the scenario accepts this loss"
+                   : "all checks pass";
+  }
   return seeds.verdict == Verdict::kFail ? "checks fail" : "checks are inconclusive";
 }
 
@@ -86,7 +96,7 @@ std::string Article(const std::string& id, const SeedsReport& seeds, const Brief
   setup.push_back(ChecksText(seeds));
   return absl::StrCat("<article id=\"", id, "\">\n", Masthead(run.scenario.name, setup),
                       VerdictHeading(brief.status, brief.tone, brief.verdict), Tiles(brief.tiles),
-                      ReplaySection(run, outcome, story), FailuresSection(seeds),
+                      ReplaySection(run, outcome, story), LossCard(run), FailuresSection(seeds),
                       Element("div", "two below", SpreadSection(seeds, run)),
                       Details(id, seeds, run, story), Paragraph("To repeat this run:", "note"),
                       Command(ReproduceCommand(run)), "</article>\n");

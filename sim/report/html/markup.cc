@@ -50,10 +50,13 @@ std::string Pill(std::string_view status, Tone tone) {
 
 std::string VerdictHeading(std::string_view status, Tone tone, std::string_view verdict) {
   constexpr size_t kShortVerdict = 75;
+  const size_t stop = verdict.find(". ");
+  const std::string_view first =
+      stop == std::string_view::npos ? verdict : verdict.substr(0, stop + 1);
   return Element("div", "verdict",
-                 Pill(status, tone) + Element("h1", verdict.size() > kShortVerdict ? "long" : "",
-                                              XmlEscape(verdict))) +
-         "\n";
+                 Pill(status, tone) +
+                     Element("h1", first.size() > kShortVerdict ? "long" : "", XmlEscape(first))) +
+         (first == verdict ? "" : Paragraph(verdict.substr(stop + 2), "more")) + "\n";
 }
 
 std::string Tiles(std::span<const Tile> tiles) {

@@ -29,6 +29,7 @@ std::string Table(const Document::Rows& rows, size_t text_columns = 1);
 // The line above a verdict: what was simulated.
 std::string Masthead(std::string_view name, std::span<const std::string> setup);
 std::string Pill(std::string_view status, Tone tone);
+// The first sentence of `verdict` is the heading, and the others follow in smaller type.
 std::string VerdictHeading(std::string_view status, Tone tone, std::string_view verdict);
 std::string Tiles(std::span<const Tile> tiles);
 std::string Card(std::string_view title, std::string_view note, std::string_view markup,

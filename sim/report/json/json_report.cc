@@ -199,6 +199,14 @@ void ImpactFields(const Outcome& o, JsonFields& out) {
   out.Add("single_copy_shards", o.copies.single, AboutValue("single-copy-shards"), CountsSchema());
   out.Add("unsynced_shards", o.copies.unsynced, AboutValue("unsynced-shards"), CountsSchema());
   out.Add("failed_operations", o.failed_operations, AboutValue("failed-operations"));
+  out.Add("write_downtime_us", o.write_downtime, AboutValue("write-downtime"));
+  out.Add("read_downtime_us", o.read_downtime, AboutValue("read-downtime"));
+  out.Add("downtime_cause", o.downtime_cause, "why it outlasts the outage of slots; may be empty");
+  out.Add("loss_window_us", ValueIf(workload || o.lost_bytes, o.loss_window),
+          AboutValue("loss-window"));
+  out.Add("lost_initial_keys", o.lost_initial_keys, AboutValue("lost-initial-keys"));
+  out.Add("unverified_shards", o.unverified_shards, AboutValue("unverified-shards"),
+          CountsSchema());
 }
 
 void OutageFields(const SlotOutage& outage, JsonFields& out) {
@@ -300,7 +308,8 @@ void ClientFields(const ClientResult& c, JsonFields& out) {
           "maximum latency of successful requests");
   out.Add("acknowledged", c.acknowledged, "acknowledged writes");
   out.Add("lost", ValueIf(c.lost > 0 || c.unknown == 0, c.lost),
-          "acknowledged writes that no longer exist; null instead of 0 if some are unknown");
+          "acknowledged writes that are gone, except by eviction; null instead of 0 if some are "
+          "unknown");
   out.Add("unknown", c.unknown, AboutValue("client-unknown-writes"));
   out.List("lost_writes", c.lost_writes, "the first lost writes", LostWriteFields);
   out.Add("out_of_reach", c.out_of_reach,
@@ -314,6 +323,7 @@ void ClientFields(const ClientResult& c, JsonFields& out) {
               {"linearizable", c.durability->linearizable}};
   }
   out.List("durability", checks, "empty unless no_lost_write is checked", HistoryCheckFields);
+  out.Add("evicted", c.evicted, AboutValue("client-evicted-writes"));
 }
 
 // ---- Resources ----

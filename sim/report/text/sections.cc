@@ -154,10 +154,6 @@ void WriteTotals(const RunReport& report, Document* out) {
        ", ", CountText(e.lost()), " lost, ", CountText(e.retried),
        " retried; votes: ", CountText(e.votes_granted), " granted, ", CountText(refused),
        " refused", RefusalsText(e));
-  if (report.failovers_judged + report.failovers_excused > 0) {
-    line("Failovers judged by one_writer: ", CountText(report.failovers_judged),
-         ", excused: ", CountText(report.failovers_excused));
-  }
   const Unavailability& down = report.unavailability;
   line("Slots without a server: ", CountText(down.survivors / 1000000), " slot-seconds",
        down.lost > 0 ? ", and " + CountText(down.lost / 1000000) + " of shards lost as a whole"

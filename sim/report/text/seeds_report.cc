@@ -66,9 +66,7 @@ std::string SeedsVerdict(const SeedsReport& summary, const Paint& paint) {
   }
   const RunReport* const run = summary.FirstNotPassed();
   if (run == nullptr) return out;
-  for (const std::string& reason : run->reasons) {
-    out += Wrap(absl::StrCat("seed ", run->seed, ": ", reason), 2);
-  }
+  for (const std::string& reason : ReasonsOf(summary, *run)) out += Wrap(reason, 2);
   return absl::StrCat(out, paint(Tone::kTitle, "To reproduce:"), "\n  ", ReproduceCommand(*run),
                       "\n");
 }

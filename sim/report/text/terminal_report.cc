@@ -66,7 +66,25 @@ std::string PhaseLines(const RunReport& run, const Paint& paint) {
     }
     out += "\n";
   }
+  if (const auto replicas = ReplicaDetectionTimes(run.incidents); !replicas.empty()) {
+    out += Wrap("Replicas are marked FAIL after " + RoundedLength(Quantile(replicas, 50)) + ".", 2);
+  }
   return out.empty() ? out : out + "\n";
+}
+
+std::string BaselineLines(const SeedsReport& seeds) {
+  std::vector<std::string> passed;
+  std::string out;
+  for (const SeedsComparison& one : seeds.comparisons) {
+    if (one.verdict != Verdict::kPass) continue;
+    if (one.comparable) {
+      passed.push_back(one.name);
+    } else {
+      out += Wrap(absl::StrCat(one.name, ": ", one.text), 2);
+    }
+  }
+  return passed.empty() ? out
+                        : WrapItems("No worse than " + seeds.baseline + ":", passed, ",", 2) + out;
 }
 
 std::string ClosingLines(const SeedsReport& seeds, const Paint& paint) {
@@ -76,7 +94,7 @@ std::string ClosingLines(const SeedsReport& seeds, const Paint& paint) {
                                  paint(Tone::kTitle, "Verdict:"), " ",
                                  paint(ToneOf(seeds.verdict), VerdictName(seeds.verdict)));
   if (!one) absl::StrAppend(&out, " (", SeedCountsText(seeds), ")");
-  out += "\n" + WarningLines(seeds.Warnings(), paint);
+  out += "\n" + WarningLines(seeds.Warnings(), paint) + BaselineLines(seeds);
   for (const std::string& line : FailuresOf(seeds, SIZE_MAX)) {
     out += Wrap("- " + line, 2);
   }
@@ -89,14 +107,18 @@ std::string ClosingLines(const SeedsReport& seeds, const Paint& paint) {
 
 }  // namespace
 
-std::string TerminalReport(const SeedsReport& seeds, const Paint& paint) {
-  const RunReport& run = ShownRun(seeds);
+std::string SummaryText(const SeedsReport& seeds, const Paint& paint) {
   const Brief brief = BriefOf(seeds);
-  std::string out = WrapItems(run.scenario.name + ":", SetupOf(seeds), ",", 0) + "\n";
+  std::string out = WrapItems(seeds.first().scenario.name + ":", SetupOf(seeds), ",", 0) + "\n";
   out += paint.First(brief.tone, brief.status, Wrap(brief.status + ": " + brief.verdict, 0)) + "\n";
   for (const Tile& tile : brief.tiles) out += TileLines(tile, paint);
+  return out + "\n";
+}
+
+std::string TerminalReport(const SeedsReport& seeds, const Paint& paint) {
+  const RunReport& run = ShownRun(seeds);
   return absl::StrCat(
-      out, "\n", PhaseLines(run, paint), ApplicationSection(run, paint),
+      SummaryText(seeds, paint), PhaseLines(run, paint), ApplicationSection(run, paint),
       paint(Tone::kNote, "--verbose prints all tables; --html FILE writes a replay."), "\n",
       ClosingLines(seeds, paint));
 }

@@ -11,6 +11,9 @@
 
 namespace gossamer::sim {
 
+// Returns the setup, the headline and the four figures, with which every text report begins.
+std::string SummaryText(const SeedsReport& seeds, const Paint& paint = Paint());
+
 std::string TerminalReport(const SeedsReport& seeds, const Paint& paint = Paint());
 
 }  // namespace gossamer::sim

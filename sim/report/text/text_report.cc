@@ -276,6 +276,11 @@ std::string ShardSize(const Scenario& s) {
   return absl::StrCat(" of ", s.replicas_per_shard + 1);
 }
 
+std::string TransportText(const RunReport& report) {
+  if (report.transport == Transport::kTyped) return {};
+  return absl::StrCat(", transport ", ToAbsl(TransportName(report.transport)));
+}
+
 std::string ExpectationsText(const RunReport& report, const Paint& paint) {
   std::string out = paint(Tone::kTitle, "Expectations") + "\n";
   for (const ExpectationResult& result : report.expectations) {
@@ -316,14 +321,18 @@ std::string ScenarioText(const RunReport& report, std::string_view impact, const
   out += Wrap(absl::StrCat(CountText(static_cast<uint64_t>(s.node_count())), " nodes (",
                            Plural(static_cast<uint64_t>(s.shards), "shard"), ToAbsl(ShardSize(s)),
                            "), node timeout ", SecondsText(report.node_timeout), " s, ",
-                           NodesText(report), ", cpu ", CpuText(report.cpu), ", transport ",
-                           ToAbsl(TransportName(report.transport))),
+                           NodesText(report), ", cpu ", CpuText(report.cpu), TransportText(report)),
               2);
   const std::string rules = RulesNote(report);
   return rules.empty() ? out : out + Wrap(rules, 2);
 }
 
 std::string TextReport(const RunReport& report, const Paint& paint) {
+  return TextReport(report, Internals::kShown, paint);
+}
+
+std::string TextReport(const RunReport& report, Internals internals, const Paint& paint) {
+  const bool all = internals == Internals::kShown;
   std::string out = ScenarioText(report, ImpactText(OutcomeOf(report)), paint) + "\n";
   if (!report.incidents.empty()) {
     Document tables(paint);
@@ -342,10 +351,10 @@ std::string TextReport(const RunReport& report, const Paint& paint) {
   WriteTraffic(report, &traffic);
   return out + StepsText(report, paint) + totals.str() + "\n" +
          paint.First(Tone::kTitle, "Traffic", traffic.str()) + "\n" +
-         ProcessorParagraph(report, paint) + MemoryLine(report) + RunLine(report) +
-         "Digest: " + DigestText(report.result.digest) + "\n\n" + InvariantsText(report, paint) +
-         ViolationsText(report, paint) + ExpectationsText(report, paint) +
-         VerdictText(report, paint);
+         ProcessorParagraph(report, paint) + (all ? MemoryLine(report) : "") + RunLine(report) +
+         "Digest: " + DigestText(report.result.digest) + "\n\n" +
+         (all ? InvariantsText(report, paint) : "") + ViolationsText(report, paint) +
+         ExpectationsText(report, paint) + VerdictText(report, paint);
 }
 
 }  // namespace gossamer::sim

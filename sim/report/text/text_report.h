@@ -16,6 +16,9 @@
 namespace gossamer::sim {
 
 std::string TextReport(const RunReport& report, const Paint& paint = Paint());
+// Internals are the simulator's memory use, and the cases that each checker has judged.
+enum class Internals : bool { kHidden, kShown };
+std::string TextReport(const RunReport& report, Internals internals, const Paint& paint);
 
 // Returns the command that repeats the run, for copying: "gossamer-sim run storm.yaml --seed 42
 // --stop-at 43200000us".

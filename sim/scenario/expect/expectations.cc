@@ -199,7 +199,7 @@ Judgement JudgeMetric(const Expectation& e, const RunFacts& facts) {
     judgement.reason = e.name + " is unknown, " + RangeText(e.name, value, most) +
                        (always ? AsExpected(e) : demand);
   }
-  if (holds || note == facts.metric_notes.end()) return judgement;
+  if (judgement.verdict == Verdict::kPass || note == facts.metric_notes.end()) return judgement;
   if (note->second.undecided) judgement.verdict = Verdict::kInconclusive;
   judgement.reason += ": " + note->second.text;
   return judgement;
@@ -210,6 +210,7 @@ Judgement JudgeInvariant(const Expectation& e, const RunFacts& facts) {
   size_t count = 0;
   for (const Violation& violation : facts.violations) {
     if (e.name == "all" ? !IsInAll(violation.invariant) : violation.invariant != e.name) continue;
+    if (std::ranges::count(e.except, violation.invariant) > 0) continue;
     if (first == nullptr || violation.at < first->at) first = &violation;
     ++count;
   }
@@ -258,8 +259,11 @@ std::string_view VerdictName(Verdict verdict) {
 std::vector<ExpectationResult> Evaluate(const Scenario& scenario, const RunFacts& facts) {
   std::vector<ExpectationResult> results;
   for (size_t i = 0; i < scenario.expect.size(); ++i) {
-    Judgement judgement = Judge(scenario.expect[i], scenario, facts);
+    const Expectation& e = scenario.expect[i];
+    Judgement judgement = Judge(e, scenario, facts);
     results.push_back({i, judgement.verdict, std::move(judgement.reason)});
+    if (e.is_default_limit && e.kind == ExpectKind::kMetric && judgement.verdict == Verdict::kFail)
+      results.back().over_default = facts.metrics.at(e.name);
   }
   return results;
 }

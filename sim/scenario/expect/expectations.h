@@ -109,6 +109,8 @@ struct ExpectationResult {
   Verdict verdict = Verdict::kInconclusive;
   std::string reason;  // one line, with the measured value: "covered 22.8 s after the first
                        // incident, at most 25 s"
+  // The value of a metric that exceeds its default limit.
+  std::optional<int64_t> over_default = std::nullopt;
 };
 
 // Returns one result per entry of scenario.expect, in its order.

@@ -3,6 +3,7 @@
 //
 // To add a value, add a row to run_values.cc and set it in sim/measure/phase_facts.cc. The rows
 // have no getters because the scenario loader needs them and cannot depend on the simulator.
+// If the meaning of a stored value changes, add a revision to tools/sweep/definitions.cc.
 // Thread safety: constants.
 #ifndef GOSSAMER_SIM_SCENARIO_EXPECT_RUN_VALUES_H_
 #define GOSSAMER_SIM_SCENARIO_EXPECT_RUN_VALUES_H_
@@ -33,6 +34,7 @@ struct ValueUses {
   int harm = 0;  // `compare` and `sweep` show it whenever it occurs; 1 is the most serious
   std::string_view label = {};  // in their tables and sentences, if the name does not read well
   std::string_view key = {};    // overrides RunValue::Key()
+  int64_t negligible = 0;       // a difference of up to this many units is no harm to users
 };
 
 struct RunValue {

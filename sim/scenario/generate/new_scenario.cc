@@ -229,7 +229,7 @@ Duration FaultTime(const NewScenario& wanted, const std::optional<NodesConf>& la
 void AddLoss(const Loss& loss, Duration at, Duration end, NewScenarioText* made) {
   AddLines("--node-timeout",
            "# After the fault there is time to recover, even if the first election fails.\n"
-           "# Add `expect` to say what must hold.\n"
+           "# Lasting outages and large losses fail the run. `expect` adds to these limits.\n"
            "duration: " +
                FormatDuration(end) + "\n",
            made);
@@ -333,9 +333,8 @@ Parsed<NewScenarioText> WriteNewScenario(const NewScenario& wanted) {
   AddLines("--out",
            "# Edit freely: gossamer-sim check validates this file. "
            "See tools/manual/simulator/scenarios.md.\n"
-           "version: 1\n"
-           "name: " +
-               InFlow(wanted.name) + "\n",
+           "version: " +
+               std::to_string(wanted.version) + "\nname: " + InFlow(wanted.name) + "\n",
            &made);
   if (!wanted.cluster_only) {
     AddLines(history ? file : "--lose",

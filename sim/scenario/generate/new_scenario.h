@@ -61,6 +61,7 @@ struct NewScenario {
   uint64_t write_bytes_per_s = 0;  // per primary
   bool cluster_only = false;       // the scenario has no timeline and no duration
   Duration ping_interval;          // as in `options`; zero: half the node timeout
+  int64_t version = 1;             // of the language
 };
 
 // Sets the node timeout and the other options from a map like Scenario::config. REQUIRES:

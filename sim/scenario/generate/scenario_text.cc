@@ -10,6 +10,7 @@
 #include "core/cluster/settings/bugs.h"
 #include "core/cluster/settings/config_options.h"
 #include "core/cluster/text/nodes_conf.h"
+#include "sim/scenario/expect/default_limits.h"
 #include "sim/scenario/expect/expectations.h"
 #include "sim/scenario/layout/host_map.h"
 #include "sim/scenario/layout/zones.h"
@@ -227,6 +228,7 @@ std::string ExpectationText(const Expectation& e, Duration end) {
           e.kind == ExpectKind::kOutput ? InFlow(e.name) : e.name);
   map.AddIf(e.about != "any", "about", e.about);
   map.AddIf(e.never, "never", "true");
+  if (!e.except.empty()) map.Add("except", Names(e.except));
   const auto bound = [&](int64_t value) {
     return e.kind == ExpectKind::kMetric ? FormatMetric(e.name, value) : std::to_string(value);
   };
@@ -364,7 +366,8 @@ std::string MixedText(const MixedSpec& mixed) {
   return map.Braces();
 }
 
-std::string WorkloadText(const WorkloadSpec& w) {
+std::string WorkloadText(const Scenario& scenario) {
+  const WorkloadSpec& w = *scenario.workload;
   const WorkloadSpec standard;
   Map map;
   const auto number = [&map](std::string_view key, int64_t value, int64_t unsaid) {
@@ -394,6 +397,8 @@ std::string WorkloadText(const WorkloadSpec& w) {
   map.AddIf(!w.server.empty(), "server", DirectivesText(w.server));
   number("socket_buffer", w.socket_buffer_bytes, standard.socket_buffer_bytes);
   if (w.mixed) map.Add("mixed", MixedText(*w.mixed));
+  map.AddIf(w.initial_keys != HasDefaultLimits(scenario), "initial_keys",
+            w.initial_keys ? "true" : "false");
   return map.Braces();
 }
 
@@ -434,7 +439,7 @@ std::string DataText(const DataSpec& data) {
 }
 
 std::string ScenarioText(const Scenario& s) {
-  std::string out = "version: 1\nname: " + InFlow(s.name) + "\n";
+  std::string out = "version: " + std::to_string(s.version) + "\nname: " + InFlow(s.name) + "\n";
   if (!s.about.empty()) out += "about: " + InFlow(s.about) + "\n";
   out += "seed: " + std::to_string(s.seed) + "\n";
   if (s.rules != Scenario().rules || !s.bugs.empty()) {
@@ -443,14 +448,16 @@ std::string ScenarioText(const Scenario& s) {
   if (const std::string cpu = CpuText(s.cpu); cpu != "none") out += "cpu: " + cpu + "\n";
   out += ClusterText(s) + WorldText(s);
   if (s.data) out += "data: " + DataText(*s.data) + "\n";
-  if (s.workload) out += "workload: " + WorkloadText(*s.workload) + "\n";
+  if (s.workload) out += "workload: " + WorkloadText(s) + "\n";
   if (s.app) out += "app: " + AppText(*s.app) + "\n";
   out += "duration: " + FormatDuration(s.duration) + "\n";
   if (!s.timeline.empty()) out += "timeline:\n";
   for (const TimelineItem& item : s.timeline) out += "  - " + ItemText(item) + "\n";
-  if (!s.expect.empty()) out += "expect:\n";
-  for (const Expectation& e : s.expect) out += "  - " + ExpectationText(e, s.duration) + "\n";
-  return out;
+  std::string expect;
+  for (const Expectation& e : s.expect) {
+    if (!e.is_default_limit) expect += "  - " + ExpectationText(e, s.duration) + "\n";
+  }
+  return expect.empty() ? out : out + "expect:\n" + expect;
 }
 
 void DropEmptyOverrides(Scenario* scenario) {

@@ -3,6 +3,7 @@
 
 #include "core/base/strings.h"
 #include "core/base/words.h"
+#include "sim/scenario/expect/default_limits.h"
 #include "sim/scenario/expect/expectations.h"
 #include "sim/scenario/load/keywords.h"
 #include "sim/scenario/load/load_parts.h"
@@ -82,6 +83,12 @@ void ReadAbout(const MapReader& reader, const KindInfo& kind, Expectation* e) {
     ErrorAt(reader.sink(), *reader.Value("about"), "served applies to all slots",
             "write state: covered to leave lost shards out");
   }
+}
+
+void CheckExceptions(const MapReader& reader, const Expectation& e) {
+  if (e.name == "all" && std::ranges::count(e.except, "all") == 0) return;
+  ErrorAt(reader.sink(), reader.KeyNode("except"), "'except' takes invariants out of 'all'",
+          "write {invariant: all, except: [quorum_fail]}");
 }
 
 // Reads a bound in the unit of what it bounds.
@@ -191,13 +198,14 @@ bool LoadEntry(const TreeNode& node, LoadContext* context, Expectation* e) {
   const bool named = ReadName(reader, *kind, e);
   ReadAbout(reader, *kind, e);
   reader.Read("never", &e->never);
+  if (reader.Read("except", &e->except) && named) CheckExceptions(reader, *e);
   if (named) ReadBounds(reader, e);
   ReadTimes(reader, *context, e);
   e->text = Describe(*e);
   return named;
 }
 
-void AddDefaults(Scenario* scenario) {
+void AddDefaultsOfVersion1(Scenario* scenario) {
   const auto add = [&](ExpectKind kind, std::string name) -> Expectation& {
     Expectation e;
     e.kind = kind;
@@ -216,14 +224,15 @@ void AddDefaults(Scenario* scenario) {
   if (MayEmptyShards(*scenario)) add(ExpectKind::kMetric, "emptied-shards").max = 0;
   if (scenario->workload && scenario->workload->clients > 0)
     add(ExpectKind::kMetric, "client-unrecovered").max = 0;
-  if (scenario->workload && !MayEmptyShards(*scenario))
+  const bool keeps_disks = std::ranges::all_of(scenario->timeline, &TimelineItem::with_disk);
+  if ((scenario->workload || !keeps_disks) && !MayEmptyShards(*scenario))
     add(ExpectKind::kMetric, "emptied-shards").max = 0;
   for (Expectation& e : scenario->expect) e.text = Describe(e);
 }
 
 void ReadList(const MapReader& root, LoadContext* context) {
   if (!root.Has("expect")) {
-    AddDefaults(context->scenario);
+    if (!HasDefaultLimits(*context->scenario)) AddDefaultsOfVersion1(context->scenario);
     return;
   }
   const TreeNode* list = root.Value("expect");
@@ -249,6 +258,7 @@ void ReadList(const MapReader& root, LoadContext* context) {
 
 void LoadExpect(const MapReader& root, LoadContext* context) {
   ReadList(root, context);
+  SetDefaultLimits(context->scenario);
   if (context->scenario->app) ExpectApplicationToRecover(context->scenario);
 }
 

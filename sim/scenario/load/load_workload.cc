@@ -4,6 +4,7 @@
 #include <string_view>
 #include <utility>
 
+#include "sim/scenario/expect/default_limits.h"
 #include "sim/scenario/load/load_directives.h"
 #include "sim/scenario/load/load_parts.h"
 #include "sim/scenario/types/client_library.h"
@@ -83,7 +84,8 @@ void CheckLength(const MapReader& workload, const WorkloadSpec& spec, const Load
 void RemoveClients(const MapReader& workload, WorkloadSpec* spec) {
   constexpr std::string_view kOfNodes[] = {
       "clients",       "persistence",           "server",
-      "socket_buffer", "min_replicas_to_write", "min_replicas_max_lag"};
+      "socket_buffer", "min_replicas_to_write", "min_replicas_max_lag",
+      "initial_keys"};
   for (const KeyInfo& info : SchemaSection(Section::kWorkload).keys) {
     if (!workload.Has(info.key) || std::ranges::count(kOfNodes, info.key) > 0) continue;
     ErrorAt(workload.sink(), workload.KeyNode(info.key),
@@ -134,6 +136,8 @@ void LoadWorkload(const MapReader& root, LoadContext* context) {
   workload.Read("min_replicas_to_write", &spec.min_replicas_to_write);
   workload.Read("min_replicas_max_lag", &spec.min_replicas_max_lag);
   workload.Read("socket_buffer", &spec.socket_buffer_bytes);
+  spec.initial_keys = HasDefaultLimits(*context->scenario);
+  workload.Read("initial_keys", &spec.initial_keys);
   if (const TreeNode* server = workload.Value("server")) {
     LoadDirectives(*server, context->sink, &spec.server, context->settings);
   }

@@ -77,8 +77,7 @@ void LoadTree(const TreeNode& tree, const TextReader& read, DiagnosticSink* sink
   context.read = &read;
   context.settings = options.settings;
   context.has_application = options.has_application;
-  int64_t version = 0;
-  root.Read("version", &version);
+  root.Read("version", &scenario->version);
   LoadName(root, scenario);
   root.Read("about", &scenario->about);
   root.Read("seed", &scenario->seed);

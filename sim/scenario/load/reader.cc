@@ -277,7 +277,7 @@ void MapReader::CheckKeys() {
   for (const KeyInfo& row : section_->keys) {
     if (!row.required || Has(row.key)) continue;
     std::string help = std::string(row.key) + ": " + std::string(row.about);
-    if (row.min == row.max) help = "write " + std::string(row.key) + ": " + std::to_string(row.min);
+    if (row.key == "version") help = "write version: " + std::to_string(row.max);
     ErrorAt(sink_, *node_, std::string(section_->name) + " has no '" + std::string(row.key) + "'",
             std::move(help));
   }
@@ -363,9 +363,9 @@ bool MapReader::Read(std::string_view key, std::string* out) const {
   std::optional<std::string_view> text = value->text;
   if (row.words != nullptr) text = FindWord(*text, row.words());
   if (!text) {
-    ErrorAt(sink_, *value, "unknown " + std::string(key) + " " + Quoted(value->text),
-            row.words == LibraryWords ? UnknownLibraryHelp()
-                                      : NearestHelp(value->text, row.words()));
+    ErrorAt(
+        sink_, *value, "unknown " + std::string(key) + " " + Quoted(value->text),
+        row.words == LibraryWords ? UnknownLibraryHelp() : NearestHelp(value->text, row.words()));
     return false;
   }
   *out = *text;
@@ -390,7 +390,8 @@ bool Take(const Parsed<T>& parsed, std::string_view key, const TreeNode& node, D
 
 bool ReadSize(const TreeNode* node, const KeyInfo& row, DiagnosticSink* sink, uint64_t* out) {
   uint64_t bytes = 0;
-  if (node == nullptr || !Take(ParseSize(node->trimmed()), row.key, *node, sink, &bytes)) return false;
+  if (node == nullptr || !Take(ParseSize(node->trimmed()), row.key, *node, sink, &bytes))
+    return false;
   const auto min = static_cast<uint64_t>(row.min);
   const auto max = static_cast<uint64_t>(row.max);
   if (bytes < min || bytes > max) {
@@ -449,8 +450,8 @@ bool MapReader::Read(std::string_view key, uint64_t* out) const {
   const TreeNode* value = Scalar(key);
   if (value == nullptr) return false;
   uint64_t number = 0;
-  if (!Take(seed ? ParseUnsigned(value->trimmed()) : ParseRate(value->trimmed()), key, *value, sink_,
-            &number)) {
+  if (!Take(seed ? ParseUnsigned(value->trimmed()) : ParseRate(value->trimmed()), key, *value,
+            sink_, &number)) {
     return false;
   }
   if (!seed && number == 0) {
@@ -471,8 +472,8 @@ namespace {
 bool ReadDuration(const TreeNode& node, const KeyInfo& row, DiagnosticSink* sink, Duration* out) {
   Duration length;
   const bool offset = row.type == ValueType::kOffset;
-  if (!Take(offset ? ParseOffset(node.trimmed()) : ParseDuration(node.trimmed()), row.key, node, sink,
-            &length)) {
+  if (!Take(offset ? ParseOffset(node.trimmed()) : ParseDuration(node.trimmed()), row.key, node,
+            sink, &length)) {
     return false;
   }
   if (!offset && (length.us < row.min || length.us > row.max)) {

@@ -279,7 +279,7 @@ const TreeNode* TreeNode::Find(std::string_view key) const {
 std::optional<TreeNode> ReadTree(std::string_view text, DiagnosticSink* sink) {
   if (!CheckText(text, sink)) return std::nullopt;
   if (HasNoWords(text)) {
-    sink->Add(Severity::kError, {}, 1, "the file is empty", "a scenario begins with version: 1");
+    sink->Add(Severity::kError, {}, 1, "the file is empty", "a scenario begins with version: 2");
     return std::nullopt;
   }
   Builder builder(text, sink);

@@ -192,6 +192,7 @@ std::string Describe(const Expectation& e) {
   if (e.kind == ExpectKind::kOutput) out = "output " + Quoted(e.name);
   const bool counts = e.kind == ExpectKind::kEvent || e.kind == ExpectKind::kOutput;
   if (e.about != "any") out += " about " + e.about;
+  if (!e.except.empty()) out += " except " + Joined(e.except);
   if (e.never) out += ": never";
   if (e.within) out += " within " + FormatDuration(*e.within);
   if (e.within) out += " after " + (e.after ? FormatDuration(*e.after) : "the first incident");

@@ -201,7 +201,7 @@ constexpr KindInfo kExpects[] = {
      .optional = "never min max about",
      .modes = "any live victims"},
     {.word = "metric", .about = "the quantity is within its bounds", .optional = "min max"},
-    {.word = "invariant", .about = "no checker found a violation"},
+    {.word = "invariant", .about = "no checker found a violation", .optional = "except"},
     {.word = "output",
      .about = "the application prints the text never, or in min to max lines; by default in at "
               "least one",

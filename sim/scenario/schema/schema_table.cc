@@ -40,10 +40,10 @@ constexpr int64_t kDay = 86'400 * kSecond;
 constexpr KeyInfo kScenarioKeys[] = {
     {.key = "version",
      .type = kInteger,
-     .about = "version of the language",
+     .about = "version of the language; 2 has default limits on harm, and initial keys",
      .required = true,
      .min = kScenarioVersion,
-     .max = kScenarioVersion},
+     .max = kLatestScenarioVersion},
     {.key = "name", .about = "a title for reports", .required = true},
     {.key = "about", .about = "what the scenario shows, in a line or two"},
     {.key = "seed",
@@ -104,8 +104,8 @@ constexpr KeyInfo kScenarioKeys[] = {
      .child = Section::kTimelineItem},
     {.key = "expect",
      .type = kSections,
-     .about = "the conditions for a pass; by default every slot must be served by the end, views "
-              "must converge, no live node may be marked FAIL and no invariant may be violated",
+     .about = "the conditions for a pass; in version 2 they add to the default limits, and in "
+              "version 1 they replace the defaults",
      .child = Section::kExpectation,
      .min = 1},
 };
@@ -361,6 +361,10 @@ constexpr KeyInfo kExpectationKeys[] = {
      .type = kBound,
      .about = "minimum value, in the metric's unit; for an event or output, the minimum count"},
     {.key = "max", .type = kBound, .about = "maximum value"},
+    {.key = "except",
+     .type = kNames,
+     .about = "invariants that `invariant: all` leaves out",
+     .words = InvariantWords},
 };
 
 constexpr SectionInfo kSectionTable[] = {

@@ -19,7 +19,8 @@
 
 namespace gossamer::sim {
 
-inline constexpr int64_t kScenarioVersion = 1;
+inline constexpr int64_t kScenarioVersion = 1;  // the first one
+inline constexpr int64_t kLatestScenarioVersion = 2;
 inline constexpr int64_t kMaxScenarioNodes = 16384;
 
 enum class ValueType : uint8_t {

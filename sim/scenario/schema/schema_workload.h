@@ -274,6 +274,10 @@ inline constexpr KeyInfo kWorkloadKeys[] = {
      .type = ValueType::kSection,
      .about = "additional clients that use all data types, on separate keys",
      .child = Section::kMixed},
+    {.key = "initial_keys",
+     .type = ValueType::kBoolean,
+     .about = "every shard gets keys at the start, so that erased data is noticed under any "
+              "clients; by default true in version 2, and false in version 1"},
 };
 
 }  // namespace gossamer::sim

@@ -250,6 +250,8 @@ struct Expectation {
   std::optional<int64_t> max;
   SourcePlace place;
   std::string text;
+  bool is_default_limit = false;         // version 2 has added it; it is not in the file
+  std::vector<std::string> except = {};  // the invariants that `all` leaves out
 
   friend bool operator==(const Expectation&, const Expectation&) = default;
 };
@@ -401,6 +403,7 @@ struct WorkloadSpec {
   std::map<std::string, std::string> server;  // directives of all nodes, as CONFIG SET takes them
   int64_t socket_buffer_bytes = 4'194'304;    // of a connection, in each direction
   std::optional<MixedSpec> mixed;             // further clients
+  bool initial_keys = false;                  // every shard gets keys when the run starts
 
   // Returns `clients: 0`: the nodes hold keys, but only an application or an operator writes any.
   static WorkloadSpec WithoutClients() {
@@ -457,9 +460,10 @@ struct Scenario {
   std::optional<WorkloadSpec> workload;  // without it nobody uses the cluster
   Duration duration = Seconds(60);
   std::vector<TimelineItem> timeline;  // rising in `at`, equal times in the file's order
-  std::vector<Expectation> expect;     // filled with the defaults when the file has none
+  std::vector<Expectation> expect;     // includes the defaults of its version
 
   std::optional<AppSpec> app = std::nullopt;  // only beside a workload, which may have no clients
+  int64_t version = 1;                        // of the language
 
   // Counts the nodes of the start; added_nodes.h has the others.
   int64_t node_count() const {

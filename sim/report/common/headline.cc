@@ -1,0 +1,260 @@
+#include "sim/report/common/headline.h"
+
+#include <algorithm>
+#include <optional>
+#include <vector>
+
+#include "absl/strings/str_cat.h"
+#include "sim/measure/outcome_text.h"
+#include "sim/report/common/brief.h"
+#include "sim/report/common/rounded_text.h"
+#include "sim/report/common/step_text.h"
+#include "sim/scenario/expect/run_length.h"
+#include "sim/text/text_format.h"
+
+namespace gossamer::sim {
+namespace {
+
+// Predicates of a sentence, the most serious first: "stops the whole cluster".
+using Effects = std::vector<std::string>;
+
+// ---- Data ----
+
+bool HasLostWrites(const Outcome& o) {
+  return o.clients ? o.clients->lost > 0 : o.lost_bytes.value_or(0) > 0;
+}
+
+std::string LostWritesEffect(const Outcome& o) {
+  return "loses " + (o.clients ? RoundedPlural(o.clients->lost, "write")
+                               : BytesText(o.lost_bytes.value_or(0)) + " of writes");
+}
+
+// Returns the loss that a failover does not explain, or nothing.
+std::string DataLossEffect(const Outcome& o) {
+  if (!o.emptied_shards.empty()) return "loses all data of " + ShardsText(o.emptied_shards);
+  if (!DamageOf(o).Has(DamageKind::kLostWrites)) return {};
+  if (!HasLostWrites(o)) return "loses data from before the run";
+  if (o.lost_initial_keys > 0) return LostWritesEffect(o) + " and older data";
+  if (o.loss_window <= o.explained_loss) return LostWritesEffect(o);
+  return absl::StrCat(LostWritesEffect(o), " (", RoundedLength(o.loss_window),
+                      " of a shard's writes)");
+}
+
+// ---- Service ----
+
+void AddLastingOutage(const Outcome& o, Effects* effects) {
+  const size_t lost = o.lost_shards.size();
+  if (lost > 0) {
+    effects->push_back("wipes out " +
+                       (lost == 1 ? ShardsText(o.lost_shards) : Plural(lost, "shard")));
+  }
+  const uint32_t read_only = o.slots_read_only_at_end;
+  const uint32_t down = SlotsDownAtEnd(o) - read_only;
+  if (read_only == 0 && (o.refused_at_end || down >= kSlots)) {
+    effects->emplace_back("stops the whole cluster");
+  } else if (down > 0) {
+    effects->push_back("leaves " + ShareOfSlots(down) + " of the slots down");
+  }
+  if (read_only > 0) {
+    effects->push_back("blocks writes to " + ShareOfSlots(read_only) + " of the slots");
+    if (!o.too_soon) effects->back() += " to the end";
+    if (!o.downtime_cause.empty()) effects->back() += " (" + o.downtime_cause + ")";
+  }
+  if (o.too_soon) effects->back() += " until the run ends";
+}
+
+void AddServiceEffects(const Outcome& o, Effects* effects) {
+  if (o.service() == Recovery::kUnstable) {
+    effects->emplace_back("takes the service down again and again");
+    return;
+  }
+  if (o.down_at_end()) return AddLastingOutage(o, effects);
+  if (o.down_in_turn()) {
+    effects->push_back(
+        absl::StrCat("takes ", ShareOfSlots(o.slots_out_peak), " of the slots down ",
+                     o.outage_periods > 1 ? Plural(o.outage_periods, "time") : "at a time",
+                     " (each slot ", OutageLength(o), ")"));
+  } else if (o.slots_out > 0) {
+    effects->push_back(
+        absl::StrCat("takes ", ShareOfSlots(o.slots_out), " of the slots down ", OutageLength(o)));
+  }
+  if (o.slots_unassigned > 0) {
+    effects->push_back("leaves " + ShareOfSlots(o.slots_unassigned) + " of the slots unassigned");
+  }
+  // The clause about the downtime includes a read-only period.
+  if (o.refused_within_outage() || (o.refuses_only_writes && !o.downtime_cause.empty())) return;
+  if (o.refused >= kNotableRefusal || (o.slots_out == 0 && o.refused > Duration{})) {
+    effects->push_back((o.refuses_only_writes ? "makes the whole cluster refuse writes for "
+                                              : "stops the whole cluster for ") +
+                       RoundedLength(o.refused));
+  } else if (o.slots_out == 0 && o.slots_refused > 0 && o.downtime_cause.empty()) {
+    effects->push_back(absl::StrCat(o.refuses_only_writes ? "blocks writes to " : "blocks ",
+                                    ShareOfSlots(o.slots_refused), " of the slots for ",
+                                    RoundedLength(o.refused_worst)));
+  }
+}
+
+Duration DowntimeOf(const Outcome& o) { return std::max(o.write_downtime, o.read_downtime); }
+
+bool AreClientsStuck(const Outcome& o) {
+  return o.clients && !IsRecovered(o.clients->recovery()) && !o.down_at_end();
+}
+
+// Returns how requests fail beyond what the outage of slots explains, or nothing.
+std::string DowntimeEffect(const Outcome& o) {
+  const std::string cause = o.downtime_cause.empty() ? "" : " (" + o.downtime_cause + ")";
+  if (AreClientsStuck(o)) {
+    const ClientOutcome& c = *o.clients;
+    return absl::StrCat("leaves ", c.unrecovered, " of ", Plural(c.count, "client"),
+                        c.waiting > 0 ? " hanging" : " failing" + cause);
+  }
+  if (cause.empty() || !IsRecovered(o.service())) return {};
+  const bool both = std::min(o.read_downtime, o.write_downtime) * 3 >= DowntimeOf(o) * 2;
+  const char* const requests = both                                 ? "requests"
+                               : o.write_downtime > o.read_downtime ? "writes"
+                                                                    : "reads";
+  return absl::StrCat("blocks ", requests, " for ", RoundedLength(DowntimeOf(o)), cause);
+}
+
+// ---- Clients ----
+
+// `first`: no other effect has been named.
+void AddClientEffects(const Outcome& o, bool first, Effects* effects) {
+  if (first && o.clients && o.clients->errors > 0) {
+    effects->push_back("fails " + RoundedPlural(o.clients->errors, "request"));
+  } else if (first && o.clients && o.clients->recovery() == Recovery::kRecovered) {
+    effects->push_back("delays requests by up to " + RoundedLength(o.clients->slowest));
+  }
+  if (ApplicationIs(o, ApplicationState::kStuck))
+    effects->emplace_back("leaves the application stuck");
+  if (ApplicationIs(o, ApplicationState::kFailed))
+    effects->emplace_back("ends with a failed application");
+}
+
+void AddLesserEffects(const Outcome& o, size_t named, Effects* effects) {
+  if (HasLostWrites(o) && DataLossEffect(o).empty()) effects->push_back(LostWritesEffect(o));
+  if (DamageOf(o).Has(DamageKind::kStaleReads)) {
+    effects->push_back(absl::StrCat("causes ", RoundedPlural(o.clients->stale_reads, "stale read"),
+                                    " (up to ", RoundedLength(o.clients->stalest), " old)"));
+  }
+  if (named + effects->size() < 2 && o.needless_failovers() > 0)
+    effects->push_back("causes " + Plural(o.needless_failovers(), "needless failover"));
+  if (o.clients && o.clients->unknown > 0)
+    effects->push_back("leaves " + RoundedPlural(o.clients->unknown, "write") + " unverified");
+  if (!o.unverified_shards.empty())
+    effects->push_back("may erase " + ShardsText(o.unverified_shards));
+  if (!o.copies.unsynced.empty())
+    effects->push_back("leaves a replica of " + ShardsText(o.copies.unsynced) + " out of sync");
+}
+
+// ---- Causes ----
+
+std::string Subject(const std::vector<std::string>& causes) {
+  if (causes.empty()) return "The run";
+  if (causes.size() == 1) return Capitalized(causes[0]);
+  if (causes.size() > 2) return "A series of " + Plural(causes.size(), "event");
+  return Capitalized(causes[0]) + (causes[0] == causes[1] ? " twice" : ", then " + causes[1] + ",");
+}
+
+std::string OperationsClause(const Outcome& o) {
+  const std::vector<std::string>& failed = o.failed_operations;
+  if (failed.empty()) return {};
+  if (failed.size() > 1) return "; " + Plural(failed.size(), "operation") + " do not succeed";
+  return o.restart_unfinished ? "; the restart does not finish" : "; " + failed.front();
+}
+
+// A harm that leads the headline, with the steps that caused it.
+struct LeadingHarm {
+  std::string effect;
+  std::vector<std::string> causes;
+};
+
+std::vector<std::string> CausesOfDowntime(const RunReport& run, const Outcome& o) {
+  // No single period accounts for most of it.
+  const bool repeated = o.recovery_time && *o.recovery_time * 3 < DowntimeOf(o) * 2;
+  if (repeated || o.downtime_cause.empty()) return CausesOf(run);
+  const Instant began = o.downtime_began;
+  // min-replicas-max-lag and the timeouts of clients can delay the first error.
+  const Duration longest_delay = AnswerTime(run.scenario) + Seconds(15);
+  // A request that a fault hits was sent shortly before it.
+  const Instant noticed = began + Seconds(1);
+  const bool follows_step = std::ranges::any_of(
+      run.disturbances, [&](Instant at) { return began - longest_delay <= at && at <= noticed; });
+  return follows_step ? CausesAt(run, noticed) : std::vector<std::string>();
+}
+
+std::optional<LeadingHarm> LeadingHarmOf(const RunReport& run, const Outcome& o) {
+  if (std::string loss = DataLossEffect(o); !loss.empty())
+    return LeadingHarm{std::move(loss), o.lost_at ? CausesAt(run, *o.lost_at) : CausesOf(run)};
+  std::string downtime = DowntimeEffect(o);
+  if (downtime.empty() || !run.violations.empty()) return std::nullopt;
+  return LeadingHarm{std::move(downtime), CausesOfDowntime(run, o)};
+}
+
+Effects OtherEffects(const RunReport& run, const Outcome& o,
+                     const std::optional<LeadingHarm>& lead) {
+  Effects effects;
+  if (!run.violations.empty()) {
+    const auto first = std::ranges::min_element(run.violations, {}, &Violation::at);
+    effects.push_back("breaks the invariant " + first->invariant);
+  }
+  if (std::string downtime = DowntimeEffect(o);
+      !downtime.empty() && (!lead || lead->effect != downtime))
+    effects.push_back(std::move(downtime));
+  AddServiceEffects(o, &effects);
+  AddClientEffects(o, /*first=*/!lead && effects.empty(), &effects);
+  AddLesserEffects(o, lead ? 1 : 0, &effects);
+  return effects;
+}
+
+}  // namespace
+
+std::string HeadlineOf(const RunReport& run, const Outcome& outcome) {
+  if (!run.formed) return "The cluster never forms.";
+  const std::vector<std::string> causes = CausesOf(run);
+  const std::optional<LeadingHarm> lead = LeadingHarmOf(run, outcome);
+  Effects effects = OtherEffects(run, outcome, lead);
+  const std::string end = OperationsClause(outcome) + ".";
+  if (lead && lead->causes != causes) {
+    const std::string first = Subject(lead->causes) + " " + lead->effect;
+    if (effects.empty()) return first + end;
+    return absl::StrCat(first, ". ", lead->causes.empty() ? Subject(causes) : "The run", " also ",
+                        ListText(effects), end);
+  }
+  if (lead) effects.insert(effects.begin(), lead->effect);
+  if (effects.empty()) effects.emplace_back("causes no outage");
+  return absl::StrCat(Subject(causes), " ", ListText(effects), end);
+}
+
+std::string WorstSeedSentence(std::span<const SeedImpact> seeds, const Outcome& shown) {
+  const auto downtime = [](const SeedImpact& seed) { return DowntimeOf(seed.impact); };
+  const SeedImpact& worst = *std::ranges::max_element(seeds, {}, downtime);
+  const Duration notable = std::max(DowntimeOf(shown) * 3 / 2, DowntimeOf(shown) + Seconds(2));
+  if (downtime(worst) < notable) return {};
+  const auto count = std::ranges::count_if(
+      seeds, [&](const SeedImpact& seed) { return downtime(seed) >= notable; });
+  return absl::StrCat("In ", CountText(static_cast<uint64_t>(count)), " of ",
+                      Plural(seeds.size(), "seed"),
+                      ", requests fail for much longer: ", count > 1 ? "up to " : "",
+                      RoundedLength(downtime(worst)), " (seed ", worst.seed, ").");
+}
+
+std::string ShareOfSlots(uint32_t slots) { return RoundedShare(slots, kSlots); }
+
+uint32_t SlotsDownAtEnd(const Outcome& outcome) {
+  return std::max(outcome.slots_unserved, outcome.slots_out_at_end) + outcome.slots_unassigned;
+}
+
+std::string OutageLength(const Outcome& outcome) {
+  const Duration worst = outcome.out_worst;
+  const bool alike = outcome.out_median * 10 >= worst * 9 && !outcome.down_unevenly();
+  const bool repeated = outcome.recovery_time && worst > *outcome.recovery_time;
+  return absl::StrCat(alike ? "for " : "for up to ", RoundedLength(worst),
+                      repeated ? " in total" : "");
+}
+
+bool ApplicationIs(const Outcome& outcome, ApplicationState state) {
+  return outcome.application && outcome.application->state == state;
+}
+
+}  // namespace gossamer::sim
