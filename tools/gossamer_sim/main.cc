@@ -89,7 +89,7 @@ ExitCode Dispatch(const Arguments& arguments) {
 
 // An Abseil hash table cannot be destroyed after a failed allocation, so the stack is not unwound.
 [[noreturn]] void OnOutOfMemory() {
-  std::fputs("gossamer-sim: out of memory; fewer --jobs need less\n", stderr);
+  std::fprintf(stderr, "gossamer-sim: %s\n", OutOfMemoryText());
   std::fflush(stdout);
   ReportFiles::KeepAfterAbort();
   std::_Exit(static_cast<int>(ExitCode::kEnvironment));

@@ -6,6 +6,8 @@ add_library(gossamer_sweep STATIC
   compare.h
   compare_page.cc
   compare_page.h
+  definitions.cc
+  definitions.h
   figures.cc
   figures.h
   json_field.h
@@ -23,6 +25,8 @@ add_library(gossamer_sweep STATIC
   plot.h
   plot_svg.cc
   plot_svg.h
+  regression.cc
+  regression.h
   results.cc
   results.h
   run_figures.cc

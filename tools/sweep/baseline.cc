@@ -2,18 +2,15 @@
 
 #include <algorithm>
 #include <charconv>
-#include <cmath>
-#include <cstdio>
-#include <set>
 #include <utility>
 
 #include "absl/status/status.h"
 #include "absl/strings/str_cat.h"
+#include "absl/strings/str_join.h"
 #include "core/base/strings.h"
 #include "core/base/words.h"
 #include "sim/measure/outcome_text.h"
 #include "sim/text/text_format.h"
-#include "tools/sweep/judgement.h"
 #include "tools/sweep/page_figures.h"
 #include "tools/sweep/run_figures.h"
 
@@ -22,8 +19,11 @@ namespace {
 
 // This axis tells scenarios apart where one file of results holds several.
 constexpr std::string_view kScenarioAxis = "scenario";
-constexpr size_t kMaxSeedsNamed = 200;
 constexpr double kMaxPercent = 100000;
+constexpr char kRecreate[] = "recreate the baseline with --save-baseline";
+constexpr const char* kGatedHarms[] = {"client_lost_writes", "lost_bytes",     "loss_window",
+                                       "slots_out_worst",    "write_downtime", "read_downtime",
+                                       "client_stale_reads"};
 
 SweepLine BaselineLine(const sim::RunReport& run) {
   SweepLine line = LineOf(run, run.environment.scenario_hash);
@@ -41,76 +41,119 @@ std::string WithUnit(const SweepFigure& figure, double value) {
   return figure.Number(value) + (unit.empty() ? "" : " " + unit);
 }
 
-// Returns " (+12.3 %)", or nothing when the figure was 0 before.
-std::string PercentText(double difference, double of) {
-  if (of == 0) return "";
-  char text[48];
-  std::snprintf(text, sizeof(text), " (%+.1f %%)", 100 * difference / std::abs(of));
-  return text;
+std::string ValueText(const SweepFigure& figure, int64_t value) {
+  return value == kEndlessHarm ? "never" : WithUnit(figure, static_cast<double>(value));
 }
 
-std::string SeedsOf(std::span<const RunPair> pairs) {
-  std::set<uint64_t> seeds;
-  for (const RunPair& pair : pairs) seeds.insert(pair.seed);
-  return sim::RangesText(std::vector(seeds.begin(), seeds.end()), kMaxSeedsNamed);
+// Returns "median 20.1 s, was 19.9 s; worse by more than 10% in 19 of 50 pairs, better in 0; ...".
+std::string RegressionText(const WorseLimit& limit, const FigureComparison& typical,
+                           const Regression& regression, size_t pairs) {
+  const SweepFigure& figure = limit.figure;
+  std::string text;
+  if (typical.pairs > 0) {
+    text = absl::StrCat("median ", WithUnit(figure, typical.median_b), ", was ",
+                        WithUnit(figure, typical.median_a), "; ");
+  }
+  absl::StrAppend(&text, "worse by more than ", limit.share_text, " in ", regression.worse.size(),
+                  " of ", sim::Plural(pairs, "pair"), ", better in ", regression.better);
+  if (regression.worse.empty()) return text;
+  const SeedValues& worst = regression.worse.front();
+  if (!regression.found) return text + ", which chance can explain";
+  if (worst.after == kEndlessHarm)
+    return absl::StrCat(text, "; in seed ", worst.seed, " it no longer happens or never ends");
+  return absl::StrCat(text, "; most in seed ", worst.seed, ": ", ValueText(figure, worst.after),
+                      ", was ", ValueText(figure, worst.before));
 }
 
-sim::SeedsComparison JudgeLimit(const WorseLimit& limit, const Comparison& comparison,
+// Returns why a limit cannot pass although no regression was found, or nothing. A run that has not
+// changed leaves no doubt.
+std::string DoubtAbout(const WorseLimit& limit, bool named, std::span<const RunPair> pairs) {
+  size_t unknown = 0;
+  size_t incomparable = 0;
+  for (const RunPair& pair : pairs) {
+    if (pair.same_digest) continue;
+    const bool in_a = IsUnknown(limit.figure, pair.a);
+    const bool in_b = IsUnknown(limit.figure, pair.b);
+    if (named ? in_a || in_b : in_b && !in_a) ++unknown;
+    if (named && pair.incomparable.contains(limit.figure.first)) ++incomparable;
+  }
+  if (incomparable > 0)
+    return absl::StrCat("not comparable in ", sim::Plural(incomparable, "pair"), "; ", kRecreate);
+  return unknown == 0 ? "" : "unknown in " + sim::Plural(unknown, "pair");
+}
+
+sim::SeedsComparison JudgeLimit(const WorseLimit& limit, bool named,
                                 std::span<const RunPair> pairs) {
-  const SweepFigure figure = AsMeasured(limit.figure, RunsOf(pairs));
-  sim::SeedsComparison out;
-  out.name = figure.text;
-  out.verdict = sim::Verdict::kInconclusive;
-  if (pairs.empty()) {
-    out.text =
-        "the baseline has no run of this scenario with these seeds; recreate it with "
-        "--save-baseline";
-    return out;
-  }
-  const auto one = std::find_if(comparison.figures.begin(), comparison.figures.end(),
-                                [&](const auto& f) { return f.figure.text == figure.text; });
-  if (one == comparison.figures.end()) {
-    out.text = "it happened in no run, neither then nor now";
-    return out;
-  }
-  const std::string seeds =
-      "; " + sim::Plural(one->pairs, "pair") + " of runs with equal seeds, " + SeedsOf(pairs);
-  if (one->only_a > one->only_b) {
+  const Regression regression = RegressionIn(pairs, limit.figure, 1, limit.share,
+                                             named ? IfMissing::kWorstValue : IfMissing::kSkipPair);
+  const std::vector<FigureComparison> typical = Compare(pairs, {limit.figure}).figures;
+  sim::SeedsComparison out = {limit.figure.text, sim::Verdict::kPass,
+                              "it happened in no run that can be compared"};
+  if (!typical.empty()) out.text = RegressionText(limit, typical.front(), regression, pairs.size());
+  std::string doubt = DoubtAbout(limit, named, pairs);
+  if (pairs.size() < kFewestWorseSeeds && !regression.worse.empty())
+    doubt = "too few pairs to tell";
+  if (regression.found) {
     out.verdict = sim::Verdict::kFail;
-    out.text = "in " + sim::Plural(one->only_a, "run") + " it no longer happens" +
-               (one->only_b > 0 ? ", in " + std::to_string(one->only_b) + " it does now" : "") +
-               seeds;
-    return out;
-  }
-  const std::string unknown = "unknown in " + sim::Plural(one->unknown, "pair");
-  if (one->pairs == 0) {
-    out.text = one->unknown > 0
-                   ? unknown
-                   : "no seed has it both then and now; recreate the baseline with --save-baseline";
-    return out;
-  }
-  out.text = "median " + WithUnit(figure, one->median_b) + ", was " +
-             WithUnit(figure, one->median_a) + "; by seed " + figure.SignedNumber(one->difference) +
-             PercentText(one->difference, one->median_a) + ", 95 % interval " +
-             figure.SignedNumber(one->interval.low) + " to " +
-             figure.SignedNumber(one->interval.high) + ", allowed " + limit.share_text;
-  const bool worse = one->difference > limit.share * std::abs(one->median_a);
-  if (worse && !one->shown()) out.text += "; " + VerdictText(*one);
-  if (!worse || !one->too_few()) {
-    out.verdict = worse && one->shown() ? sim::Verdict::kFail : sim::Verdict::kPass;
-  }
-  // A count that grows in a minority of the runs leaves the median unchanged.
-  if (!one->shown() && WinnerOf(*one) == size_t{0} &&
-      one->mean_b > (1 + limit.share) * one->mean_a) {
-    out.verdict = sim::Verdict::kFail;
-    out.text += "; mean " + figure.Number(one->mean_b) + ", was " + figure.Number(one->mean_a);
-  }
-  if (one->unknown > 0 && out.verdict == sim::Verdict::kPass) {
+  } else if (!doubt.empty()) {
     out.verdict = sim::Verdict::kInconclusive;
-    out.text += "; " + unknown;
+    out.text = typical.empty() ? doubt : out.text + "; " + doubt;
   }
-  out.text += seeds;
   return out;
+}
+
+// Returns the limits on the harms that occur and that `named` leaves out. A wider named limit on
+// another time, or on another amount of lost writes, applies to them too.
+std::vector<WorseLimit> DefaultLimits(std::span<const RunPair> pairs,
+                                      std::span<const WorseLimit> named) {
+  const std::vector<const FigureValues*> runs = RunsOf(pairs);
+  std::vector<WorseLimit> limits;
+  for (const char* name : kGatedHarms) {
+    WorseLimit limit = {*ResolveFigure(name, FigureKeys()), "10%", kDefaultWorseShare};
+    const SweepFigure& figure = limit.figure;
+    const bool occurs = std::ranges::any_of(runs, [&](const FigureValues* run) {
+      return HasAny(*run, figure.first) || IsUnknown(figure, *run) || HasNoEnd(figure, *run);
+    });
+    const auto is_it = [&](const WorseLimit& other) { return other.figure.text == figure.text; };
+    if (!occurs || std::ranges::any_of(named, is_it)) continue;
+    for (const WorseLimit& other : named) {
+      const bool related =
+          IsWriteLoss(figure) || IsWriteLoss(other.figure)
+              ? IsWriteLoss(figure) && IsWriteLoss(other.figure)
+              : figure.unit == FigureUnit::kMicros && other.figure.unit == figure.unit;
+      if (related && other.share > limit.share) limit = {figure, other.share_text, other.share};
+    }
+    limits.push_back(std::move(limit));
+  }
+  return limits;
+}
+
+void JudgeDamage(std::span<const RunPair> pairs, std::vector<sim::SeedsComparison>* all) {
+  for (size_t i = 0; i <= static_cast<size_t>(sim::DamageKind::kUnknownWrites); ++i) {
+    const DamageDifference one = DamageDifferenceIn(pairs, static_cast<sim::DamageKind>(i), 1);
+    if (one.seeds.empty() || (!one.decisive && !one.one_sided())) continue;
+    all->push_back(
+        {"outcome", sim::IsSevere(one.kind) ? sim::Verdict::kFail : sim::Verdict::kInconclusive,
+         absl::StrCat(sim::WordsOf(one.kind).clause, " in ", one.runs[1], " of ",
+                      sim::Plural(pairs.size(), "run"), ", was ", one.runs[0], "; worse in ",
+                      one.seeds.size() == 1 ? "seed " : "seeds ", sim::RangesText(one.seeds))});
+  }
+}
+
+// Lists the figures that cannot be compared. That passes unless a run has changed, and may have
+// lost data that it did not lose before.
+void JudgeIncomparable(std::span<const RunPair> pairs, std::vector<sim::SeedsComparison>* all) {
+  const std::vector<std::string> figures = IncomparableDifferences(pairs);
+  if (figures.empty()) return;
+  const bool may_hide_loss = std::ranges::any_of(pairs, [](const RunPair& pair) {
+    return !pair.same_digest && (HasAny(pair.incomparable, "emptied_shards") ||
+                                 HasAny(pair.incomparable, "excess_loss"));
+  });
+  all->push_back(
+      {"not comparable", may_hide_loss ? sim::Verdict::kInconclusive : sim::Verdict::kPass,
+       absl::StrCat(absl::StrJoin(figures, ", "),
+                    "; the baseline has other definitions of these, or none; ", kRecreate),
+       /*comparable=*/false});
 }
 
 }  // namespace
@@ -134,21 +177,18 @@ absl::StatusOr<WorseLimit> ParseWorseLimit(std::string_view text) {
 
 std::vector<sim::SeedsComparison> JudgeGate(std::span<const RunPair> pairs,
                                             const std::vector<WorseLimit>& limits) {
-  std::vector<SweepFigure> figures;
-  figures.reserve(limits.size());
-  for (const WorseLimit& limit : limits) figures.push_back(limit.figure);
-  const Comparison comparison = Compare(pairs, figures);
-  std::vector<sim::SeedsComparison> all;
-  for (const DamageDifference& one : comparison.damage) {
-    if (one.worse == 0 || one.kind > sim::DamageKind::kUnknownWrites) continue;
-    if (!one.fatal() && !one.one_sided() && !one.significant) continue;
-    all.push_back(
-        {"outcome", sim::IsSevere(one.kind) ? sim::Verdict::kFail : sim::Verdict::kInconclusive,
-         absl::StrCat(sim::WordsOf(one.kind).clause, " in ", one.runs[1], " of ",
-                      sim::Plural(pairs.size(), "run"), ", was ", one.runs[0], "; worse in ",
-                      one.seeds.size() == 1 ? "seed " : "seeds ", sim::RangesText(one.seeds))});
+  if (pairs.empty()) {
+    return {{limits.empty() ? "outcome" : limits.front().figure.text, sim::Verdict::kInconclusive,
+             absl::StrCat("no run of this scenario has these seeds; ", kRecreate)}};
   }
-  for (const WorseLimit& limit : limits) all.push_back(JudgeLimit(limit, comparison, pairs));
+  std::vector<WorseLimit> named = limits;
+  for (WorseLimit& limit : named) limit.figure = AsMeasured(limit.figure, RunsOf(pairs));
+  std::vector<sim::SeedsComparison> all;
+  JudgeDamage(pairs, &all);
+  for (const WorseLimit& limit : named) all.push_back(JudgeLimit(limit, /*named=*/true, pairs));
+  for (const WorseLimit& limit : DefaultLimits(pairs, named))
+    all.push_back(JudgeLimit(limit, /*named=*/false, pairs));
+  JudgeIncomparable(pairs, &all);
   return all;
 }
 
@@ -160,26 +200,13 @@ Baseline::Key Baseline::KeyOf(const SweepLine& line) {
   return {line.sweep, std::move(cell), line.seed};
 }
 
-FigureValues Baseline::Keep(const FigureValues& all) const {
-  FigureValues kept;
-  for (const auto& [name, value] : all) {
-    if (UnitOf(name) == FigureUnit::kCount) kept.emplace(name, value);
-  }
-  for (const WorseLimit& limit : limits_) {
-    for (const std::string& name : {limit.figure.first, limit.figure.subtracted}) {
-      if (const auto found = all.find(name); found != all.end()) kept.insert(*found);
-    }
-  }
-  return kept;
-}
-
 std::string Baseline::Read(std::istream* in) {
   std::string text;
   for (size_t number = 1; std::getline(*in, text); ++number) {
     if (text.empty()) continue;
     const std::optional<SweepLine> line = ReadLine(text);
     if (line) {
-      old_.emplace(KeyOf(*line), Old{Keep(line->figures), line->verdict});
+      old_.emplace(KeyOf(*line), RunOf(*line));
     } else if (!in->eof()) {
       return name_ + ":" + std::to_string(number) +
              ": not a run result, expected a file of --save-baseline or of sweep";
@@ -192,8 +219,7 @@ void Baseline::Add(const sim::RunReport& run) {
   const SweepLine line = BaselineLine(run);
   const auto old = old_.find(KeyOf(line));
   if (old == old_.end()) return;
-  pairs_.push_back({old->second.figures, Keep(line.figures), old->second.verdict, line.verdict});
-  pairs_.back().seed = run.seed;
+  pairs_.push_back(PairOf(old->second, RunOf(line)));
 }
 
 void Baseline::Judge(sim::SeedsReport* file) {

@@ -1,12 +1,10 @@
 // A Baseline holds the results of an earlier series of runs against a later one.
 //
 // Both are lines of a sweep's results (SweepSchema), so that `sweep`, `compare` and `plot` read and
-// write them too. Runs of the same scenario, cell and seed are pairs, judged as compare.h says. A
-// figure fails when the median of its differences is above the limit's share of the baseline's
-// median and shown not to be chance, or when it happens in fewer runs than before; it is
-// inconclusive when too few pairs differ to tell. Of every figure less is better. Whatever the
-// limits are, new severe damage (sim::IsSevere) fails, and new doubt about it is inconclusive.
-// Thread safety: none.
+// write them too. Runs of the same scenario, cell and seed are pairs, and regression.h decides
+// whether a figure has become worse. Of every figure less is better. Downtime, lost writes and
+// stale reads are gated even if no limit names them. New severe damage (sim::IsSevere) fails, and
+// new doubt about it is inconclusive. Thread safety: none.
 #ifndef GOSSAMER_TOOLS_SWEEP_BASELINE_H_
 #define GOSSAMER_TOOLS_SWEEP_BASELINE_H_
 
@@ -30,7 +28,7 @@
 namespace gossamer::tool {
 
 // With fewer pairs no difference can be shown.
-inline constexpr uint64_t kFewestBaselineSeeds = 6;
+inline constexpr uint64_t kFewestBaselineSeeds = kFewestWorseSeeds;
 
 // With the limit "covered=10%" that figure may be worse by so much.
 struct WorseLimit {
@@ -41,7 +39,8 @@ struct WorseLimit {
 absl::StatusOr<WorseLimit> ParseWorseLimit(std::string_view text);
 
 // Judges B against A as its baseline. Returns an entry "outcome" for each kind of damage that keeps
-// it from passing, and then one for each limit.
+// it from passing, one for each limit, one for each other harm that occurs, and one that lists the
+// figures which cannot be compared.
 std::vector<sim::SeedsComparison> JudgeGate(std::span<const RunPair> pairs,
                                             const std::vector<WorseLimit>& limits);
 
@@ -61,20 +60,14 @@ class Baseline {
   void Judge(sim::SeedsReport* file);
 
  private:
-  struct Old {
-    FigureValues figures;
-    std::string verdict;
-  };
   // The key is scenario, cell and seed.
   using Key = std::tuple<std::string, std::map<std::string, std::string>, uint64_t>;
 
   static Key KeyOf(const SweepLine& line);
-  // Returns what the gate needs.
-  FigureValues Keep(const FigureValues& all) const;
 
   std::string name_;
   std::vector<WorseLimit> limits_;
-  std::map<Key, Old> old_;
+  std::map<Key, SweepRun> old_;
   std::vector<RunPair> pairs_;
 };
 

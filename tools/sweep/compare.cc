@@ -10,7 +10,9 @@
 #include "core/base/rng.h"
 #include "nlohmann/json.hpp"
 #include "sim/text/text_format.h"
+#include "tools/sweep/definitions.h"
 #include "tools/sweep/page_figures.h"
+#include "tools/sweep/run_figures.h"
 
 namespace gossamer::tool {
 namespace {
@@ -49,6 +51,7 @@ FigureComparison CompareFigure(std::span<const RunPair> pairs, const SweepFigure
     out.equal += *a == *b ? 1 : 0;
     out.smaller += *b < *a ? 1 : 0;
   }
+  out.regressions = {RegressionIn(pairs, figure, 0), RegressionIn(pairs, figure, 1)};
   out.pairs = differences.size();
   if (differences.empty()) return out;
   out.median_a = MedianOf(of_a);
@@ -110,7 +113,9 @@ Json FigureJson(const FigureComparison& one) {
           {"p_exact", one.test.exact},
           {"p_holm", one.adjusted_p},
           {"shown", one.shown()},
-          {"verdict", VerdictText(one)}};
+          {"verdict", VerdictText(one)},
+          {"a_worse", one.regressions[0].found},
+          {"b_worse", one.regressions[1].found}};
 }
 
 void Count(std::string_view verdict, NotPassed* out) {
@@ -132,67 +137,140 @@ PairKey KeyOf(const SweepRun& run, const CellFilter& filter) {
   return key;
 }
 
-// Ignores the figures that `other` lacks because an older release wrote it.
-sim::Damage ComparableDamage(FigureValues run, const FigureValues& other) {
-  for (const char* key : {"excess_loss", "unassigned_slots", "single_copy_shards",
-                          "unsynced_shards", "failed_operations"}) {
-    if (!other.contains(key)) run.erase(key);
-  }
-  return StoredDamage(run);
+SeedValues Directed(uint64_t seed, int64_t a, int64_t b, size_t worse) {
+  return worse == 1 ? SeedValues{seed, a, b} : SeedValues{seed, b, a};
 }
 
-struct DamagePair {
-  sim::Damage a;
-  sim::Damage b;
-  uint64_t seed = 0;
-};
-
-std::optional<DamageDifference> DifferenceIn(sim::DamageKind kind,
-                                             std::span<const DamagePair> pairs) {
-  DamageDifference out = {.kind = kind};
-  std::vector<int64_t> signs;
-  std::array<std::set<uint64_t>, 2> seeds;
-  int64_t balance = 0;
-  for (const DamagePair& pair : pairs) {
-    out.runs[0] += pair.a.Has(kind) ? 1 : 0;
-    out.runs[1] += pair.b.Has(kind) ? 1 : 0;
-    const int64_t more = pair.b[kind] - pair.a[kind];
-    // Equal shards differ by a slot.
-    const int64_t tolerance = kind == sim::DamageKind::kDown ? pair.a[kind] / 100 : 0;
-    if (std::abs(more) <= tolerance) continue;
-    signs.push_back(more > 0 ? 1 : -1);
-    balance += signs.back();
-    seeds[more > 0 ? 1 : 0].insert(pair.seed);
+std::vector<SeedValues> ValuesOf(std::span<const RunPair> pairs, const SweepFigure& figure,
+                                 size_t worse, IfMissing missing) {
+  const auto value_in = [&](const FigureValues& run) -> std::optional<int64_t> {
+    if (IsUnknown(figure, run)) return std::nullopt;
+    if (const std::optional<int64_t> value = figure.ValueIn(run)) return value;
+    if (missing == IfMissing::kWorstValue || HasNoEnd(figure, run)) return kEndlessHarm;
+    return std::nullopt;
+  };
+  std::vector<SeedValues> values;
+  for (const RunPair& pair : pairs) {
+    const std::optional<int64_t> a = value_in(pair.a);
+    const std::optional<int64_t> b = value_in(pair.b);
+    if (a && b && !pair.incomparable.contains(figure.first))
+      values.push_back(Directed(pair.seed, *a, *b, worse));
   }
-  if (out.runs[0] != out.runs[1]) balance = out.runs[1] > out.runs[0] ? 1 : -1;
-  if (balance == 0) return std::nullopt;
-  out.worse = balance > 0 ? 1 : 0;
-  out.seeds.assign(seeds[out.worse].begin(), seeds[out.worse].end());
-  out.significant = (out.one_sided() && out.runs[out.worse] == pairs.size()) ||
-                    (out.seeds.size() > seeds[1 - out.worse].size() &&
-                     sim::WilcoxonSignedRank(signs).p_value <= kCompareAlpha);
-  return out;
+  return values;
+}
+
+// The length of an outage reacts to every random number, unlike a count that is mostly 0.
+bool OutagesRuleOutChance(std::span<const RunPair> pairs, size_t worse) {
+  return std::ranges::any_of(
+      std::array{"write_downtime", "slots_out_worst"}, [&](const char* name) {
+        return RulesOutChance(
+            ValuesOf(pairs, *ResolveFigure(name, FigureKeys()), worse, IfMissing::kSkipPair));
+      });
 }
 
 std::vector<DamageDifference> CompareDamage(std::span<const RunPair> pairs) {
-  std::vector<DamagePair> damage;
-  for (const RunPair& pair : pairs) {
-    damage.push_back(
-        {ComparableDamage(pair.a, pair.b), ComparableDamage(pair.b, pair.a), pair.seed});
-  }
   std::vector<DamageDifference> all;
-  for (size_t i = 0; i < sim::kDamageKinds; ++i) {
-    if (auto one = DifferenceIn(static_cast<sim::DamageKind>(i), damage))
-      all.push_back(*std::move(one));
+  for (size_t i = 0; sim::IsLasting(static_cast<sim::DamageKind>(i)); ++i) {
+    const auto kind = static_cast<sim::DamageKind>(i);
+    DamageDifference of_b = DamageDifferenceIn(pairs, kind, 1);
+    const auto weight_b = std::pair(of_b.runs[1], of_b.seeds.size());
+    const auto weight_a = std::pair(of_b.runs[0], of_b.better);
+    if (of_b.decisive || weight_b > weight_a) {
+      all.push_back(std::move(of_b));
+    } else if (weight_a > weight_b) {
+      all.push_back(DamageDifferenceIn(pairs, kind, 0));
+    }
   }
   return all;
 }
 
+// Returns "B is worse in 19 of 50 pairs, by up to 280.000 s", or nothing without a regression.
+std::string RegressionText(const FigureComparison& one) {
+  for (const size_t side : {1, 0}) {
+    const Regression& regression = one.regressions[side];
+    if (!regression.found) continue;
+    const SeedValues& worst = regression.worse.front();
+    std::string text = std::string(side == 1 ? "B" : "A") + " is worse in " +
+                       sim::Plural(regression.worse.size(), "pair");
+    if (worst.after == kEndlessHarm) return text;
+    return text + ", by up to " +
+           WithUnit(one.figure, one.figure.Number(static_cast<double>(worst.after - worst.before)));
+  }
+  return {};
+}
+
 }  // namespace
 
-bool DamageDifference::fatal() const {
-  using enum sim::DamageKind;
-  return kind == kErasedShards || kind == kDown || kind == kDeadShards;
+SweepRun RunOf(const SweepLine& line) {
+  return {line.cell,    line.seed,       line.figures,
+          line.verdict, line.cell_index, line.unserved_shards,
+          line.hash,    line.digest,     line.definitions};
+}
+
+RunPair PairOf(const SweepRun& a, const SweepRun& b) {
+  RunPair pair = {a.figures,         b.figures,         a.verdict, b.verdict,
+                  a.unserved_shards, b.unserved_shards, a.seed};
+  // Runs without a hash were made without a digest.
+  pair.same_digest = !a.hash.empty() && !a.digest.empty() && a.digest == b.digest;
+  std::vector<std::string> figures =
+      IncomparableFigures(a.figures, a.definitions, b.figures, b.definitions);
+  // Releases that recorded no definitions are known only from their notes. If the same run has two
+  // values, the definition has changed.
+  if (pair.same_digest && a.hash == b.hash && (!a.definitions || !b.definitions)) {
+    for (const auto& [figure, value] : a.figures) {
+      const auto other = b.figures.find(figure);
+      if (other == b.figures.end() || other->second != value) figures.push_back(figure);
+    }
+  }
+  for (const std::string& figure : figures) {
+    pair.incomparable.try_emplace(figure, pair.b[figure] - pair.a[figure]);
+    pair.a.erase(figure);
+    pair.b.erase(figure);
+  }
+  return pair;
+}
+
+std::vector<std::string> IncomparableDifferences(std::span<const RunPair> pairs) {
+  std::set<std::string> figures;
+  for (const RunPair& pair : pairs) {
+    for (const auto& [figure, difference] : pair.incomparable) {
+      if (difference != 0) figures.emplace(WithoutUnit(figure));
+    }
+  }
+  return {figures.begin(), figures.end()};
+}
+
+Regression RegressionIn(std::span<const RunPair> pairs, const SweepFigure& figure, size_t worse,
+                        double share, IfMissing missing) {
+  const std::vector<SeedValues> values = ValuesOf(pairs, figure, worse, missing);
+  return FindRegression(values, {share, NegligibleDifference(figure)},
+                        RulesOutChance(values) || OutagesRuleOutChance(pairs, worse));
+}
+
+DamageDifference DamageDifferenceIn(std::span<const RunPair> pairs, sim::DamageKind kind,
+                                    size_t worse) {
+  // Equal shards differ by a slot.
+  const Tolerance tolerance = {.share = kind == sim::DamageKind::kDown ? 0.01 : 0};
+  DamageDifference out = {.kind = kind, .worse = worse};
+  std::vector<SeedValues> values;
+  for (const RunPair& pair : pairs) {
+    const int64_t a = StoredDamage(pair.a)[kind];
+    const int64_t b = StoredDamage(pair.b)[kind];
+    out.runs[0] += a > 0 ? 1 : 0;
+    out.runs[1] += b > 0 ? 1 : 0;
+    values.push_back(Directed(pair.seed, a, b, worse));
+  }
+  if (out.runs[0] + out.runs[1] == 0) return out;
+  const Regression regression =
+      FindRegression(values, tolerance, OutagesRuleOutChance(pairs, worse));
+  std::set<uint64_t> seeds;
+  for (const SeedValues& one : regression.worse) seeds.insert(one.seed);
+  out.seeds.assign(seeds.begin(), seeds.end());
+  out.better = regression.better;
+  // One run shows that a side can lose data or service where the other never does.
+  out.decisive = regression.found ||
+                 (out.one_sided() && (sim::IsSevere(kind) || out.runs[worse] == pairs.size()));
+  return out;
 }
 
 std::vector<const FigureValues*> RunsOf(std::span<const RunPair> pairs) {
@@ -213,6 +291,7 @@ Comparison Compare(std::span<const RunPair> pairs, const std::vector<SweepFigure
   Comparison out;
   out.pairs = pairs.size();
   out.damage = CompareDamage(pairs);
+  out.incomparable = IncomparableDifferences(pairs);
   std::vector<double> p_values;
   for (const RunPair& pair : pairs) {
     Count(pair.verdict_a, &out.not_passed_a);
@@ -257,9 +336,7 @@ std::vector<RunPair> PairCells(const CellsOf& a, const CellsOf& b, size_t* unpai
     if (pair.first == nullptr || pair.second == nullptr) {
       ++*unpaired;
     } else {
-      pairs.push_back({pair.first->figures, pair.second->figures, pair.first->verdict,
-                       pair.second->verdict, pair.first->unserved_shards,
-                       pair.second->unserved_shards, key.first});
+      pairs.push_back(PairOf(*pair.first, *pair.second));
     }
   }
   return pairs;
@@ -270,6 +347,8 @@ std::string VerdictText(const FigureComparison& one) {
   const std::string rest = OneSidedText(one);
   if (one.pairs == 0) return "no pair has it in both runs" + rest;
   if (one.equal == one.pairs) return "identical in every pair" + rest;
+  if (const std::string tail = RegressionText(one); !tail.empty() && !one.shown())
+    return tail + rest;
   if (one.too_few()) {
     const bool alone = SmallestP(one) > kCompareAlpha;
     return "no difference shown: " + sim::Plural(one.test.pairs, "pair") +
@@ -298,7 +377,8 @@ Json CompareJson(const Comparison& comparison) {
           {"not_passed_b", NotPassedJson(comparison.not_passed_b)},
           {"outcome_a", comparison.outcome_a.Clauses()},
           {"outcome_b", comparison.outcome_b.Clauses()},
-          {"figures", std::move(figures)}};
+          {"figures", std::move(figures)},
+          {"not_comparable", comparison.incomparable}};
 }
 
 }  // namespace gossamer::tool

@@ -1,10 +1,12 @@
 // A comparison of two settings over the same seeds says what B changed against A, figure by figure.
 //
 // Both runs of a pair have one seed, so the same victims and the same draws of the network, and the
-// differences B - A of the pairs are what is judged: their median with a bootstrap interval of 95
-// %, and Wilcoxon's signed-rank test, corrected over the figures (Holm). A difference is shown when
-// the corrected p-value is at most kCompareAlpha and the interval holds no 0. A figure counts in
-// pairs where it happened in both runs. Thread safety: values, pure functions.
+// differences B - A of the pairs are what is judged. regression.h decides whether a side is worse.
+// Beside that, a comparison describes the typical pair: the median difference with a bootstrap
+// interval of 95 %, and Wilcoxon's signed-rank test, corrected over the figures (Holm). That
+// difference is shown when the corrected p-value is at most kCompareAlpha and the interval holds no
+// 0. These statistics count the pairs where the figure happened in both runs. Thread safety:
+// values, pure functions.
 #ifndef GOSSAMER_TOOLS_SWEEP_COMPARE_H_
 #define GOSSAMER_TOOLS_SWEEP_COMPARE_H_
 
@@ -20,11 +22,15 @@
 #include "sim/measure/common/statistics.h"
 #include "tools/sweep/figures.h"
 #include "tools/sweep/outcome_tally.h"
+#include "tools/sweep/regression.h"
 #include "tools/sweep/results.h"
+#include "tools/sweep/sweep_line.h"
 
 namespace gossamer::tool {
 
 inline constexpr double kCompareAlpha = 0.05;
+// A seed whose figure grows by up to this share is not worse, unless --max-worse says otherwise.
+inline constexpr double kDefaultWorseShare = 0.1;
 
 struct RunPair {
   FigureValues a;
@@ -35,7 +41,25 @@ struct RunPair {
   std::vector<int64_t> unserved_shards_a = {};
   std::vector<int64_t> unserved_shards_b = {};
   uint64_t seed = 0;
+  bool same_digest = false;
+  // The figures that were measured by different definitions, and that `a` and `b` therefore lack.
+  // The values are B - A.
+  FigureValues incomparable = {};
 };
+
+// Returns what a comparison needs of a line.
+SweepRun RunOf(const SweepLine& line);
+RunPair PairOf(const SweepRun& a, const SweepRun& b);
+// Returns the figures that differ in some pair, but cannot be compared.
+std::vector<std::string> IncomparableDifferences(std::span<const RunPair> pairs);
+
+// What a run without the figure stands for, unless that is because its harm never ends.
+enum class IfMissing : bool { kSkipPair, kWorstValue };
+// Decides whether side `worse`, which is 0 for A and 1 for B, is worse than the other one. Pairs in
+// which the figure is unknown or incomparable do not count.
+Regression RegressionIn(std::span<const RunPair> pairs, const SweepFigure& figure, size_t worse,
+                        double share = kDefaultWorseShare,
+                        IfMissing missing = IfMissing::kSkipPair);
 
 // Lengths are millionths of the figure's unit.
 struct FigureComparison {
@@ -57,24 +81,26 @@ struct FigureComparison {
   size_t unknown = 0;  // pairs in which a run could not determine it
   double mean_a = 0;
   double mean_b = 0;
+  std::array<Regression, 2> regressions = {};  // of A against B, and of B against A
 
   bool shown() const;
   // Says whether so few pairs differ that nothing could be shown.
   bool too_few() const;
 };
 
-// A kind of lasting damage of which one side has more. Sides are 0 for A and 1 for B.
+// How one side compares with the other in a kind of lasting damage. Sides are 0 for A and 1 for B.
 struct DamageDifference {
   sim::DamageKind kind = sim::DamageKind::kErasedShards;
-  size_t worse = 0;
-  std::array<size_t, 2> runs{};  // that have it
-  bool significant = false;
+  size_t worse = 0;                  // the side under test
+  std::array<size_t, 2> runs{};      // that have it
   std::vector<uint64_t> seeds = {};  // in which that side has more; sorted
+  size_t better = 0;                 // pairs in which it has less
+  bool decisive = false;             // chance is no excuse
 
   bool one_sided() const { return runs[1 - worse] == 0; }
-  // Says whether shards are erased or stay down, which no statistics can excuse.
-  bool fatal() const;
 };
+DamageDifference DamageDifferenceIn(std::span<const RunPair> pairs, sim::DamageKind kind,
+                                    size_t worse);
 
 // NotPassed are runs that are compared though they did not pass.
 struct NotPassed {
@@ -93,7 +119,8 @@ struct Comparison {
   OutcomeTally outcome_a;
   OutcomeTally outcome_b;
   std::vector<FigureComparison> figures;  // those that happened anywhere
-  std::vector<DamageDifference> damage;   // the most serious first
+  std::vector<DamageDifference> damage;   // of the worse side, the most serious first
+  std::vector<std::string> incomparable;  // see IncomparableDifferences
 };
 
 // Returns the figures of both runs of every pair.

@@ -110,6 +110,8 @@ std::vector<std::string> SideProblems(const Comparison& comparison) {
                                  sim::Plural(runs.failed, "run"), " and are inconclusive in ",
                                  runs.inconclusive, "."));
   }
+  if (!comparison.incomparable.empty())
+    lines.push_back(IncomparableSentence(comparison.incomparable));
   for (const FigureComparison& one : comparison.figures) {
     if (one.figure.text != "slots_out") continue;
     lines.emplace_back(

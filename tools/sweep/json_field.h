@@ -2,11 +2,13 @@
 #ifndef GOSSAMER_TOOLS_SWEEP_JSON_FIELD_H_
 #define GOSSAMER_TOOLS_SWEEP_JSON_FIELD_H_
 
+#include <optional>
 #include <string>
 #include <type_traits>
 #include <vector>
 
 #include "nlohmann/json.hpp"
+#include "tools/sweep/results.h"
 
 namespace gossamer::tool {
 
@@ -40,6 +42,19 @@ inline bool ReadShards(const nlohmann::ordered_json& line, std::vector<int64_t>*
   for (const auto& shard : *list) {
     if (!shard.is_number_unsigned() || shard > INT32_MAX) return false;
     out->push_back(shard.get<int64_t>());
+  }
+  return true;
+}
+
+// Reads the optional map `definitions` of a line. Returns false if it is there and is malformed.
+inline bool ReadDefinitions(const nlohmann::ordered_json& line, std::optional<Definitions>* out) {
+  const auto map = line.find("definitions");
+  if (map == line.end()) return true;
+  if (!map->is_object()) return false;
+  Definitions& definitions = out->emplace();
+  for (const auto& [figure, number] : map->items()) {
+    if (!number.is_number_unsigned() || number > INT32_MAX) return false;
+    definitions[figure] = number.get<int64_t>();
   }
   return true;
 }

@@ -4,14 +4,17 @@
 #include <array>
 #include <cmath>
 #include <cstdint>
+#include <iterator>
 #include <map>
 #include <utility>
 
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_format.h"
+#include "absl/strings/str_join.h"
 #include "sim/measure/outcome_text.h"
 #include "sim/text/text_format.h"
 #include "tools/sweep/page_figures.h"
+#include "tools/sweep/run_figures.h"
 
 namespace gossamer::tool {
 namespace {
@@ -25,9 +28,33 @@ std::string PValueText(double p) {
 }
 
 std::string Evidence(const FigureComparison& one, size_t side) {
+  const Regression& regression = one.regressions[1 - side];
+  if (regression.found && !one.shown()) {
+    return absl::StrCat("clearly so in ", sim::Plural(regression.worse.size(), "pair"),
+                        ", the opposite in ", regression.better);
+  }
   return absl::StrCat(one.adjusted_p < kStrongEvidence ? "strong" : "moderate", " evidence: in ",
                       PairsWonBy(one, side), " of ", sim::Plural(one.pairs, "pair"), ", ",
                       PValueText(one.adjusted_p));
+}
+
+// How much less of a figure one side has.
+enum class Lead : uint8_t { kNone, kSmall, kLarge };
+
+// The signed-rank test also finds a shift that is too small, or too noisy, to fail the gate.
+Lead LeadOf(const FigureComparison& one, size_t side) {
+  if (one.regressions[1 - side].found) return Lead::kLarge;
+  const double sign = side == 0 ? 1 : -1;
+  const auto negligible = static_cast<double>(NegligibleDifference(one.figure));
+  const double mean_gain = sign * (one.mean_b - one.mean_a);
+  const double own_mean = std::abs(side == 0 ? one.mean_a : one.mean_b);
+  const bool significant = one.shown() ? sign * one.difference > 0
+                                       : one.adjusted_p <= kCompareAlpha &&
+                                             PairsWonBy(one, side) > PairsWonBy(one, 1 - side);
+  if (significant && mean_gain > std::max(negligible, kDefaultWorseShare * own_mean))
+    return Lead::kLarge;
+  return significant && one.shown() && std::abs(one.difference) > negligible ? Lead::kSmall
+                                                                             : Lead::kNone;
 }
 
 // Returns "B (rules valkey-9.1)": with what tells the side apart, if that is short.
@@ -50,16 +77,26 @@ struct Advantage {
   const FigureComparison* figure = nullptr;  // null for lasting damage
 };
 
-Advantage AdvantageIn(const FigureComparison& one) {
-  const SweepFigure& figure = one.figure;
-  const std::string noun = FigureNoun(figure);
-  const std::string amount = RoundedFigure(figure, std::abs(one.difference));
-  if (figure.unit == FigureUnit::kMicros)
-    return {"the " + noun + " is " + amount + " shorter", &one};
-  if (figure.unit != FigureUnit::kCount) {
-    return {"the figure " + noun + " is " + amount + " lower", &one};
-  }
-  return {"there are " + (one.shown() ? amount + " " : "") + "fewer " + noun, &one};
+// Returns "8.1 s", or "up to 280 s" if only some pairs differ, or nothing if that has no limit.
+std::string GainText(const FigureComparison& one, size_t side) {
+  if (one.shown() && (one.difference < 0) == (side == 1))
+    return RoundedFigure(one.figure, std::abs(one.difference)) + " ";
+  const std::vector<SeedValues>& worse = one.regressions[1 - side].worse;
+  if (worse.empty() || worse.front().after == kEndlessHarm) return {};
+  return "up to " +
+         RoundedFigure(one.figure,
+                       static_cast<double>(worse.front().after - worse.front().before)) +
+         " ";
+}
+
+Advantage AdvantageIn(const FigureComparison& one, size_t side) {
+  const std::string noun = FigureNoun(one.figure);
+  const std::string gain = GainText(one, side);
+  if (one.figure.unit == FigureUnit::kMicros)
+    return {"the " + noun + " is " + gain + "shorter", &one};
+  if (one.figure.unit != FigureUnit::kCount)
+    return {"the figure " + noun + " is " + gain + "lower", &one};
+  return {"there are " + gain + "fewer " + noun, &one};
 }
 
 Advantage AdvantageIn(const DamageDifference& one, size_t pairs) {
@@ -71,11 +108,6 @@ Advantage AdvantageIn(const DamageDifference& one, size_t pairs) {
   }
   return {absl::StrCat(clause, " in ", one.runs[1 - one.worse], " of ", sim::Plural(pairs, "run"),
                        " instead of ", one.runs[one.worse])};
-}
-
-bool IsWriteLoss(const FigureComparison& one) {
-  const std::string& name = one.figure.text;
-  return name == "client_lost_writes" || name == "lost_bytes" || name == "lost_writes";
 }
 
 // What speaks for each side of a comparison.
@@ -90,7 +122,9 @@ struct Balance {
 std::string LossCaveat(const Comparison& comparison, size_t winner) {
   for (const FigureComparison& one : comparison.figures) {
     const std::array means = {one.mean_a, one.mean_b};
-    if (!IsWriteLoss(one) || means[winner] <= kNotableLossRatio * means[1 - winner]) continue;
+    if (!IsWriteLoss(one.figure) || means[winner] <= kNotableLossRatio * means[1 - winner] ||
+        means[winner] <= static_cast<double>(NegligibleDifference(one.figure)))
+      continue;
     return absl::StrCat(" However, it has more ", FigureNoun(one.figure),
                         " on average: ", RoundedFigure(one.figure, means[winner]), " instead of ",
                         RoundedFigure(one.figure, means[1 - winner]), ".");
@@ -100,18 +134,29 @@ std::string LossCaveat(const Comparison& comparison, size_t winner) {
 
 using Advantages = std::array<Advantage, 2>;
 
+// Gives a side that has no advantage yet the first figure in which it has that lead.
+void AddLeads(const Comparison& comparison, Lead lead, bool only_losses, Advantages* best) {
+  for (const FigureComparison& one : comparison.figures) {
+    if (IsRecoveryFlag(one.figure) || (only_losses && !IsWriteLoss(one.figure))) continue;
+    for (const size_t side : {0, 1}) {
+      if ((*best)[side].text.empty() && LeadOf(one, side) == lead)
+        (*best)[side] = AdvantageIn(one, side);
+    }
+  }
+}
+
 Advantages AdvantagesOf(const Comparison& comparison) {
   Advantages best;
-  const auto damage = std::ranges::find_if(comparison.damage, [](const DamageDifference& one) {
-    return one.significant || (one.fatal() && one.one_sided());
-  });
+  const auto damage = std::ranges::find_if(comparison.damage, &DamageDifference::decisive);
   const bool decided = damage != comparison.damage.end();
   if (decided) best[1 - damage->worse] = AdvantageIn(*damage, comparison.pairs);
-  for (const FigureComparison& one : comparison.figures) {
-    // Only lost writes weigh against lasting damage, and only against the lesser kinds.
-    if (decided && (sim::IsSevere(damage->kind) || !IsWriteLoss(one))) continue;
-    const std::optional<size_t> side = IsRecoveryFlag(one.figure) ? std::nullopt : WinnerOf(one);
-    if (side && best[*side].text.empty()) best[*side] = AdvantageIn(one);
+  // Only lost writes weigh against lasting damage, and only against the lesser kinds.
+  if (!decided || !sim::IsSevere(damage->kind))
+    AddLeads(comparison, Lead::kLarge, /*only_losses=*/decided, &best);
+  // A small lead wins if nothing opposes it, but is never one half of a trade-off.
+  if (best[0].text.empty() && best[1].text.empty()) {
+    AddLeads(comparison, Lead::kSmall, /*only_losses=*/false, &best);
+    if (!best[0].text.empty() && !best[1].text.empty()) return {};
   }
   // No side wins outright with more of the most serious damage, even if chance may explain that.
   if (comparison.damage.empty()) return best;
@@ -128,10 +173,8 @@ Balance BalanceOf(const Comparison& comparison) {
   for (const size_t side : {0, 1}) {
     if (balance.WonBy(side)) balance.caveat = LossCaveat(comparison, side);
     const FigureComparison* const figure = best[side].figure;
-    if (figure == nullptr) continue;
-    absl::StrAppend(&balance.reasons[side], " (",
-                    balance.trade_off() ? PValueText(figure->adjusted_p) : Evidence(*figure, side),
-                    ")");
+    if (figure != nullptr && !balance.trade_off())
+      absl::StrAppend(&balance.reasons[side], " (", Evidence(*figure, side), ")");
   }
   return balance;
 }
@@ -162,20 +205,37 @@ Judgement WithoutWinner(const Comparison& comparison) {
     return {"No difference", sim::Tone::kGood, "A and B have the same outcome in " + count + "."};
   }
   const bool few = std::ranges::all_of(comparison.figures, &FigureComparison::too_few);
+  const auto small = [](const FigureComparison& one) {
+    return one.regressions[0].worse.empty() && one.regressions[1].worse.empty() && one.unknown == 0;
+  };
+  const auto significant = [](const FigureComparison& one) {
+    return one.adjusted_p <= kCompareAlpha;
+  };
+  if (std::ranges::any_of(comparison.figures, significant)) {
+    return {"No winner", sim::Tone::kDoubt,
+            comparison.damage.empty() && std::ranges::all_of(comparison.figures, small)
+                ? "The differences in " + count + " are too small to matter."
+                : "The differences in " + count + " are small, or favor each side in some pairs."};
+  }
   return {"No winner", sim::Tone::kDoubt,
           few ? "Too few runs differ to tell which is better; add seeds."
               : "Neither is clearly better: chance can explain the differences in " + count + "."};
 }
 
-Balance BalanceOf(const SweepRow& a, const SweepRow& b, const std::vector<SweepFigure>& chosen) {
+std::vector<RunPair> PairsOf(const SweepRow& a, const SweepRow& b) {
   std::map<uint64_t, const SweepLine*> by_seed;
   for (const SweepLine* line : a.lines) by_seed[line->seed] = line;
   std::vector<RunPair> pairs;
   for (const SweepLine* line : b.lines) {
     const auto partner = by_seed.find(line->seed);
     if (partner == by_seed.end()) continue;
-    pairs.push_back({.a = partner->second->figures, .b = line->figures, .seed = line->seed});
+    pairs.push_back(PairOf(RunOf(*partner->second), RunOf(*line)));
   }
+  return pairs;
+}
+
+Balance BalanceOf(const SweepRow& a, const SweepRow& b, const std::vector<SweepFigure>& chosen) {
+  const std::vector<RunPair> pairs = PairsOf(a, b);
   std::vector<SweepFigure> figures = HarmFigures(RunsOf(pairs));
   for (const SweepFigure& figure : chosen) {
     if (std::ranges::count(figures, figure.text, &SweepFigure::text) == 0)
@@ -253,9 +313,15 @@ size_t PairsWonBy(const FigureComparison& one, size_t side) {
 }
 
 std::optional<size_t> WinnerOf(const FigureComparison& one) {
-  if (one.shown()) return one.difference < 0 ? 1 : 0;
-  if (one.figure.unit != FigureUnit::kCount || one.adjusted_p > kCompareAlpha) return std::nullopt;
-  return PairsWonBy(one, 1) > PairsWonBy(one, 0) ? 1 : 0;
+  const Lead of_a = LeadOf(one, 0);
+  const Lead of_b = LeadOf(one, 1);
+  if (of_a == of_b) return std::nullopt;
+  return of_a > of_b ? 0 : 1;
+}
+
+std::string IncomparableSentence(std::span<const std::string> figures) {
+  return "Not comparable, because the runs come from releases that measure them differently: " +
+         absl::StrJoin(figures, ", ") + ".";
 }
 
 Judgement Judge(const Comparison& comparison) {
@@ -292,6 +358,13 @@ Judgement Recommend(const std::vector<sim::StudyAxis>& axes, const std::vector<S
   Judgement judgement = JudgeFavorite(axes, ranked, chosen);
   const std::string lead = "Even with " + sim::CellText(axes, ranked.front()->labels);
   if (AddDamage(TallyOf(*ranked.front()), lead, &judgement)) judgement.status = "No safe cell";
+  std::vector<RunPair> pairs;
+  for (const SweepRow* row : std::span(ranked).subspan(1))
+    std::ranges::move(PairsOf(*ranked.front(), *row), std::back_inserter(pairs));
+  if (const std::vector<std::string> figures = IncomparableDifferences(pairs); !figures.empty()) {
+    judgement.sentence += " " + IncomparableSentence(figures);
+    if (judgement.tone == sim::Tone::kGood) judgement.tone = sim::Tone::kDoubt;
+  }
   return judgement;
 }
 

@@ -1,13 +1,14 @@
 // These functions decide which of two settings, or which cell of a sweep, is better for users.
 //
 // Lasting damage decides first, in the order of sim::DamageKind. Otherwise a side is better if it
-// has significantly less of some figure and significantly more of none. Thread safety: pure
-// functions.
+// has significantly less of some figure, and the other side has no large lead in any. Thread
+// safety: pure functions.
 #ifndef GOSSAMER_TOOLS_SWEEP_JUDGEMENT_H_
 #define GOSSAMER_TOOLS_SWEEP_JUDGEMENT_H_
 
 #include <cstddef>
 #include <optional>
+#include <span>
 #include <string>
 #include <vector>
 
@@ -26,9 +27,11 @@ struct Judgement {
 
 // Sides are 0 for A and 1 for B.
 size_t PairsWonBy(const FigureComparison& one, size_t side);
-// Returns the side that has significantly less. A count that is mostly zero can differ although the
-// median of its differences is zero.
+// Returns the side that has significantly less, in most pairs or in the worst ones.
 std::optional<size_t> WinnerOf(const FigureComparison& one);
+
+// Names figures that were left out because their definitions differ.
+std::string IncomparableSentence(std::span<const std::string> figures);
 
 Judgement Judge(const Comparison& comparison);
 

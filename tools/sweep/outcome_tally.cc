@@ -40,7 +40,7 @@ sim::Damage StoredDamage(const FigureValues& figures) {
   const bool undecided = (!never && count("unserved_slots") > 0) ||
                          (!damage.Has(kClientsStuck) && count("client_unrecovered") > 0);
   damage[kUndecided] = undecided ? 1 : 0;
-  damage[kUnknownWrites] = count("client_unknown_writes");
+  damage[kUnknownWrites] = count("client_unknown_writes") + count("unverified_shards");
   damage[kSingleCopies] = count("single_copy_shards");
   damage[kUnsyncedShards] = count("unsynced_shards");
   damage[kFailedOperations] = count("failed_operations");
@@ -88,17 +88,26 @@ std::vector<std::string> OutcomeTally::Clauses() const {
 }
 
 bool IsNever(const SweepFigure& figure, const FigureValues& figures) {
+  const bool of_clients = figure.first == "client_error_time_us";
+  return HasNoEnd(figure, figures) &&
+         HasAny(figures, of_clients ? "clients_never_recover" : "never_recovers");
+}
+
+bool HasNoEnd(const SweepFigure& figure, const FigureValues& figures) {
   if (figure.unit != FigureUnit::kMicros || figure.ValueIn(figures)) return false;
-  if (figure.first == "client_error_time_us") return HasAny(figures, "clients_never_recover");
+  if (figure.first == "client_error_time_us")
+    return HasAny(figures, "clients_never_recover") || HasAny(figures, "client_unrecovered");
   const auto ends_with_recovery = [&](std::string_view part) {
     return figure.first.find(part) != std::string::npos;
   };
-  return HasAny(figures, "never_recovers") &&
+  return (HasAny(figures, "never_recovers") || HasAny(figures, "unserved_slots")) &&
          (ends_with_recovery("covered") || ends_with_recovery("ok_") ||
           ends_with_recovery("slots_out") || ends_with_recovery("refused"));
 }
 
 bool IsUnknown(const SweepFigure& figure, const FigureValues& figures) {
+  if (figure.first == "emptied_shards")
+    return !figure.ValueIn(figures) && HasAny(figures, "unverified_shards");
   return figure.first == "client_lost_writes" && HasAny(figures, "client_unknown_writes");
 }
 

@@ -50,6 +50,8 @@ class OutcomeTally {
 
 // Says whether the run lacks `figure` because its service or its clients never recover.
 bool IsNever(const SweepFigure& figure, const FigureValues& figures);
+// The same, or the run ends too soon to tell.
+bool HasNoEnd(const SweepFigure& figure, const FigureValues& figures);
 
 // Says whether the run lacks `figure` because it could not be determined.
 bool IsUnknown(const SweepFigure& figure, const FigureValues& figures);

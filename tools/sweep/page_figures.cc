@@ -34,6 +34,18 @@ bool OutageShareVaries(std::span<const FigureValues* const> runs) {
   return least < kSameShare * most;
 }
 
+// Says whether a figure is close to another one in every run.
+bool Repeats(const std::string& key, const SweepFigure& other,
+             std::span<const FigureValues* const> runs) {
+  constexpr int64_t kCloseFraction = 20;
+  return std::ranges::all_of(runs, [&](const FigureValues* run) {
+    const auto value = run->find(key);
+    const std::optional<int64_t> repeated = other.ValueIn(*run);
+    return value == run->end() || !repeated ||
+           std::abs(value->second - *repeated) <= *repeated / kCloseFraction;
+  });
+}
+
 }  // namespace
 
 SweepFigure OutageFigure(std::span<const FigureValues* const> runs) {
@@ -47,6 +59,11 @@ std::vector<SweepFigure> HarmFigures(std::span<const FigureValues* const> runs) 
   std::vector<SweepFigure> figures;
   for (const sim::RunValue& harm : sim::RunValuesIn(&sim::ValueUses::harm)) {
     if (harm.name == "slots-out-mean" && !OutageShareVaries(runs)) continue;
+    const auto repeated = [&](const SweepFigure& other) {
+      return other.unit == FigureUnit::kMicros && !IsWriteLoss(other) &&
+             Repeats(harm.Key(), other, runs);
+    };
+    if (harm.name.ends_with("-downtime") && std::ranges::any_of(figures, repeated)) continue;
     const SweepFigure figure = harm.name == "slots-out-worst"
                                    ? OutageFigure(runs)
                                    : *ResolveFigure(harm.Key(), FigureKeys());
@@ -66,6 +83,12 @@ SweepFigure AsMeasured(const SweepFigure& figure, std::span<const FigureValues* 
   const bool other =
       figure.text == "lost_writes" && !any_has("lost_writes_us") && any_has("client_errors");
   return other ? *ResolveFigure("client_lost_writes", FigureKeys()) : figure;
+}
+
+bool IsWriteLoss(const SweepFigure& figure) {
+  const std::string& name = figure.text;
+  return name == "client_lost_writes" || name == "lost_bytes" || name == "lost_writes" ||
+         name == "loss_window";
 }
 
 bool IsRecoveryFlag(const SweepFigure& figure) {

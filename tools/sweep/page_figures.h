@@ -25,6 +25,8 @@ std::vector<SweepFigure> HarmFigures(std::span<const FigureValues* const> runs);
 // workload instead of a write_rate. Reports label that figure "lost writes".
 SweepFigure AsMeasured(const SweepFigure& figure, std::span<const FigureValues* const> runs);
 
+// Says whether the figure is an amount of lost writes.
+bool IsWriteLoss(const SweepFigure& figure);
 // Says whether the figure is 1 for a run that does not recover, and otherwise 0.
 bool IsRecoveryFlag(const SweepFigure& figure);
 

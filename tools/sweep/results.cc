@@ -58,6 +58,11 @@ class LineReader {
     if (!ReadShards(line_, &run_->unserved_shards)) {
       return "'unserved_shards' is not a list of shard numbers";
     }
+    if (!ReadDefinitions(line_, &run_->definitions)) {
+      return "'definitions' is not a map from figures to numbers";
+    }
+    ReadField(line_, "hash", &run_->hash);
+    ReadField(line_, "digest", &run_->digest);
     std::string error = ReadCell();
     return error.empty() ? ReadFigures(figures) : error;
   }

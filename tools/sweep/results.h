@@ -25,6 +25,9 @@ namespace gossamer::tool {
 // The values stand by figure. A figure that did not happen in a run has no entry.
 using FigureValues = std::map<std::string, int64_t, std::less<>>;
 
+// The number of the definition by which each figure was measured; 1 if it is not listed.
+using Definitions = std::map<std::string, int64_t, std::less<>>;
+
 inline constexpr double kMillionthsPerUnit = 1e6;
 
 // Returns the value of a figure that a line gives as `number`: of times microseconds, else whole
@@ -38,6 +41,9 @@ struct SweepRun {
   std::string verdict = {};  // "pass", "fail", "inconclusive"; empty: not said
   std::optional<uint64_t> cell_index = std::nullopt;  // in the scenario's order
   std::vector<int64_t> unserved_shards = {};
+  std::string hash = {};  // these three are as in SweepLine
+  std::string digest = {};
+  std::optional<Definitions> definitions = std::nullopt;
 
   // Returns the label of `axis`, or null when the cell has no such axis.
   const std::string* LabelOf(std::string_view axis) const;

@@ -43,6 +43,10 @@ std::optional<Duration> WorstOf(const sim::Phase& phase, const sim::RunReport& r
   return worst;
 }
 
+int64_t ScaleOf(const sim::RunValue& value) {
+  return value.unit == sim::ValueUnit::kCount ? kMillionths : 1;
+}
+
 std::vector<FigureInfo> MakeInfos() {
   std::vector<FigureInfo> out;
   for (const sim::Phase& phase : sim::Phases()) {
@@ -53,7 +57,8 @@ std::vector<FigureInfo> MakeInfos() {
   }
   for (const sim::RunValue& value : sim::RunValuesIn(&sim::ValueUses::sweep)) {
     out.push_back({value.Key(), UnitOf(value.Key()), std::string(value.about),
-                   value.uses.sweep > kRequiredValues, value.uses.label});
+                   value.uses.sweep > kRequiredValues, value.uses.label,
+                   value.uses.negligible * ScaleOf(value)});
   }
   return out;
 }
@@ -73,11 +78,14 @@ FigureValues FiguresOf(const sim::RunReport& report) {
   }
   const sim::MeasuredValues measured(report);
   for (const sim::RunValue& value : sim::RunValuesIn(&sim::ValueUses::sweep)) {
-    const int64_t scale = value.unit == sim::ValueUnit::kCount ? kMillionths : 1;
-    if (const auto number = measured.Get(value.name)) figures[value.Key()] = *number * scale;
+    if (const auto number = measured.Get(value.name))
+      figures[value.Key()] = *number * ScaleOf(value);
   }
   // Statistics must not count writes that were not simulated, or errors that have not ended.
   const sim::Outcome& outcome = measured.outcome();
+  // Shards that are known to be erased count even if others are in doubt.
+  if (!outcome.emptied_shards.empty())
+    figures["emptied_shards"] = std::ssize(outcome.emptied_shards) * kMillionths;
   if (!outcome.lost_bytes) {
     figures.erase("lost_bytes");
     figures.erase("lost_writes_us");
@@ -86,6 +94,11 @@ FigureValues FiguresOf(const sim::RunReport& report) {
     figures.erase("client_error_time_us");
   }
   return figures;
+}
+
+int64_t NegligibleDifference(const SweepFigure& figure) {
+  const auto info = std::ranges::find(FigureInfos(), figure.first, &FigureInfo::key);
+  return info == FigureInfos().end() ? 0 : info->negligible;
 }
 
 bool HasAny(const FigureValues& figures, std::string_view key) {

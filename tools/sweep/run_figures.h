@@ -22,6 +22,7 @@ struct FigureInfo {
   std::string about;
   bool optional = false;        // files of earlier releases lack it
   std::string_view label = {};  // empty: derived from the key
+  int64_t negligible = 0;       // see sim::ValueUses
 };
 // Returns them in the order in which they are shown and in which lines have them.
 const std::vector<FigureInfo>& FigureInfos();
@@ -30,6 +31,9 @@ const std::vector<std::string>& FigureKeys();
 
 // What does not apply, or did not happen, has no entry.
 FigureValues FiguresOf(const sim::RunReport& report);
+
+// Returns the largest difference that is no harm to users, in millionths.
+int64_t NegligibleDifference(const SweepFigure& figure);
 
 // Says whether the run has a value greater than 0 for the figure `key`.
 bool HasAny(const FigureValues& figures, std::string_view key);

@@ -4,6 +4,7 @@
 #include "core/base/hash.h"
 #include "sim/measure/outcome.h"
 #include "sim/report/json/json_fields.h"
+#include "tools/sweep/definitions.h"
 #include "tools/sweep/json_field.h"
 #include "tools/sweep/run_figures.h"
 
@@ -90,6 +91,11 @@ void LineFields(const SweepLine& line, sim::JsonFields& out) {
     out.Add("unserved_shards", line.unserved_shards, "shards that are not served at the end",
             sim::ListOf(FormSchema(sim::Form::kCount)));
   }
+  if (out.Optional(line.definitions.has_value())) {
+    out.Add("definitions", Json(line.definitions.value_or(Definitions())),
+            "number of the definition by which a figure was measured, if it is not 1",
+            {{"type", "object"}, {"additionalProperties", FormSchema(sim::Form::kCount)}});
+  }
   if (!out.Optional(line.mark.has_value())) return;
   out.Object("shard", line.mark.value_or(ShardMark()), "added by sweep --shard, removed by merge",
              MarkFields);
@@ -116,6 +122,7 @@ SweepLine LineOf(const sim::RunReport& report, const std::string& hash) {
   line.virtual_us = report.virtual_us();
   line.wall_us = report.environment.wall_us;
   line.figures = FiguresOf(report);
+  line.definitions = CurrentDefinitions();
   line.unserved_shards = sim::OutcomeOf(report).unserved_shards;
   return line;
 }
@@ -160,7 +167,8 @@ std::optional<SweepLine> ReadLine(std::string_view text) {
     if (!label.is_string()) return std::nullopt;
     line.cell.emplace_back(axis, label.get<std::string>());
   }
-  if (!ReadShards(json, &line.unserved_shards)) return std::nullopt;
+  if (!ReadShards(json, &line.unserved_shards) || !ReadDefinitions(json, &line.definitions))
+    return std::nullopt;
   if (const auto mark = json.find("shard"); mark != json.end()) {
     line.mark = ReadMark(*mark);
     if (!line.mark) return std::nullopt;

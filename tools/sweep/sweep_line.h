@@ -45,8 +45,9 @@ struct SweepLine {
   uint64_t virtual_us = 0;
   uint64_t wall_us = 0;
   FigureValues figures;
-  std::optional<ShardMark> mark;         // of a run that a shard made
-  std::vector<int64_t> unserved_shards;  // see sim::Outcome
+  std::optional<ShardMark> mark;           // of a run that a shard made
+  std::vector<int64_t> unserved_shards;    // see sim::Outcome
+  std::optional<Definitions> definitions;  // lines of release 0.5.0 or earlier have none
 };
 
 // Returns the hash that lines of a cell carry: of its scenario, and of options that change its

@@ -105,9 +105,9 @@ void CheckWorseLimits(const Arguments& arguments) {
 }
 
 void CheckBaseline(const Arguments& arguments) {
-  if (arguments.baseline.file.empty() != arguments.baseline.max_worse.empty()) {
-    throw UsageError("--baseline and --max-worse need each other, as in: --baseline base.jsonl " +
-                     std::string("--max-worse covered=10%"));
+  if (arguments.baseline.file.empty() && !arguments.baseline.max_worse.empty()) {
+    throw UsageError(
+        "--max-worse needs --baseline, as in: --baseline base.jsonl --max-worse covered=10%");
   }
   CheckWorseLimits(arguments);
   const uint64_t seeds = arguments.simulation.last_seed - arguments.simulation.first_seed + 1;

@@ -53,7 +53,7 @@ void AddBaseline(CLI::App* run, Arguments* out) {
                   "Write the figures of every run, for a later --baseline")
       ->group("Against an earlier run");
   run->add_option("--baseline", out->baseline.file,
-                  "Compare with the figures in this file, seed by seed")
+                  "Fail if seeds have more downtime, lost writes or stale reads than in this file")
       ->group("Against an earlier run");
   run->add_option("--max-worse", out->baseline.max_worse,
                   "Fail if a figure (list figures) gets worse by more than this: covered=10%")
@@ -120,7 +120,7 @@ void AddRun(CLI::App* app, Raw* raw, Arguments* out) {
   run->add_flag("--json", out->reports.json, "Print the report as JSON, and nothing else")
       ->group("Reports");
   run->add_flag("-v,--verbose", out->reports.verbose,
-                "Print all tables, not just the summary; the default when output is not a terminal")
+                "Print all tables and checker counts; a pipe gets the tables by default")
       ->group("Reports");
   run->add_flag("--brief", out->reports.brief, "Print only the summary; the default in a terminal")
       ->group("Reports");

@@ -150,6 +150,8 @@ void AddFuzz(CLI::App* app, Raw* raw, Arguments* out) {
       ->group("What runs");
   AddProfileOptions(command, fuzz);
   command->add_flag("--fail-fast", out->fail_fast, "Stop at the first finding")->group("What runs");
+  command->add_flag("-v,--verbose", out->reports.verbose, "Name the rare paths that no run reached")
+      ->group("Output");
   command->add_option("--findings", fuzz->findings, "Directory for findings; default: findings")
       ->group("Output");
   command

@@ -45,8 +45,7 @@ constexpr Examples kExamples[] = {
   gossamer-sim run scenarios/quickstart.yaml --perfetto r.pftrace --pcap r.pcapng --node-log logs
   gossamer-sim run scenarios/*/*.yaml --junit results.xml --annotations github
   gossamer-sim run scenarios/quickstart.yaml --seeds 1..50 --save-baseline base.jsonl
-  gossamer-sim run scenarios/quickstart.yaml --seeds 1..50 --baseline base.jsonl \
-    --max-worse covered=10%
+  gossamer-sim run scenarios/quickstart.yaml --seeds 1..50 --baseline base.jsonl
 )"},
     {"new", R"(  gossamer-sim new 10.0.0.7:6379 --kubernetes pods.json --lose host=worker-2
   redis-cli cluster nodes > nodes.txt

@@ -52,8 +52,7 @@ void AddCompare(CLI::App* app, Raw* raw, Arguments* out) {
       ->group("Output");
   compare
       ->add_option("--max-worse", out->baseline.max_worse,
-                   "Fail if only B erases a shard or stays down, or a figure is worse by more "
-                   "than this: covered=10%")
+                   "Gate B against A as `run --baseline` does, with this limit: covered=10%")
       ->allow_extra_args(false)
       ->group("Output");
   compare->add_option("--json", study->json, "Write the comparison as JSON")->group("Output");
@@ -92,7 +91,7 @@ void AddMerge(CLI::App* app, Arguments* out) {
   merge->add_option("--figure", out->sweep.figures, "For a sweep: a figure to show")
       ->allow_extra_args(false);
   merge->add_flag("-v,--verbose", out->reports.verbose,
-                  "For a sweep: add the spread of each figure, and figures of the protocol");
+                  "Add a sweep's spreads and protocol figures, or the rare paths that fuzz missed");
   merge->add_option("--findings", out->fuzz.findings,
                     "For fuzz: the directory for findings; default: findings");
 }

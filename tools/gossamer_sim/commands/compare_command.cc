@@ -14,6 +14,7 @@
 #include "core/base/utf8.h"
 #include "core/base/words.h"
 #include "nlohmann/json.hpp"
+#include "sim/scenario/expect/default_limits.h"
 #include "sim/scenario/types/diagnostics.h"
 #include "sim/scenario/types/releases.h"
 #include "sim/text/paint.h"
@@ -240,6 +241,7 @@ std::string AddConfig(const std::string& text, sim::Scenario* scenario) {
     return "--config: " + first.message + (first.help.empty() ? "" : "; " + first.help);
   }
   for (const auto& [name, value] : read->config) scenario->config[name] = value;
+  sim::SetDefaultLimits(scenario);
   return "";
 }
 
@@ -350,10 +352,7 @@ ExitCode CompareRuns(const Arguments& arguments, ReportFiles* page) {
   std::vector<RunPair> pairs;
   for (size_t i = 0; i + 1 < outcomes.size(); i += 2) {
     if (listener.Of(i) && listener.Of(i + 1)) {
-      const SweepLine& a = *listener.Of(i);
-      const SweepLine& b = *listener.Of(i + 1);
-      pairs.push_back({a.figures, b.figures, a.verdict, b.verdict, a.unserved_shards,
-                       b.unserved_shards, a.seed});
+      pairs.push_back(PairOf(RunOf(*listener.Of(i)), RunOf(*listener.Of(i + 1))));
       continue;
     }
     if (Interrupted()) continue;

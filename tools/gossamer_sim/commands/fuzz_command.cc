@@ -138,8 +138,8 @@ class Fuzz {
       code = Worse(code, ExitCode::kInconclusive);
     const bool complete = code == ExitCode::kPass && (found.runs > 0 || !Interrupted());
     code = Worse(code, WriteFolders(found));
-    code = Worse(
-        code, PrintFuzzReport(plan_, found, arguments_.fuzz.findings, arguments_.quiet, complete));
+    code = Worse(code, PrintFuzzReport(plan_, found, arguments_.fuzz.findings, arguments_.quiet,
+                                       complete, arguments_.reports.verbose));
     return Interrupted() ? Worse(code, ExitCode::kInterrupted) : code;
   }
 

@@ -143,7 +143,8 @@ ExitCode MergeFuzzTexts(const Arguments& arguments, const std::vector<std::strin
   }
   ExitCode code = Write(arguments.sweep.file, lines, merged->twice, BuildsText(builds));
   code = Worse(code, PrintFuzzReport(merged->lines.front().plan, found, arguments.fuzz.findings,
-                                     arguments.quiet, /*complete=*/merged->missing.empty()));
+                                     arguments.quiet, /*complete=*/merged->missing.empty(),
+                                     arguments.reports.verbose));
   if (merged->missing.empty()) return code;
   return Worse(code, Fail(ExitCode::kInconclusive, merged->missing));
 }

@@ -9,6 +9,7 @@
 #include <vector>
 
 #include "sim/scenario/generate/new_scenario.h"
+#include "sim/scenario/schema/schema_table.h"
 #include "sim/text/escape.h"
 #include "tools/gossamer_sim/commands/commands.h"
 #include "tools/gossamer_sim/input/cluster_sources.h"
@@ -114,6 +115,7 @@ ExitCode NewCommand(const Arguments& arguments) {
     scenario = FromOptionsAlone(wanted);
   }
   scenario.name = NameOf(arguments);
+  scenario.version = sim::kLatestScenarioVersion;
   scenario.lose = wanted.lose;
   if (!wanted.inputs.empty()) {
     const ExitCode code = TakeIncident(wanted.inputs, &scenario);

@@ -82,6 +82,14 @@ std::unique_ptr<sim::RunWriter> WriterOf(const Arguments& arguments, std::FILE* 
   return nullptr;
 }
 
+std::string TablesText(const Arguments& arguments, const sim::SeedsReport& file,
+                       const sim::Paint& paint) {
+  if (ShowsSummary(arguments)) return sim::SeedsText(file, paint);
+  const auto internals =
+      arguments.reports.verbose ? sim::Internals::kShown : sim::Internals::kHidden;
+  return sim::TextReport(file.first(), internals, paint);
+}
+
 void PrintResults(const Arguments& arguments, std::FILE* out,
                   const std::vector<sim::SeedsReport>& files) {
   if (arguments.reports.json) {
@@ -92,14 +100,14 @@ void PrintResults(const Arguments& arguments, std::FILE* out,
     return;
   }
   const sim::Paint paint(WantsColor(arguments.color, fileno(out)));
-  // Scripts read the full text, so by default only a terminal gets the short one.
+  // Scripts read the tables, so by default only a terminal goes without them.
   const bool brief =
       arguments.reports.brief || (!arguments.reports.verbose && isatty(fileno(out)) != 0);
   for (const sim::SeedsReport& file : files) {
-    if (brief && &file != &files.front()) std::fputs("\n", out);
-    const std::string text = brief                     ? sim::TerminalReport(file, paint)
-                             : ShowsSummary(arguments) ? sim::SeedsText(file, paint)
-                                                       : sim::TextReport(file.first(), paint);
+    if (&file != &files.front()) std::fputs("\n", out);
+    const std::string text =
+        brief ? sim::TerminalReport(file, paint)
+              : sim::SummaryText(file, paint) + TablesText(arguments, file, paint);
     std::fputs(text.c_str(), out);
   }
 }

@@ -116,7 +116,7 @@ bool FuzzCampaign::Run(uint64_t first_seed, uint64_t count, size_t jobs, const O
   Generation generation(*this, first_seed, count, on_run);
   if (!RunAll(&generation, jobs, nullptr)) {
     error_code_ = ExitCode::kEnvironment;
-    error_ = "out of memory; fewer --jobs need less";
+    error_ = OutOfMemoryText();
   }
   std::vector<BaseProgram::Case*> failures;
   for (const auto& run : generation.runs()) {

@@ -30,13 +30,14 @@ void PrintShares(const FuzzBlock& found) {
   }
 }
 
-void PrintUnreachedPaths(const FuzzBlock& found) {
+void PrintUnreachedPaths(const FuzzBlock& found, bool verbose) {
   if (found.rare_paths.none()) return;
-  std::printf("\n%zu of %zu rare paths were reached%s", found.rare_paths.count(), kRarePaths,
-              found.rare_paths.all() ? "." : ". No run reached these:");
+  std::printf("\n%zu of %zu rare paths were reached.", found.rare_paths.count(), kRarePaths);
+  if (!found.rare_paths.all())
+    std::printf(" %s", verbose ? "No run reached these:" : "--verbose lists the others.");
   size_t listed = 0;
   const size_t columns = sim::ReportWidth() / 46;
-  for (size_t i = 0; i < kRarePaths; ++i) {
+  for (size_t i = 0; verbose && i < kRarePaths; ++i) {
     if (found.rare_paths.test(i)) continue;
     std::printf("%s  %-*s", listed % columns == 0 ? "\n" : "",
                 listed % columns + 1 < columns ? 44 : 0,
@@ -110,12 +111,13 @@ std::string ShrinkCommandFor(const FuzzPlan& plan, const std::string& path) {
 }
 
 ExitCode PrintFuzzReport(const FuzzPlan& plan, const FuzzBlock& found, const std::string& directory,
-                         bool brief, bool complete) {
+                         bool brief, bool complete, bool verbose) {
   std::printf("%s of %.0f virtual seconds; %zu points reached, %s kept\n",
               sim::Plural(found.runs, "run").c_str(), static_cast<double>(found.virtual_us) / 1e6,
               found.points.count(), sim::Plural(found.kept, "schedule").c_str());
   if (!brief && plan.application.empty()) PrintShares(found);
-  if (!brief && plan.programs.empty() && plan.application.empty()) PrintUnreachedPaths(found);
+  if (!brief && plan.programs.empty() && plan.application.empty())
+    PrintUnreachedPaths(found, verbose);
   plan.application.empty() ? PrintIdleCheckers(plan, found) : PrintJudgedApplication(found);
   PrintRunCounts("Known bugs, which are no findings (see evidence/bugs.md in the manual):",
                  found.known_bugs);

@@ -16,10 +16,11 @@ std::string WriteFinding(const std::string& directory, const Finding& finding);
 // Returns the command line that shrinks the finding at `path`, or compares a binary with its model.
 std::string ShrinkCommandFor(const FuzzPlan& plan, const std::string& path);
 
-// `directory` is for the findings. With `brief` the shares of the classes are left out. Returns
+// `directory` is for the findings. With `brief` the shares of the classes are left out, and
+// `verbose` names the rare paths that no run reached. Returns
 // kFinding when there is any. `complete` is false after an error or if blocks are missing.
 ExitCode PrintFuzzReport(const FuzzPlan& plan, const FuzzBlock& found, const std::string& directory,
-                         bool brief, bool complete);
+                         bool brief, bool complete, bool verbose);
 
 }  // namespace gossamer::tool
 

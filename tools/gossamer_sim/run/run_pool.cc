@@ -29,6 +29,7 @@ namespace {
 using Clock = std::chrono::steady_clock;
 
 volatile std::sig_atomic_t interrupted = 0;
+std::atomic<bool> runs_in_parallel = false;
 
 thread_local std::string_view current_run;
 thread_local std::string_view current_scenario_text;
@@ -134,6 +135,7 @@ class Pool {
   bool Run(size_t jobs) {
     jobs = std::min(jobs, series_->size());
     running_ = jobs;
+    runs_in_parallel = jobs > 1;
     std::vector<std::thread> workers;
     for (size_t i = 0; i < jobs; ++i) workers.emplace_back([this] { Work(); });
     Watch();
@@ -181,7 +183,7 @@ class Pool {
         outcome = has_programs ? RunPrograms(index, *request) : RunOne(index, *request);
       } catch (const std::bad_alloc&) {
         outcome.code = ExitCode::kEnvironment;
-        outcome.error = "out of memory; fewer --jobs need less";
+        outcome.error = OutOfMemoryText();
       } catch (const std::exception& error) {
         outcome.code = ExitCode::kInternal;
         outcome.error = error.what();
@@ -351,6 +353,10 @@ void CatchInterrupts() {
 std::string_view CurrentRun() { return current_run; }
 
 std::string_view CurrentScenarioText() { return current_scenario_text; }
+
+const char* OutOfMemoryText() {
+  return runs_in_parallel ? "out of memory; fewer --jobs need less" : "out of memory";
+}
 
 bool Interrupted() { return interrupted != 0; }
 

@@ -64,6 +64,8 @@ bool Interrupted();
 std::string_view CurrentRun();
 // Returns the text of that scenario if it is generated, or nothing. A signal handler may call it.
 std::string_view CurrentScenarioText();
+// Suggests fewer jobs if several runs were under way. It allocates nothing.
+const char* OutOfMemoryText();
 
 // Returns the request for a run that only has to show whether the scenario has a symptom. Real
 // programs are too costly to run on when that is known.
