@@ -7,6 +7,7 @@ import functools
 import json
 import pathlib
 import re
+import shlex
 import shutil
 import statistics
 import subprocess
@@ -29,6 +30,7 @@ JSON_COMMANDS = {
     "run": [f"run {name}.yaml --json" for name in ("pods", "size", "scaling", "sync")],
     "seeds": ["run clients.yaml --seeds 1..2 --jobs 1 --json"],
 }
+LATEST = "ea31334"
 program = ""
 
 
@@ -69,7 +71,7 @@ class Case(unittest.TestCase):
         """Runs a command in a copy of stored/ of the release that has `file`. Returns out.json if it writes that, or else its output."""
         with tempfile.TemporaryDirectory() as directory:
             shutil.copytree(file.parents[1] / "stored", directory, dirs_exist_ok=True)
-            done = subprocess.run([program, *command.split()], cwd=directory, input=stdin, capture_output=True, text=True, check=False)
+            done = subprocess.run([program, *shlex.split(command)], cwd=directory, input=stdin, capture_output=True, text=True, check=False)
             self.assertIn(done.returncode, codes, f"{command}\n{done.stdout}{done.stderr}")
             written = pathlib.Path(directory, "out.json")
             return written.read_text() if written.exists() else done.stdout
@@ -93,6 +95,18 @@ class StoredFiles(Case):
         median = statistics.median(row["figures"]["covered_us"] for row in rows) / 1e6
         self.assertAlmostEqual(float(shown[1]), median, delta=10 ** -len(shown[2]), msg=out)
 
+    def assert_identical_runs_agree(self, file, command):
+        """Stored runs show no difference from those of `command` that have the same digest."""
+        today = {row["digest"]: row for row in map(json.loads, self.sim(file, command).splitlines())}
+        stored = [row for row in rows_of(file) if row["digest"] in today]
+        if not stored:
+            self.assertNotEqual(file.parents[1].name, LATEST, "no digest is equal, so this test compares nothing")
+            return
+        with tempfile.TemporaryDirectory() as directory:
+            for name, rows in (("a", stored), ("b", [today[row["digest"]] for row in stored])):
+                pathlib.Path(directory, f"{name}.jsonl").write_text("".join(json.dumps(row) + "\n" for row in rows))
+            self.assertRegex(self.sim(file, f"compare {directory}/a.jsonl {directory}/b.jsonl"), r"(?m)^No difference$")
+
     @for_each("stored/quickstart.yaml")
     def test_quickstart(self, file):
         self.sim(file, "run quickstart.yaml")
@@ -108,6 +122,8 @@ class StoredFiles(Case):
 
     @for_each("keys/*.txt")
     def test_json_output_keeps_its_keys(self, file):
+        if file.stem == "app":
+            return  # BinaryFindings checks these, because they need a library preload.
         codes = (1,) if file.stem == "audit" else (0,)
         reports = [json.loads(self.sim(file, command, codes)) for command in JSON_COMMANDS[file.stem]]
         self.assertEqual(set(file.read_text().splitlines()) - key_paths(reports), set())
@@ -141,6 +157,14 @@ class StoredFiles(Case):
         self.sim(file, "compare study.sweep.jsonl --cell-a timeout=short --cell-b timeout=long")
         self.sim(file, "plot study.sweep.jsonl --x bytes_per_s_node --y covered --out plot.svg")
 
+    @for_each("stored/base.jsonl")
+    def test_a_baseline_agrees_with_identical_runs(self, file):
+        self.assert_identical_runs_agree(file, "run clients.yaml --seeds 1..8 --save-baseline out.json")
+
+    @for_each("stored/study.sweep.jsonl")
+    def test_sweep_results_agree_with_identical_runs(self, file):
+        self.assert_identical_runs_agree(file, "sweep study.yaml --seeds 1..6 --out out.json")
+
     @for_each("stored/fuzz*.jsonl")
     def test_fuzz_results(self, file):
         # The campaigns with a suffix found planted bugs.
@@ -166,6 +190,12 @@ class StoredFiles(Case):
 class BinaryFindings(Case):
     def setUp(self):
         self.valkey = pathlib.Path(shutil.which(find_valkey(program))).absolute()
+
+    @for_each("keys/app.txt")
+    def test_report_of_an_application_keeps_its_keys(self, file):
+        command = "run app.yaml --app 'python3 client.py' --json --app-env TIMEOUT="
+        reports = [json.loads(self.sim(file, f"{command}{seconds}", codes=(0, 1))) for seconds in (1, 1000)]
+        self.assertEqual(set(file.read_text().splitlines()) - key_paths(reports), set())
 
     @for_each("stored/finding-binary.yaml")
     def test_finding_of_valkey(self, file):

@@ -64,7 +64,8 @@ def value(type_name: str) -> str:
 def initializer(type_name: str) -> str:
     if re.fullmatch("[a-z ]+", type_name):
         return f"Exactly<{type_name.removeprefix('const ')}>()"
-    return "{}" if type_name.endswith("]") else value(type_name)
+    is_table = type_name.endswith("]") or type_name.startswith("std::array<")  # its length may grow
+    return "{}" if is_table else value(type_name)
 
 
 def typed(expression: str, clang_type: Any) -> str:
@@ -79,7 +80,8 @@ def function_uses(function: Cursor) -> Iterator[str]:
     if function.availability.name == "NOT_AVAILABLE":
         return
     result = function.result_type.get_canonical()
-    if re.fullmatch("std::unique_ptr<.*>", result.spelling) and result.get_template_argument_type(0).get_size() < 0:
+    owned = result.get_template_argument_type(0) if re.fullmatch("std::unique_ptr<.*>", result.spelling) else result
+    if owned.kind.name == "RECORD" and owned.get_declaration().get_definition() is None and "<" not in owned.spelling:
         yield f"auto address = &{full_name(function)}; Keep(&address);"  # a call would have to destroy an incomplete type
         return
     callee, owner = full_name(function), function.semantic_parent

@@ -51,7 +51,7 @@ fi
 
 cd "$root"
 status=0
-mapfile -t files < <(find tools tests -name '*.py' | sort)
+mapfile -t files < <(find tools tests -name '*.py' -not -path 'tests/released/*/stored/*' | sort)
 mapfile -t tools < <(find tools -name '*.py' | sort)
 style "${files[@]}" || status=1
 types "${tools[@]}" || status=1
