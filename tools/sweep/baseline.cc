@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <charconv>
+#include <optional>
 #include <utility>
 
 #include "absl/status/status.h"
@@ -45,17 +46,33 @@ std::string ValueText(const SweepFigure& figure, int64_t value) {
   return value == kEndlessHarm ? "never" : WithUnit(figure, static_cast<double>(value));
 }
 
-// Returns "median 20.1 s, was 19.9 s; worse by more than 10% in 19 of 50 pairs, better in 0; ...".
-std::string RegressionText(const WorseLimit& limit, const FigureComparison& typical,
-                           const Regression& regression, size_t pairs) {
-  const SweepFigure& figure = limit.figure;
-  std::string text;
-  if (typical.pairs > 0) {
-    text = absl::StrCat("median ", WithUnit(figure, typical.median_b), ", was ",
-                        WithUnit(figure, typical.median_a), "; ");
+// Returns "median 20.1 s, was 19.9 s; " of the pairs that have both values, or nothing.
+std::string MediansText(const SweepFigure& figure, std::span<const RunPair> pairs) {
+  std::vector<int64_t> before;
+  std::vector<int64_t> after;
+  for (const RunPair& pair : pairs) {
+    const std::optional<int64_t> a = figure.ValueIn(pair.a);
+    const std::optional<int64_t> b = figure.ValueIn(pair.b);
+    if (!a || !b || IsUnknown(figure, pair.a) || IsUnknown(figure, pair.b)) continue;
+    before.push_back(*a);
+    after.push_back(*b);
   }
-  absl::StrAppend(&text, "worse by more than ", limit.share_text, " in ", regression.worse.size(),
-                  " of ", sim::Plural(pairs, "pair"), ", better in ", regression.better);
+  if (before.empty()) return {};
+  const auto median = [&](std::vector<int64_t>& values) {
+    std::ranges::sort(values);
+    return WithUnit(figure, static_cast<double>(sim::TwiceMedian(values)) / 2);
+  };
+  return absl::StrCat("median ", median(after), ", was ", median(before), "; ");
+}
+
+// Returns "median 20.1 s, was 19.9 s; worse by more than 10% in 19 of 50 pairs, better in 0; ...".
+std::string RegressionText(const WorseLimit& limit, const Regression& regression,
+                           std::span<const RunPair> pairs) {
+  const SweepFigure& figure = limit.figure;
+  std::string text =
+      absl::StrCat(MediansText(figure, pairs), "worse by more than ", limit.share_text, " in ",
+                   regression.worse.size(), " of ", sim::Plural(pairs.size(), "pair"),
+                   ", better in ", regression.better);
   if (regression.worse.empty()) return text;
   const SeedValues& worst = regression.worse.front();
   if (!regression.found) return text + ", which chance can explain";
@@ -65,17 +82,24 @@ std::string RegressionText(const WorseLimit& limit, const FigureComparison& typi
                       ", was ", ValueText(figure, worst.before));
 }
 
+bool HasValue(const SweepFigure& figure, const FigureValues& run) {
+  return figure.ValueIn(run) || HasNoEnd(figure, run);
+}
+
 // Returns why a limit cannot pass although no regression was found, or nothing. A run that has not
 // changed leaves no doubt.
 std::string DoubtAbout(const WorseLimit& limit, bool named, std::span<const RunPair> pairs) {
   size_t unknown = 0;
   size_t incomparable = 0;
+  const bool in_baseline = std::ranges::any_of(
+      pairs, [&](const RunPair& pair) { return HasValue(limit.figure, pair.a); });
   for (const RunPair& pair : pairs) {
     if (pair.same_digest) continue;
     const bool in_a = IsUnknown(limit.figure, pair.a);
     const bool in_b = IsUnknown(limit.figure, pair.b);
     if (named ? in_a || in_b : in_b && !in_a) ++unknown;
-    if (named && pair.incomparable.contains(limit.figure.first)) ++incomparable;
+    const bool is_new = !in_baseline && HasValue(limit.figure, pair.b);
+    if (named && (is_new || pair.incomparable.contains(limit.figure.first))) ++incomparable;
   }
   if (incomparable > 0)
     return absl::StrCat("not comparable in ", sim::Plural(incomparable, "pair"), "; ", kRecreate);
@@ -86,10 +110,11 @@ sim::SeedsComparison JudgeLimit(const WorseLimit& limit, bool named,
                                 std::span<const RunPair> pairs) {
   const Regression regression = RegressionIn(pairs, limit.figure, 1, limit.share,
                                              named ? IfMissing::kWorstValue : IfMissing::kSkipPair);
-  const std::vector<FigureComparison> typical = Compare(pairs, {limit.figure}).figures;
+  const bool happens = std::ranges::any_of(
+      RunsOf(pairs), [&](const FigureValues* run) { return HasValue(limit.figure, *run); });
   sim::SeedsComparison out = {limit.figure.text, sim::Verdict::kPass,
                               "it happened in no run that can be compared"};
-  if (!typical.empty()) out.text = RegressionText(limit, typical.front(), regression, pairs.size());
+  if (happens) out.text = RegressionText(limit, regression, pairs);
   std::string doubt = DoubtAbout(limit, named, pairs);
   if (pairs.size() < kFewestWorseSeeds && !regression.worse.empty())
     doubt = "too few pairs to tell";
@@ -97,7 +122,7 @@ sim::SeedsComparison JudgeLimit(const WorseLimit& limit, bool named,
     out.verdict = sim::Verdict::kFail;
   } else if (!doubt.empty()) {
     out.verdict = sim::Verdict::kInconclusive;
-    out.text = typical.empty() ? doubt : out.text + "; " + doubt;
+    out.text = happens ? out.text + "; " + doubt : doubt;
   }
   return out;
 }

@@ -202,9 +202,9 @@ std::string RegressionText(const FigureComparison& one) {
 }  // namespace
 
 SweepRun RunOf(const SweepLine& line) {
-  return {line.cell,    line.seed,       line.figures,
-          line.verdict, line.cell_index, line.unserved_shards,
-          line.hash,    line.digest,     line.definitions};
+  return {
+      line.cell, line.seed,   line.figures,     line.verdict, line.cell_index, line.unserved_shards,
+      line.hash, line.digest, line.definitions, line.build};
 }
 
 RunPair PairOf(const SweepRun& a, const SweepRun& b) {
@@ -216,7 +216,8 @@ RunPair PairOf(const SweepRun& a, const SweepRun& b) {
       IncomparableFigures(a.figures, a.definitions, b.figures, b.definitions);
   // Releases that recorded no definitions are known only from their notes. If the same run has two
   // values, the definition has changed.
-  if (pair.same_digest && a.hash == b.hash && (!a.definitions || !b.definitions)) {
+  const bool same_run = pair.same_digest && a.hash == b.hash;
+  if (same_run && a.build != b.build && (!a.definitions || !b.definitions)) {
     for (const auto& [figure, value] : a.figures) {
       const auto other = b.figures.find(figure);
       if (other == b.figures.end() || other->second != value) figures.push_back(figure);

@@ -11,6 +11,7 @@ namespace gossamer::tool {
 namespace {
 
 // Releases are identified by the number of values that they store (ValueUses::sweep).
+constexpr int kRelease020 = 21;
 constexpr int kRelease030 = 27;
 constexpr int kRelease040 = 30;
 constexpr int kRelease050 = 41;
@@ -66,11 +67,13 @@ Definitions DefinitionsOfRelease(int release) {
 }
 
 const Definitions& InferredDefinitions(const FigureValues& run) {
+  static const Definitions kOf020 = DefinitionsOfRelease(kRelease020);
   static const Definitions kOf030 = DefinitionsOfRelease(kRelease030);
   static const Definitions kOf040 = DefinitionsOfRelease(kRelease040);
   static const Definitions kOf050 = DefinitionsOfRelease(kRelease050);
   if (run.contains("excess_loss")) return kOf050;
-  return run.contains("emptied_shards") ? kOf040 : kOf030;
+  if (run.contains("emptied_shards")) return kOf040;
+  return run.contains("never_recovers") ? kOf030 : kOf020;
 }
 
 int64_t DefinitionOf(const std::string& figure, const Definitions& definitions) {

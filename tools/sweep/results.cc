@@ -63,6 +63,7 @@ class LineReader {
     }
     ReadField(line_, "hash", &run_->hash);
     ReadField(line_, "digest", &run_->digest);
+    ReadField(line_, "build", &run_->build);
     std::string error = ReadCell();
     return error.empty() ? ReadFigures(figures) : error;
   }

@@ -41,9 +41,10 @@ struct SweepRun {
   std::string verdict = {};  // "pass", "fail", "inconclusive"; empty: not said
   std::optional<uint64_t> cell_index = std::nullopt;  // in the scenario's order
   std::vector<int64_t> unserved_shards = {};
-  std::string hash = {};  // these three are as in SweepLine
+  std::string hash = {};  // these four are as in SweepLine
   std::string digest = {};
   std::optional<Definitions> definitions = std::nullopt;
+  std::string build = {};
 
   // Returns the label of `axis`, or null when the cell has no such axis.
   const std::string* LabelOf(std::string_view axis) const;

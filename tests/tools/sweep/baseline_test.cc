@@ -59,8 +59,8 @@ TEST(BaselineTest, WorseByMoreThanTheLimitFails) {
   const sim::SeedsComparison worse = Judged(old, Series(10, 1.2));
   EXPECT_EQ(worse.verdict, sim::Verdict::kFail);
   EXPECT_EQ(worse.text,
-            "median 1.266 s, was 1.055 s; by seed +0.211 (+20.0 %), 95 % interval +0.206 to "
-            "+0.216, allowed 10%; 10 pairs of runs with equal seeds, 1-10");
+            "median 1.266 s, was 1.055 s; worse by more than 10% in 10 of 10 pairs, better in 0; "
+            "most in seed 10: 1.320 s, was 1.100 s");
   EXPECT_EQ(Judged(old, Series(10, 1.09)).verdict, sim::Verdict::kPass);
   EXPECT_EQ(Judged(old, Series(10, 0.5)).verdict, sim::Verdict::kPass);
   EXPECT_EQ(Judged(old, Series(10, 1)).verdict, sim::Verdict::kPass);
@@ -80,7 +80,7 @@ TEST(BaselineTest, WhatNoLongerHappensFails) {
   runs[4] = SeedRun(5, 0);
   const sim::SeedsComparison lost = Judged(Saved(Series(10, 1)), runs);
   EXPECT_EQ(lost.verdict, sim::Verdict::kFail);
-  EXPECT_NE(lost.text.find("in 1 run it no longer happens"), std::string::npos) << lost.text;
+  EXPECT_NE(lost.text.find("in seed 5 it no longer happens"), std::string::npos) << lost.text;
 }
 
 TEST(BaselineTest, ScenariosAndCellsAreKeptApart) {

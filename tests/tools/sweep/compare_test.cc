@@ -9,6 +9,7 @@
 #include "nlohmann/json.hpp"
 #include "tools/sweep/baseline.h"
 #include "tools/sweep/compare_page.h"
+#include "tools/sweep/definitions.h"
 #include "tools/sweep/judgement.h"
 #include "tools/sweep/run_figures.h"
 
@@ -52,7 +53,7 @@ TEST(CompareTest, TheBetterSideIsNamedOnlyWithEvidence) {
 }
 
 TEST(CompareTest, AFasterSideThatLosesWritesOrDoesNotRecoverIsNotBetter) {
-  std::vector<RunPair> pairs = Pairs(-410'000, 0, 20);
+  std::vector<RunPair> pairs = Pairs(-2'000'000, 0, 20);
   for (size_t i = 0; i < pairs.size(); ++i) {
     pairs[i].a["client_lost_writes"] = 0;
     pairs[i].b["client_lost_writes"] = i < 8 ? kMillionths : 0;
@@ -61,6 +62,15 @@ TEST(CompareTest, AFasterSideThatLosesWritesOrDoesNotRecoverIsNotBetter) {
   pairs[0].b["never_recovers"] = kMillionths;
   EXPECT_EQ(JudgeBy(pairs, {"promoted"}).sentence,
             "A is better: there is no run in which service never recovers, against 1 of 20.");
+}
+
+TEST(CompareTest, ASmallGainIsNoTradeOff) {
+  std::vector<RunPair> pairs = Pairs(-410'000, 0, 20);
+  for (RunPair& pair : pairs) {
+    pair.a["client_lost_writes"] = 0;
+    pair.b["client_lost_writes"] = 50 * kMillionths;
+  }
+  EXPECT_EQ(JudgeBy(pairs, {"promoted", "client_lost_writes"}).status, "A is better");
 }
 
 TEST(CompareTest, DifferencesOnBothSidesShowNothing) {
@@ -187,7 +197,13 @@ TEST(CompareTest, AnErasedShardOutweighsAnyOutage) {
 TEST(CompareTest, CopiesDecideOnlyIfBothSidesMeasuredThem) {
   std::vector<RunPair> pairs = Pairs(-500'000, 0, 10);
   for (RunPair& pair : pairs) pair.b["single_copy_shards"] = kMillionths;
-  EXPECT_EQ(JudgeBy(pairs, {"promoted"}).status, "B is better");
+  std::vector<RunPair> across_releases;
+  for (const RunPair& pair : pairs) {
+    across_releases.push_back(
+        PairOf({.cell = {}, .figures = pair.a},
+               {.cell = {}, .figures = pair.b, .definitions = CurrentDefinitions()}));
+  }
+  EXPECT_EQ(JudgeBy(across_releases, {"promoted"}).status, "B is better");
   for (RunPair& pair : pairs) pair.a["single_copy_shards"] = 0;
   EXPECT_EQ(JudgeBy(pairs, {"promoted"}).status, "A is better");
 }
