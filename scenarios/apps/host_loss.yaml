@@ -6,7 +6,7 @@
 #   gossamer-sim run host_loss.yaml --app 'python3 worker.py' --app-env TIMEOUT=0.2
 #
 # Fails with: winner-without-quorum
-version: 1
+version: 2
 name: host_loss
 about: A primary's machine is lost while your own program (--app) uses the cluster.
 seed: 1

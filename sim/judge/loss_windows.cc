@@ -21,12 +21,14 @@ void LossWindows::Add(const WriteHistory::Write& write, bool lost) {
   const auto next = std::ranges::upper_bound(starts, write.run_at);
   Tenure& tenure = tenures_[{write.node, next == starts.begin() ? Instant{} : *std::prev(next)}];
   tenure.node = write.node;
+  if (lost && write.acknowledged_at >= tenure.lost.last) tenure.deleted_at = write.deleted_at;
   Span& span = lost ? tenure.lost : tenure.kept;
   span = {std::min(span.first, write.acknowledged_at), std::max(span.last, write.acknowledged_at)};
 }
 
 Instant LossWindows::LostAt(const Tenure& tenure) const {
   using enum LogEntry::Kind;
+  if (tenure.deleted_at != kNever) return tenure.deleted_at;
   const auto ends_them = [&](const LogEntry& entry) {
     return entry.node == tenure.node && entry.at >= tenure.lost.last - Seconds(1) &&
            entry.IsOneOf({kKill, kShutdown, kExit, kFollow, kKeysDeleted, kStateDeleted});

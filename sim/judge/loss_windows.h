@@ -40,6 +40,7 @@ class LossWindows {
     uint32_t node = 0;
     Span kept;
     Span lost;
+    Instant deleted_at = kNever;  // of its last lost write, if a command has deleted that
   };
 
   // Returns when the last lost writes of the tenure ceased to exist.

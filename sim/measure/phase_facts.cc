@@ -206,9 +206,10 @@ void AddServiceValues(const Outcome& outcome, RunFacts* facts) {
     facts->metric_notes["write-downtime"] =
         facts->metric_notes["read-downtime"] = {outcome.downtime_cause};
   const bool clients_fail = outcome.clients && !IsRecovered(outcome.clients->recovery());
-  if (clients_fail || !IsRecovered(service)) facts->unjudged["write-downtime"] = "it has not ended";
+  if (clients_fail || !IsRecovered(service))
+    facts->unjudged["write-downtime"] = "requests still fail at the end";
   if (clients_fail || outcome.slots_unserved > outcome.slots_read_only_at_end)
-    facts->unjudged["read-downtime"] = "it has not ended";
+    facts->unjudged["read-downtime"] = "requests still fail at the end";
 }
 
 void AddLossValues(const Outcome& outcome, RunFacts* facts) {

@@ -304,8 +304,8 @@ class LostShard(Replay, PageTest):
 
     def test_it_opens_at_the_end_where_nothing_is_served(self):
         shown = PAGE.evaluate(SHOWN)
-        self.assertEqual(text_of(".pill"), "Loses writes and stays down")
-        self.assertRegex(text_of("h1"), "wipes out shard 1.* stops the whole cluster")
+        self.assertEqual(text_of(".pill"), "Stays down")
+        self.assertRegex(text_of("h1"), r"wipes out shard 1.* stops the whole cluster and loses \d+ writes")
         self.assertEqual(kinds(shown["shards"]), {"lost": 1, "refused": 6})
         self.assertEqual((shown["served"], self.impact["unserved_slots"]), ("0 %", SLOTS))
         self.assertAlmostEqual(number(shown["errors"]), 200, delta=20)
@@ -394,7 +394,8 @@ class OtherPages(PageTest):
         file = self.scenario("study", timeline=[{"at": "8s", "fault": "kill", "target": {"node": 0}}],
                              matrix={"setup": {"slow": cell("4s", 1), "fast": cell("2s", 1), "alone": cell("2s", 0)}})
         self.open(simulate("sweep", "study", file, "--seeds", "1..8", "--out", DIRECTORY / "study.jsonl")[0])
-        self.assertRegex(text_of("h1"), r"^setup=fast is better than setup=slow: the outage is [\d.]+ s shorter .* beats every other cell")
+        self.assertRegex(text_of("h1"), r"^setup=fast is better than setup=slow: the outage is [\d.]+ s shorter ")
+        self.assertIn("beats every other cell", text_of(".more"))
         self.assertIn("no recovery in 8 of 8 runs", text_of(".dots"))
 
 

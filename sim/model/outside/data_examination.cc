@@ -8,6 +8,7 @@
 
 #include "sim/judge/data_judge.h"
 #include "sim/judge/operation_checks.h"
+#include "sim/scenario/expect/default_limits.h"
 
 namespace gossamer::sim {
 namespace {
@@ -110,8 +111,10 @@ void DataExamination::Conclude(const judge::Readings& readings, RunResult* resul
   }
   result->emptied_shards.assign(emptied.begin(), emptied.end());
   std::set<int64_t> unverified;
+  // Version 1 judges an application by its recovery, and makes no claim about its keys.
+  const bool claims_data = !scenario_.app || HasDefaultLimits(scenario_);
   for (const uint32_t node : findings.unverified_by) {
-    if (!emptied.contains(nodes_[node].shard)) unverified.insert(nodes_[node].shard);
+    if (claims_data && !emptied.contains(nodes_[node].shard)) unverified.insert(nodes_[node].shard);
   }
   result->unverified_shards.assign(unverified.begin(), unverified.end());
   result->lost_initial_keys = findings.lost_initial_keys;

@@ -152,7 +152,7 @@ std::string ClientRemarks(const RunReport& run, const Outcome& o) {
                     RoundedLength(o.clients->stalest), " old");
   }
   if (o.clients->recovery() == Recovery::kUnaffected && LinkFaultsSpareClients(run))
-    remarks += ". Link faults reach clients only with workload.beside";
+    remarks += ". Clients reach all nodes; workload.beside exposes them to link faults";
   return remarks;
 }
 

@@ -290,7 +290,7 @@ std::string_view WordAbout(std::string_view key, std::string_view word) {
   if (key == "fault") return AboutIn(FaultKinds(), word, kind_word);
   if (key == "action") return AboutIn(ActionKinds(), word, kind_word);
   if (key == "state") return AboutIn(StateNames(), word, name);
-  if (key == "invariant") return AboutIn(InvariantNames(), word, name);
+  if (key == "invariant" || key == "except") return AboutIn(InvariantNames(), word, name);
   if (key == "when" && FindActivity(word) != nullptr) return FindActivity(word)->about;
   if (key == "event" || key == "when") return EventAbout(word);
   if (key == "library") return FindLibrary(word).about;

@@ -68,15 +68,22 @@ TEST(OperatorsTest, ACommandRunsAndItsErrorIsARefusal) {
   EXPECT_THAT(watcher.refusals, ElementsAre(HasSubstr("node 1: ERR")));
 }
 
-TEST(OperatorsTest, FlushesAndEvictionsBreakNoPromise) {
-  for (const Scenario& scenario :
-       {WithClients("rate: 30", 3,
-                    "{at: 2500ms, action: command, target: {node: 0}, command: FLUSHALL}"),
-        WithClients("rate: 30, server: {maxmemory: 1500, maxmemory-policy: allkeys-lru}", 3)}) {
-    const RunResult result = World(scenario, {}, {}).Run();
-    EXPECT_GT(result.clients->lost, 0U);
-    EXPECT_THAT(result.clients->broken_promises, IsEmpty());
-  }
+TEST(OperatorsTest, AFlushLosesWritesAndBreaksNoPromise) {
+  const Scenario scenario = WithClients(
+      "rate: 30", 3, "{at: 2500ms, action: command, target: {node: 0}, command: FLUSHALL}");
+  const RunResult result = World(scenario, {}, {}).Run();
+  EXPECT_GT(result.clients->lost, 0U);
+  EXPECT_EQ(result.clients->evicted, 0U);
+  EXPECT_THAT(result.clients->broken_promises, IsEmpty());
+}
+
+TEST(OperatorsTest, EvictionLosesNoWritesAndBreaksNoPromise) {
+  const Scenario scenario =
+      WithClients("rate: 30, server: {maxmemory: 1500, maxmemory-policy: allkeys-lru}", 3);
+  const RunResult result = World(scenario, {}, {}).Run();
+  EXPECT_EQ(result.clients->lost, 0U);
+  EXPECT_GT(result.clients->evicted, 0U);
+  EXPECT_THAT(result.clients->broken_promises, IsEmpty());
 }
 
 TEST(OperatorsTest, OperatorWritesToWorkloadKeysAreNotTakenForClientWrites) {

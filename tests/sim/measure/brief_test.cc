@@ -205,7 +205,7 @@ TEST(Brief, LeadsWithTheLossOfAllDataEvenIfTheChecksPass) {
       brief.verdict,
       HasSubstr("loses all data of shards 0, 1 and 2 and takes 33 % of the slots down 3 times"));
   EXPECT_EQ(brief.tiles[0].value, "33 %");
-  EXPECT_EQ(brief.tiles[3].value, "None");
+  EXPECT_EQ(brief.tiles[3].value, "Without data");
   EXPECT_EQ(brief.tiles[3].spread, "No recovery in 1 of 2 seeds");
 }
 

@@ -29,6 +29,7 @@ struct ProbedRun {
   RunReport report;
   EndState state;
   bool default_expectations = false;
+  bool evicts = false;
 };
 
 // The fuzzer waits after its last fault. Some of its scenarios are changed so that more faults
@@ -65,7 +66,7 @@ ProbedRun RunAndProbe(const Scenario& scenario, uint64_t seed, bool default_expe
   World world(scenario, options, recorder.observers());
   const RunResult result = world.Run();
   return {recorder.Finish(scenario, options, result, {}), ProbeEndState(world),
-          default_expectations};
+          default_expectations, ScenarioText(scenario).find("maxmemory") != std::string::npos};
 }
 
 bool Says(std::string_view text, std::string_view part) {
@@ -142,9 +143,12 @@ struct Judge {
   void CheckClients() {
     if (!outcome.clients) return;
     const ClientOutcome& c = *outcome.clients;
-    Require(c.lost >= state.lost_at_least, "lost writes are missing");
-    Require(c.lost <= state.lost_at_most, "writes that exist count as lost");
-    Require(c.lost + c.out_of_reach >= state.unreadable_at_least, "unreadable writes are missing");
+    // The probe sees that a write is gone, and not why.
+    const uint64_t gone = c.lost + c.evicted;
+    Require(run.evicts || c.evicted == 0, "writes count as evicted without maxmemory");
+    Require(gone >= state.lost_at_least, "lost writes are missing");
+    Require(gone <= state.lost_at_most, "writes that exist count as lost");
+    Require(gone + c.out_of_reach >= state.unreadable_at_least, "unreadable writes are missing");
     Require(c.lost == 0 || !Says(headline, "No acknowledged write"), "the headline hides a loss");
     Require(c.waiting == 0 || (Says(headline, "still wait") && !Says(headline, "No client")),
             "the headline hides requests that hang");

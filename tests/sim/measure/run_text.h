@@ -18,14 +18,15 @@
 
 namespace gossamer::sim {
 
-inline RunReport RunText(std::string_view text, uint64_t seed = 1) {
+inline RunReport RunText(std::string_view text, uint64_t seed = 1, int version = 1) {
   std::vector<Diagnostic> diagnostics;
-  const std::optional<Scenario> scenario =
-      LoadScenario("version: 1\nname: x\n" + std::string(text), "", &diagnostics);
+  const std::optional<Scenario> scenario = LoadScenario(
+      "version: " + std::to_string(version) + "\nname: x\n" + std::string(text), "", &diagnostics);
   EXPECT_TRUE(scenario) << (diagnostics.empty() ? "" : diagnostics.front().message);
   if (!scenario) return {};
   RunOptions options;
   options.seed = seed;
+  options.final_read = version > 1;
   RunRecorder recorder;
   World world(*scenario, options, recorder.observers());
   const RunResult result = world.Run();

@@ -35,14 +35,23 @@ std::vector<IncidentTimes> Only(const IncidentTimes& incident) { return {inciden
 
 TEST(StagesTest, MeasureEachVictimThatCounts) {
   const std::vector<IncidentTimes> incidents = {HappyIncident()};
-  EXPECT_THAT(SamplesOf(Stage::kDetect, incidents).lengths,
-              ElementsAre(Millis(21500), Millis(22000)));
-  EXPECT_THAT(SamplesOf(Stage::kAgree, incidents).lengths, ElementsAre(Millis(300), Millis(300)));
+  EXPECT_THAT(SamplesOf(Stage::kDetect, incidents).lengths, ElementsAre(Millis(21500)));
+  EXPECT_THAT(ReplicaDetectionTimes(incidents), ElementsAre(Millis(22000)));
+  EXPECT_THAT(SamplesOf(Stage::kAgree, incidents).lengths, ElementsAre(Millis(300)));
   const StageSamples elect = SamplesOf(Stage::kElect, incidents);
   EXPECT_THAT(elect.begins, ElementsAre(Millis(21500)));
   EXPECT_THAT(elect.ends, ElementsAre(Millis(22410)));
   EXPECT_EQ(elect.expected, 1u);
   EXPECT_THAT(SamplesOf(Stage::kSpread, incidents).lengths, ElementsAre(Millis(290)));
+}
+
+TEST(StagesTest, ReplicasCountOnlyIfNoPrimaryFails) {
+  IncidentTimes of_replica = HappyIncident();
+  of_replica.victims.erase(of_replica.victims.begin());
+  EXPECT_THAT(SamplesOf(Stage::kDetect, Only(of_replica)).lengths, ElementsAre(Millis(22000)));
+  EXPECT_THAT(ReplicaDetectionTimes(Only(of_replica)), IsEmpty());
+  const std::vector<IncidentTimes> both = {of_replica, HappyIncident()};
+  EXPECT_THAT(SamplesOf(Stage::kDetect, both).lengths, ElementsAre(Millis(21500)));
 }
 
 TEST(StagesTest, WhatDidNotHappenIsMissingAndNothingRunsBackwards) {
@@ -61,7 +70,7 @@ TEST(StageTextTest, BarsFollowEachOther) {
   ASSERT_EQ(lines.size(), 6u);
   EXPECT_THAT(lines[0], StartsWith("Phases, 0 to 22.700 s"));
   EXPECT_THAT(lines[2], StartsWith("  detect  |####"));
-  EXPECT_THAT(lines[2], HasSubstr("21.500     22.000"));
+  EXPECT_THAT(lines[2], HasSubstr("21.500     21.500"));
   EXPECT_LE(lines[2].rfind('#'), lines[3].find('#'));
   EXPECT_LE(lines[4].rfind('#'), lines[5].find('#'));
   EXPECT_THAT(StageBars({}), IsEmpty());
@@ -77,7 +86,7 @@ TEST(StageTextTest, BarsFitWhenMuchIsMissing) {
     if (victim.first_fail) victim.fail_known.back() = AtMillis(99999999);
   }
   const std::vector<std::string> lines = Lines(StageBars(Only(incident)));
-  EXPECT_THAT(lines[2], HasSubstr("2 of 2002"));
+  EXPECT_THAT(lines[2], HasSubstr("1 of 2001"));
   incident.victims.assign(3, lost);
   EXPECT_EQ(StageBars(Only(incident)), "") << "no phase was reached";
 }

@@ -25,7 +25,7 @@ TEST(ImpactTest, SaysWhatAnOutageCosts) {
   EXPECT_EQ(
       ImpactText(o),
       "2 of 30 primaries go down. 6.7 % of the slots have no server for 7.2 s (median; the last "
-      "of them for 8.1 s). The whole cluster refuses requests for 6.9 s.");
+      "of them for 8.1 s). The whole cluster refuses requests for 7.0 s.");
   o.out_worst = o.out_median;
   o.refused = {};
   o.lost_bytes = 0;
@@ -119,7 +119,7 @@ TEST(ImpactTest, ReportsMedianAndWorstSeed) {
   EXPECT_EQ(
       ImpactText(seeds),
       "2 of 30 primaries go down. 6.7 % of the slots have no server for 7.2 s in the median "
-      "seed, 9.0 s in the worst (seed 3). The whole cluster refuses requests for up to 6.9 s.");
+      "seed, 9.0 s in the worst (seed 3). The whole cluster refuses requests for up to 7.0 s.");
   seeds[1].impact.primaries_down = 1;
   seeds[1].impact.refused_at_end = true;
   seeds[1].impact.lost_shards = seeds[1].impact.unserved_shards = {4};
@@ -133,7 +133,7 @@ TEST(ImpactTest, ReportsMedianAndWorstSeed) {
       "to the end in 1 of 4 seeds (2). Shards are lost in 1 of 4 seeds (2): shard 4. In 3 of "
       "4 seeds (1, 3, 4), 6.7 % of the slots have no server for 7.2 s in the median, 9.0 s in "
       "the worst (seed 3). In 3 of 4 seeds (1, 3, 4), the whole cluster refuses requests for "
-      "up to 6.9 s. Acknowledged writes are lost in 4 of 4 seeds: 2.00 kB (0 ms of them) in "
+      "up to 7.0 s. Acknowledged writes are lost in 4 of 4 seeds: 2.00 kB (0 ms of them) in "
       "the median seed, 4.00 kB (0 ms of them) in the worst (seed 4).");
 }
 

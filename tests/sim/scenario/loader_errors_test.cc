@@ -152,7 +152,7 @@ constexpr Row kValues[] = {
     {"negative seed", "seed: -42\n", 3, 7, 3, "'-42' is negative", ""},
     {"fraction by exponent", "cluster: {shards: 5e-1}\n", 3, 19, 4, "not a whole number", "round"},
     {"hexadecimal", "seed: 0x2a\n", 3, 7, 4, "'0x2a' is not a whole number", ""},
-    {"number in quotes", "seed: \"42\"\n", 3, 7, 4, "not text in quotes", ""},
+    {"text for a number", "seed: \"4x\"\n", 3, 7, 4, "'4x' is not a whole number", ""},
     {"fraction", "cluster: {shards: 1.5}\n", 3, 19, 3, "'1.5' is not a whole number", "round"},
     {"negative", "cluster: {shards: -1}\n", 3, 19, 2, "out of range, expected 1 to 16384", ""},
     {"no shards", "cluster: {shards: 0}\n", 3, 19, 1, "shards 0 is out of range", ""},
@@ -219,10 +219,8 @@ constexpr Row kConfig[] = {
      "not a whole number of milliseconds", ""},
     {"finer than a second", "cluster: {config: {cluster-blacklist-ttl: 1500ms}}\n", 3, 43, 6,
      "not a whole number of seconds", ""},
-    {"switch", "cluster: {config: {cluster-require-full-coverage: off}}\n", 3, 51, 3,
-     "'off' is not true or false", "write false"},
-    {"number in quotes", "cluster: {config: {cluster-migration-barrier: '1'}}\n", 3, 47, 3,
-     "without quotes", ""},
+    {"switch", "cluster: {config: {cluster-require-full-coverage: n}}\n", 3, 51, 1,
+     "'n' is not true or false", "write false"},
     {"size", "cluster: {config: {cluster-link-sendbuf-limit: 64mb}}\n", 3, 48, 4,
      "unknown unit 'mb'", "64KiB"},
     {"word", "cluster: {config: {cluster-preferred-endpoint-type: dns}}\n", 3, 53, 3,
@@ -337,8 +335,8 @@ constexpr Row kTimeline[] = {
     {"with_disk without for",
      "timeline: [{at: 60s, fault: kill, target: {node: 0}, with_disk: false}]\n", 3, 54, 9,
      "needs 'for'", "for: 30s"},
-    {"with_disk", "timeline: [{at: 60s, action: restart, target: {node: 0}, with_disk: yes}]\n", 3,
-     69, 3, "'yes' is not true or false", "write true"},
+    {"with_disk", "timeline: [{at: 60s, action: restart, target: {node: 0}, with_disk: y}]\n", 3,
+     69, 1, "'y' is not true or false", "write true"},
 };
 
 constexpr Row kTargets[] = {
@@ -409,8 +407,8 @@ constexpr Row kExpect[] = {
      "unknown metric 'promotd.max'", "nearest is 'promoted.max'"},
     {"metric without statistic", "expect: [{metric: fail, max: 1s}]\n", 3, 19, 4,
      "unknown metric 'fail'", "fail.p99"},
-    {"unknown invariant", "expect: [{invariant: vote-once}]\n", 3, 22, 9,
-     "unknown invariant 'vote-once'", "nearest is 'vote_once'"},
+    {"unknown invariant", "expect: [{invariant: vote_onc}]\n", 3, 22, 8,
+     "unknown invariant 'vote_onc'", "nearest is 'vote_once'"},
     {"state without time", "expect: [{state: ok}]\n", 3, 10, 1, "needs either by or within",
      "by: end"},
     {"state with both", "expect: [{state: ok, by: end, within: 1s, after: 1s}]\n", 3, 31, 6,
@@ -429,7 +427,9 @@ constexpr Row kExpect[] = {
     {"undecided at the end", "expect: [{state: ok, within: 20s, after: 50s}]\n", 3, 30, 3,
      "the run ends at 60s, before 70s", "duration"},
     {"foreign key", "expect: [{invariant: all, max: 3}]\n", 3, 27, 3, "'invariant' has no 'max'",
-     "takes nothing else"},
+     "takes except"},
+    {"exception from one invariant", "expect: [{invariant: vote_once, except: quorum_fail}]\n", 3,
+     33, 6, "'except' takes invariants out of 'all'", "invariant: all, except"},
     {"about of another kind", "expect: [{state: ok, by: end, about: live}]\n", 3, 38, 4,
      "about 'live' does not belong to state", "any, survivors"},
     {"about of an event", "expect: [{event: promoted, about: survivors}]\n", 3, 35, 9,
@@ -507,11 +507,11 @@ TEST(LoaderErrorsTest, VersionAndName) {
   };
   EXPECT_NE(first("name: storm-2\n").find(":1:1: error: scenario has no 'version'"),
             std::string::npos);
-  EXPECT_NE(first("name: storm-2\n").find("write version: 1"), std::string::npos);
+  EXPECT_NE(first("name: storm-2\n").find("write version: 2"), std::string::npos);
   EXPECT_NE(first("version: 1\n").find("has no 'name'"), std::string::npos);
-  EXPECT_NE(first("version: 2\nname: storm-2\n").find(":1:10: error: version 2 is out of range"),
+  EXPECT_NE(first("version: 3\nname: storm-2\n").find(":1:10: error: version 3 is out of range"),
             std::string::npos);
-  EXPECT_NE(first("version: '1'\nname: storm-2\n").find("not text in quotes"), std::string::npos);
+  EXPECT_EQ(first("version: '1'\nname: storm-2\n"), "none");
   EXPECT_NE(first("version: 1\nname: ''\n").find(":2:7: error: a name is one line"),
             std::string::npos);
   EXPECT_NE(first("version: 1\nname: \"a\\e[2J\"\n").find("a name is one line"), std::string::npos);
@@ -524,7 +524,7 @@ TEST(LoaderErrorsTest, VersionAndName) {
 // Ten mistakes, each on a line of its own.
 TEST(LoaderErrorsTest, AllMistakesOfAFileAreReportedAtOnce) {
   const std::vector<Diagnostic> errors = ErrorsOf(
-      "version: 2\n"
+      "version: 3\n"
       "name: ''\n"
       "seed: .7\n"
       "rules: valkey-6\n"

@@ -74,6 +74,20 @@ TEST(LoaderTest, ALibrarysDefaultsHoldForWhatTheFileLeavesOut) {
   EXPECT_EQ(s.workload->policy.refresh_after_moved, 5);
 }
 
+TEST(LoaderTest, AValueWithOneMeaningIsAccepted) {
+  for (const std::string fault : {"host-loss", "HOST-LOSS", "' host-loss '", "Host_Loss"})
+    EXPECT_EQ(Item("{at: 40s, target: {node: '1'}, fault: " + fault + "}").fault,
+              FaultKind::kHostLoss);
+  const Scenario scenario = Load(
+      "seed: \"42\"\nrules: Valkey-9.1\nduration: ' 90s'\nexpect: [{invariant: vote-once}]\n"
+      "cluster: {shards: \"4\", config: {cluster-require-full-coverage: no}}\n");
+  EXPECT_EQ(scenario.seed, 42U);
+  EXPECT_EQ(scenario.rules, "valkey-9.1");
+  EXPECT_EQ(scenario.duration, Seconds(90));
+  EXPECT_EQ(scenario.expect.at(0).name, "vote_once");
+  EXPECT_EQ(scenario.shards, 4);
+}
+
 TEST(LoaderTest, DefaultExpectations) {
   const Scenario s = Load("duration: 90s\n");
   ASSERT_EQ(s.expect.size(), 5u);

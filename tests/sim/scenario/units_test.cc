@@ -188,17 +188,15 @@ TEST(UnitsTest, TheNoiseOfAPrintedDoubleIsRoundedAway) {
   EXPECT_FALSE(ParseShare("3.333333333333333e-9").ok());
 }
 
-TEST(UnitsTest, BooleansAreThoseOfYaml) {
-  for (const std::string_view yes : {"True", "TRUE"}) EXPECT_TRUE(ParseBoolean(yes).value());
-  for (const std::string_view no : {"False", "FALSE"}) EXPECT_FALSE(ParseBoolean(no).value());
-  EXPECT_TRUE(ParseBoolean("true").value());
-  EXPECT_FALSE(ParseBoolean("false").value());
-  for (const std::string_view bad :
-       {"yes", "no", "on", "off", "y", "n", "tRue", "1", "0", "", "maybe"}) {
+TEST(UnitsTest, BooleansAreThoseOfYamlAndValkey) {
+  for (const std::string_view yes : {"true", "True", "tRue", "yes", "ON"})
+    EXPECT_TRUE(ParseBoolean(yes).value());
+  for (const std::string_view no : {"false", "FALSE", "No", "off"})
+    EXPECT_FALSE(ParseBoolean(no).value());
+  for (const std::string_view bad : {"y", "n", "1", "0", "", "maybe"})
     EXPECT_FALSE(ParseBoolean(bad).ok()) << bad;
-  }
-  EXPECT_EQ(ParseBoolean("on").error().help, "write true");
-  EXPECT_EQ(ParseBoolean("No").error().help, "write false");
+  EXPECT_EQ(ParseBoolean("y").error().help, "write true");
+  EXPECT_EQ(ParseBoolean("0").error().help, "write false");
 }
 
 TEST(UnitsTest, FactorsHaveTwoDecimals) {

@@ -96,7 +96,7 @@ struct Mistake {
 
 // Ten mistakes of different kinds, one on each line.
 constexpr Mistake kMistakes[] = {
-    {"version: 2", "2", "version 2 is out of range, expected 1", ""},
+    {"version: 3", "3", "version 3 is out of range, expected 1 to 2", ""},
     {"name: ''", "''", "a name is one line of 1 to 100 bytes", ""},
     {"seed: 0.7", "0.7", "is not a whole number", "round it"},
     {"rules: valkey-8.2", "valkey-8.2", "unknown rules 'valkey-8.2'", "rule set is valkey-8.1"},

@@ -25,7 +25,7 @@ HEAD = "version: 1\nname: x\n"
 
 # What the loader refuses and a schema can see.
 MISTAKES = (
-    "version: 2\nname: x\n",
+    "version: 3\nname: x\n",
     "name: x\n",
     HEAD + "clustr: {}\n",
     HEAD + "duration: 60\n",

@@ -39,7 +39,7 @@ TEST_F(SeriesCliTest, ALaterRunThatIsWorseFails) {
                             path("j.xml") + " --markdown " + path("m.md"));
   EXPECT_EQ(slower.code, 1) << slower.out;
   for (const std::string& text : {slower.out, slower.err, ReadFile(path("j.xml"))}) {
-    EXPECT_THAT(text, HasSubstr("8 pairs of runs with equal seeds, 1-8"));
+    EXPECT_THAT(text, HasSubstr("8 of 8 pairs"));
   }
   EXPECT_THAT(ReadFile(path("m.md")), HasSubstr("| covered | **fail** | median "));
   EXPECT_EQ(Run("run --quiet --json --seeds 1..8 --baseline " + path("base.jsonl") +
@@ -53,7 +53,7 @@ TEST_F(SeriesCliTest, ALaterRunThatIsWorseFails) {
 TEST_F(SeriesCliTest, WrongBaselinesAreToldBeforeAnythingRuns) {
   const std::string run = "run --quiet " + Kill("2s");
   const std::string worse = " --max-worse covered=10%";
-  EXPECT_THAT(Run(run + worse).err, HasSubstr("need each other"));
+  EXPECT_THAT(Run(run + worse).err, HasSubstr("--max-worse needs --baseline"));
   EXPECT_THAT(Run(run + " --baseline " + Kill("2s") + worse).err, HasSubstr("at least 6"));
   EXPECT_THAT(Run(run + " --seeds 1..9 --baseline " + Kill("2s") + " --max-worse coverd=1%").err,
               HasSubstr("'covered'"));

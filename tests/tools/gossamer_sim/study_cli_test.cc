@@ -131,6 +131,7 @@ TEST_F(StudyCliTest, OlderResultsLackTheWorstOutage) {
     auto json = nlohmann::ordered_json::parse(line);
     for (const char* key : {"slots_out_worst_us", "slots_out_mean_us"})
       ASSERT_EQ(json["figures"].erase(key), 1U);
+    json["digest"] = "of another run";
     lines += json.dump() + "\n";
   }
   const std::string old = File("old.jsonl", lines);

@@ -104,12 +104,23 @@ class TerminalTest(unittest.TestCase):
             self.assertEqual(done.returncode, code, done.stderr)
             self.assertIn(hint, done.stderr)
 
-    def test_a_pipe_and_verbose_get_all_tables(self):
+    def test_a_pipe_begins_with_the_summary_of_a_terminal(self):
+        for more in ((), ("--seeds", "1..3")):
+            with self.subTest(more):
+                summary, found, _ = on_terminal("run", QUICKSTART, *more).partition("  Detection")
+                self.assertTrue(found)
+                self.assertEqual(piped("run", QUICKSTART, *more).stdout[:len(summary)], summary)
+
+    def test_a_pipe_gets_the_tables_and_only_verbose_the_internals(self):
         def without_wall_time(text):
             return re.sub(r"(?s)Peak memory:.*?\nDigest", "", text)
 
-        full = piped("run", QUICKSTART).stdout
-        self.assertIn("Victims of incident 0", full)
+        tables = piped("run", QUICKSTART).stdout
+        full = piped("run", QUICKSTART, "--verbose").stdout
+        self.assertIn("Victims of incident 0", tables)
+        for internal in ("Invariants", "vote_once", "Peak memory"):
+            self.assertIn(internal, full)
+            self.assertNotIn(internal, tables)
         self.assertEqual(without_wall_time(on_terminal("run", QUICKSTART, "--verbose")), without_wall_time(full))
         self.assertEqual(piped("run", QUICKSTART, "--verbose", "--json").returncode, 2)
 

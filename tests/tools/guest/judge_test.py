@@ -133,7 +133,8 @@ class Judge(Case):
         self.scenario({"at": "3s", "action": "command", "target": {"node": 0}, "command": "DEBUG POPULATE 200"}, duration="5s",
                       cluster={"shards": 1, "replicas_per_shard": 0}, workload={**CLIENTS, "keys": 200, "persistence": "aof-always"},
                       expect=[{"invariant": "restored_data"}])
-        self.assertIn("exempt from restored_data: 1 (unreplicated", self.sim("run", "s.json", "--binary", REDIS, code=3).stdout)
+        out = self.sim("run", "s.json", "--binary", REDIS, code=3).stdout
+        self.assertIn("restored_data: no case was judged; exempt: 1 (unreplicated", out)
 
     def test_a_planned_failover_finishes(self):
         self.check("failover-ignored", "operation_progress", "a planned failover does not finish", FAILOVER)
