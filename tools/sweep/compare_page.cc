@@ -63,12 +63,16 @@ std::string ServedCard(const Comparison& judged, std::span<const RunPair> pairs,
       judged.figures, [](const FigureComparison& one) { return WinnerOf(one).has_value(); });
   uint64_t seed = pairs.front().seed;
   std::optional<double> nearest;
+  // If only some seeds differ, the median difference is zero, and its seed would show nothing.
+  const bool in_tail = decides != judged.figures.end() && !decides->shown();
   for (const RunPair& pair : pairs) {
     if (decides == judged.figures.end() || !options.served.contains(pair.seed)) continue;
     const std::optional<int64_t> a = decides->figure.ValueIn(pair.a);
     const std::optional<int64_t> b = decides->figure.ValueIn(pair.b);
     if (!a || !b) continue;
-    const double distance = std::abs(static_cast<double>(*b - *a) - decides->difference);
+    const auto difference = static_cast<double>(*b - *a);
+    const double lead = *WinnerOf(*decides) == 0 ? difference : -difference;
+    const double distance = in_tail ? -lead : std::abs(difference - decides->difference);
     if (nearest && *nearest <= distance) continue;
     nearest = distance;
     seed = pair.seed;
@@ -76,8 +80,8 @@ std::string ServedCard(const Comparison& judged, std::span<const RunPair> pairs,
   std::array<html::ServedLine, 2> lines = options.served.at(seed);
   lines[0].css = "a";
   lines[1].css = "b";
-  return html::Card("Slots served",
-                    absl::StrCat("seed ", seed, nearest ? ", whose difference is typical" : ""),
+  const char* const why = in_tail ? ", one of those that differ" : ", whose difference is typical";
+  return html::Card("Slots served", absl::StrCat("seed ", seed, nearest ? why : ""),
                     html::ServedChart(lines));
 }
 

@@ -46,6 +46,14 @@ bool Repeats(const std::string& key, const SweepFigure& other,
   });
 }
 
+// Returns the label from the table of figures, or nothing.
+std::string_view OwnLabel(const SweepFigure& figure) {
+  for (const FigureInfo& info : FigureInfos()) {
+    if (WithoutUnit(info.key) == figure.text && !info.label.empty()) return info.label;
+  }
+  return {};
+}
+
 }  // namespace
 
 SweepFigure OutageFigure(std::span<const FigureValues* const> runs) {
@@ -96,9 +104,7 @@ bool IsRecoveryFlag(const SweepFigure& figure) {
 }
 
 std::string FigureLabel(const SweepFigure& figure) {
-  for (const FigureInfo& info : FigureInfos()) {
-    if (WithoutUnit(info.key) == figure.text && !info.label.empty()) return std::string(info.label);
-  }
+  if (const std::string_view label = OwnLabel(figure); !label.empty()) return std::string(label);
   // Terminal tables are laid out by bytes.
   return absl::StrReplaceAll(figure.Title(), {{"\u2212", "-"}});
 }
@@ -111,7 +117,7 @@ std::string FigureHeading(const SweepFigure& figure) {
 
 std::string FigureNoun(const SweepFigure& figure) {
   const std::string label = FigureLabel(figure);
-  const bool derived = label == figure.Title() || !figure.subtracted.empty();
+  const bool derived = OwnLabel(figure).empty();
   return derived && figure.unit == FigureUnit::kMicros ? "time \u201c" + label + "\u201d" : label;
 }
 

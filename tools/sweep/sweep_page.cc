@@ -48,8 +48,8 @@ std::vector<sim::Tile> SweepTiles(const std::vector<SweepRow>& rows) {
       unknown += StoredDamage(line->figures).Has(kUnknownWrites) ? 1 : 0;
     }
   }
-  sim::Tile data =
-      DamageTile("Data lost", "More than a failover explains", kErasedShards, kLostWrites, runs);
+  sim::Tile data = DamageTile("Excess data loss", "More than a failover explains", kErasedShards,
+                              kLostWrites, runs);
   if (unknown > 0) {
     if (!data.lasting) data = {data.title, "Unknown", "", data.note};
     data.spread = "Unknown in " + sim::Plural(unknown, "run");

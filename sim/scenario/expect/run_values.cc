@@ -15,14 +15,20 @@ constexpr int64_t kNegligibleRequests = 10;
 constexpr RunValue kTable[] = {
     {"write-downtime", kMicros,
      "total time in which some writes were refused or unanswered, whatever the cause",
-     ValueUses{.csv = 24, .sweep = 42, .harm = 8, .negligible = kNegligibleUs}},
+     ValueUses{.csv = 24,
+               .sweep = 42,
+               .harm = 8,
+               .label = "write downtime",
+               .negligible = kNegligibleUs}},
     {"read-downtime", kMicros,
      "total time in which some reads were refused or unanswered, whatever the cause",
-     ValueUses{.csv = 25, .sweep = 43, .harm = 9, .negligible = kNegligibleUs}},
+     ValueUses{
+         .csv = 25, .sweep = 43, .harm = 9, .label = "read downtime", .negligible = kNegligibleUs}},
     {"loss-window", kMicros,
      "longest period of a shard's acknowledged writes that one loss took; needs a workload or a "
      "write_rate",
-     ValueUses{.csv = 26, .sweep = 44, .harm = 6, .negligible = kNegligibleUs}},
+     ValueUses{
+         .csv = 26, .sweep = 44, .harm = 6, .label = "loss window", .negligible = kNegligibleUs}},
     {"lost-initial-keys", kCount, "keys from the start of the run that no longer exist",
      ValueUses{.csv = 27, .sweep = 45}},
     {"unstable", kCount, "1 if service keeps going down without a new fault, else 0"},
