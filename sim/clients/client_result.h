@@ -164,7 +164,8 @@ struct LossWindow {
 
   Instant first;  // when the oldest one was acknowledged
   Instant last;
-  Instant lost_at;  // the time of the stop, failover or deletion that lost them
+  Instant lost_at;    // the time of the stop, failover or deletion that lost them
+  uint32_t node = 0;  // that acknowledged the last one
 };
 
 struct ClientResult {
@@ -216,6 +217,10 @@ struct ClientResult {
   FailurePeriods failed_writes = {};
   uint64_t evicted = 0;         // acknowledged writes whose keys were evicted
   LossWindow loss_window = {};  // the longest one
+  // The evicted writes and initial keys that a fault may have lost first. Only a binary has any.
+  uint64_t possibly_lost = 0;
+  // The longest window with those, and with the lost initial keys.
+  LossWindow widest_loss_window = {};
 
   uint64_t failed() const {
     uint64_t all = 0;

@@ -176,6 +176,7 @@ void Clients::Succeed(uint32_t row, const Try& by) {
   }
   if (request.write) {
     history_.Acknowledge(by.sent.version, now);
+    if (request.errors == 0 && request.redirections == 0) NoteAcceptedWrite(request);
   } else if (request.expected != 0 && history_.IsOlder(by.reply.version, request.expected)) {
     const Instant since = history_.at(request.expected).acknowledged_at;
     stale_reads_.push_back({request.expected, request.began - since});
@@ -185,6 +186,15 @@ void Clients::Succeed(uint32_t row, const Try& by) {
     history_.Note({request.key, version, by.node, request.write, true, request.began, now});
   }
   End(row, /*failed=*/false);
+}
+
+void Clients::NoteAcceptedWrite(const Request& request) {
+  const auto refusals = refused_clients_.extract(request.first_address);
+  if (refusals.empty()) return;
+  for (const uint32_t client : refusals.mapped()) {
+    clients_[client].routes.NoteOutcome(request.first_address, /*write=*/true, request.began,
+                                        /*failed=*/false);
+  }
 }
 
 void Clients::NoteFailedWrite(const Request& request) {
@@ -212,6 +222,16 @@ void Clients::Fail(uint32_t row, ClientError why, std::string_view error_code) {
   // Errors such as OOM, and too low a count of WAIT, come from a shard that serves.
   if (why != ClientError::kOther && why != ClientError::kNotReplicated) {
     NoteFailedWrite(requests_[row]);
+  }
+  if (const Request& request = requests_[row]; request.write) {
+    std::set<uint32_t>& refused = refused_clients_[request.first_address];
+    const bool refuses_everyone =
+        why == ClientError::kNoReplicas || error_code == "OOM" || error_code == "MISCONF";
+    if (refuses_everyone) {
+      refused.insert(request.client);
+    } else {
+      refused.erase(request.client);
+    }
   }
   End(row, /*failed=*/true);
 }

@@ -139,6 +139,8 @@ class Clients {
     return request.write ? result_.failed_writes : result_.failed_reads;
   }
   void End(uint32_t row, bool failed);
+  // A server that accepts one client's write no longer refuses those of the others.
+  void NoteAcceptedWrite(const Request& request);
   // Enters a write that has failed or hangs into the history.
   void NoteFailedWrite(const Request& request);
   void NoteEndOfHang(Instant began);
@@ -204,6 +206,8 @@ class Clients {
   uint32_t numbers_ = 0;
   bool formed_ = false;  // the cluster was ok once
   std::vector<StaleRead> stale_reads_;
+  // By address: the clients whose last write there failed because the server accepted no writes.
+  std::map<uint32_t, std::set<uint32_t>> refused_clients_;
   ClientResult result_;
 };
 

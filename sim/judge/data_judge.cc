@@ -1,6 +1,7 @@
 #include "sim/judge/data_judge.h"
 
 #include <algorithm>
+#include <set>
 #include <string>
 #include <utility>
 
@@ -54,6 +55,7 @@ class WriteJudge {
       }
     }
     result_.loss_window = windows_.Longest();
+    result_.widest_loss_window = widest_windows_.Longest();
   }
 
   // Returns why a write to an unreadable key is exempt from `no_lost_write`, or an empty string.
@@ -70,7 +72,7 @@ class WriteJudge {
   }
 
  private:
-  enum class Fate : uint8_t { kKept, kLost, kEvicted, kUnknown };
+  enum class Fate : uint8_t { kKept, kLost, kEvicted, kLostOrEvicted, kUnknown };
 
   // Replication and `appendfsync everysec` have secured a write after this time.
   static constexpr Duration kSettlingTime = Seconds(3);
@@ -124,8 +126,9 @@ class WriteJudge {
       return ruling;
     const bool unexplained = ruling.permitted == nullptr;
     const char* const eviction = rules_.OnKeyGone(write, first.at, unexplained);
-    // A write that a fault may have lost as well counts as lost.
     if (unexplained && eviction == WriteHistory::kDeleted) history_.NoteEvicted(version);
+    if (evidence_.lists && !unexplained && eviction == WriteHistory::kDeleted)
+      lost_or_evicted_.insert(version);
     if (unexplained || eviction == WriteHistory::kDeleted) ruling.permitted = eviction;
     return ruling;
   }
@@ -160,8 +163,8 @@ class WriteJudge {
     }
     const bool kept = history_.survived(version);
     result_.kept_writes.Count(kept || permitted == nullptr ? "" : permitted);
-    if (write.initial && WasHitAtOnce(write)) {
-      if (!kept && permitted != nullptr) history_.Excuse(version, permitted);
+    if (write.initial && !kept && WasHitAtOnce(write)) {
+      if (permitted != nullptr) history_.Excuse(version, permitted);
       return;
     }
     if (knows_faults() && (kept || readings_.healed.contains(write.key))) {
@@ -174,21 +177,32 @@ class WriteJudge {
     Count(write, kept                                      ? Fate::kKept
                  : undecided || permitted == kMaybeEvicted ? Fate::kUnknown
                  : write.evicted                           ? Fate::kEvicted
+                 : lost_or_evicted_.contains(version)      ? Fate::kLostOrEvicted
                                                            : Fate::kLost);
   }
 
-  // An initial key stands for old data, unless a fault came before it could be copied and saved.
+  // Says whether a missing initial key may have been lost before it was copied and saved. It then
+  // does not stand for old data.
   bool WasHitAtOnce(const WriteHistory::Write& write) const {
     using enum LogEntry::Kind;
     using enum Fault::Kind;
-    if (!knows_faults()) return false;
+    const RunLog& log = evidence_.log;
+    const auto happens = [&](LogEntry::Kinds kinds, Instant until) {
+      return log.Count(kinds, write.node, write.run_at, until) > 0;
+    };
+    if (!knows_faults() || write.deleted_at != kNever || happens({kKeysDeleted}, evidence_.end))
+      return false;
     const Instant settled = write.acknowledged_at + kSettlingTime;
-    return evidence_.log.Count({kKill, kShutdown, kExit}, write.node, write.run_at, settled) > 0 ||
-           evidence_.log.Disturbed(write.node, write.node, write.run_at, settled,
-                                   {kStopped, kPartition, kBlackhole});
+    return happens({kKill, kShutdown, kExit}, settled) ||
+           (happens({kPromotion, kPromotionAfterFail}, evidence_.end) &&
+            log.Disturbed(write.node, write.node, write.run_at, settled,
+                          {kStopped, kPartition, kBlackhole}));
   }
 
   void Count(const WriteHistory::Write& write, Fate fate) {
+    if (fate != Fate::kEvicted && fate != Fate::kUnknown)
+      widest_windows_.Add(write, /*lost=*/fate != Fate::kKept);
+    if (fate == Fate::kLostOrEvicted) ++result_.possibly_lost;
     if (write.initial) {
       if (fate == Fate::kLost) ++lost_initial_keys_;
       return;
@@ -201,6 +215,7 @@ class WriteJudge {
       case Fate::kLost:
         return CountLoss(write);
       case Fate::kEvicted:
+      case Fate::kLostOrEvicted:
         ++result_.evicted;
         return;
       case Fate::kUnknown:
@@ -228,6 +243,8 @@ class WriteJudge {
   std::vector<bool> read_earlier_;  // by version: before the healing, or from another node
   EmptiedShards emptied_{evidence_.log, history_};
   LossWindows windows_{evidence_.log};
+  LossWindows widest_windows_{evidence_.log};
+  std::set<uint32_t> lost_or_evicted_;  // versions that are missing for either reason
   uint64_t lost_initial_keys_ = 0;
 };
 

@@ -56,7 +56,7 @@ LossWindow LossWindows::Longest() const {
       open_since = lost.last > tenure->kept.last ? since : kNever;
       if (lost.empty() || (ends_longest != nullptr && lost.last - since <= longest.length()))
         continue;
-      longest = {since, lost.last, {}};
+      longest = {since, lost.last, {}, tenure->node};
       ends_longest = tenure;
     }
   }

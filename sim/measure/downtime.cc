@@ -80,9 +80,10 @@ void AddDowntime(const RunReport& run, Outcome* out) {
   out->downtime_cause = DowntimeCause(run, unexplained);
   const std::vector<Interruption> periods =
       SortedAndMerged(out->read_downtime > out->write_downtime ? reads : writes);
-  out->downtime_began = std::ranges::max(periods, {}, [end](const Interruption& one) {
-                          return one.until.value_or(end) - one.from;
-                        }).from;
+  const auto length = [end](const Interruption& one) { return one.until.value_or(end) - one.from; };
+  const Interruption longest = std::ranges::max(periods, {}, length);
+  out->downtime_began = longest.from;
+  out->longest_downtime = length(longest);
 }
 
 }  // namespace gossamer::sim

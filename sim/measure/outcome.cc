@@ -313,6 +313,7 @@ ClientOutcome ClientsOf(const RunReport& run, const Outcome& service) {
   out.stalest = seen.stalest;
   out.acknowledged = seen.acknowledged;
   out.evicted = seen.evicted;
+  out.possibly_lost = seen.possibly_lost;
   for (const uint64_t hanging : seen.series.Hanging()) {
     out.peak_hanging = std::max(out.peak_hanging, hanging);
   }
@@ -373,23 +374,41 @@ void AddLosses(const RunReport& run, Outcome* out) {
   out->unverified_shards = run.result.unverified_shards;
   out->lost_initial_keys = run.result.lost_initial_keys;
   out->explained_loss = ExplainedLoss(run.scenario);
-  if (const ClientResult* seen = run.result.clients.get(); seen != nullptr && seen->lost > 0) {
-    out->loss_window = seen->loss_window.length();
-    out->lost_at = seen->loss_window.lost_at;
+  out->failed_over = std::ranges::any_of(run.history.changes, [](const auto& change) {
+    return change.state.election == NodeState::Election::kPromoted;
+  });
+  const auto note_loss = [&](uint32_t node, Instant last_write, Instant at) {
+    out->lost_at = at;
+    out->last_lost_write = last_write;
+    if (node < run.history.nodes.size()) out->losing_shard = run.history.nodes[node].shard;
+  };
+  if (const ClientResult* seen = run.result.clients.get()) {
+    const LossWindow& window = seen->loss_window;
+    const LossWindow& widest = seen->widest_loss_window;
+    if (seen->possibly_lost > 0) out->possible_loss_window = widest.length();
+    if (seen->lost > 0) {
+      out->loss_window = window.length();
+      note_loss(window.node, window.last, window.lost_at);
+    } else if (out->lost_initial_keys > 0) {
+      note_loss(widest.node, widest.lost_at, widest.lost_at);
+    }
   }
   if (run.scenario.replication.write_bytes_per_s == 0) return;
   out->lost_bytes = 0;
   for (const LostWrites& lost : run.lost_writes) {
     *out->lost_bytes += static_cast<uint64_t>(lost.bytes);
+    if (lost.writes > out->lost_writes) note_loss(lost.from.value, lost.at, lost.at);
     out->lost_writes = std::max(out->lost_writes, lost.writes);
   }
   out->loss_window = out->lost_writes;
 }
 
-// Only an interruption explains a loss, and only of the writes that an isolated primary accepted.
+// Only a failover or an interruption explains a loss, and only of the writes that an isolated
+// primary accepted.
 bool HasExcessLoss(const Outcome& o, bool interrupted) {
   const bool loses = o.clients ? o.clients->lost > 0 : o.lost_bytes.value_or(0) > 0;
-  return o.lost_initial_keys > 0 || (loses && (!interrupted || o.loss_window > o.explained_loss));
+  const bool explained = (interrupted || o.failed_over) && o.loss_window <= o.explained_loss;
+  return o.lost_initial_keys > 0 || (loses && !explained);
 }
 
 }  // namespace

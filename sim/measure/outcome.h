@@ -59,6 +59,7 @@ struct ClientOutcome {
   uint64_t evicted = 0;         // acknowledged writes whose keys were evicted; they are not lost
   Duration stalest = {};        // the age of the oldest write that a stale read missed
   bool lost_addresses = false;  // an unrecovered client uses an address that no node has
+  uint64_t possibly_lost = 0;   // see ClientResult
 
   Recovery recovery() const;
 };
@@ -160,6 +161,11 @@ struct Outcome {
   uint64_t lost_initial_keys = 0;
   // A restart may have erased these shards, but they had no keys that would show it. Sorted.
   std::vector<int64_t> unverified_shards = {};
+  Duration possible_loss_window = {};                  // set if ClientOutcome::possibly_lost is
+  std::optional<int64_t> losing_shard = std::nullopt;  // of the loss at lost_at
+  Instant last_lost_write = {};                        // its acknowledgement
+  bool failed_over = false;                            // some replica was promoted
+  Duration longest_downtime = {};                      // the period that downtime_began
 
   bool down_at_end() const { return slots_unserved > 0 || slots_out_at_end > 0 || refused_at_end; }
   // Says whether slots were down at different times, so that slots_out overstates the outage.

@@ -87,9 +87,10 @@ void AddClientMetrics(const ClientResult& clients, RunFacts* facts) {
   metrics["client-waiting"] = static_cast<int64_t>(clients.hanging);
   metrics["client-lost-writes"] = static_cast<int64_t>(clients.lost);
   metrics["client-unknown-writes"] = static_cast<int64_t>(clients.unknown);
-  if (clients.unknown > 0) {
-    facts->uncertainty["client-lost-writes"] = static_cast<int64_t>(clients.unknown);
-  }
+  if (const uint64_t doubtful = clients.unknown + clients.possibly_lost; doubtful > 0)
+    facts->uncertainty["client-lost-writes"] = static_cast<int64_t>(doubtful);
+  if (clients.mixed && clients.writes == 0)
+    facts->unjudged["write-downtime"] = "only mixed clients write, and they are not measured";
   if (clients.acknowledged == 0)
     facts->unjudged["client-lost-writes"] = "no write was acknowledged";
   if (clients.requests == clients.writes)
@@ -222,15 +223,21 @@ void AddLossValues(const Outcome& outcome, RunFacts* facts) {
   }
   if (!outcome.unverified_shards.empty()) {
     facts->uncertainty["emptied-shards"] = std::ssize(outcome.unverified_shards);
-    facts->metric_notes.try_emplace("emptied-shards",
-                                    MetricNote{UnverifiedText(outcome.unverified_shards) +
-                                               "; add initial_keys: true to the workload"});
+    facts->metric_notes.try_emplace(
+        "emptied-shards",
+        MetricNote{UnverifiedText(outcome.unverified_shards) +
+                   "; workload.initial_keys shows it, if the first 3 s have no fault"});
   }
   facts->metric_notes["lost-initial-keys"] = {"data from before the run is lost"};
   if (!outcome.clients && !outcome.lost_bytes) return;
   facts->metrics["loss-window"] = outcome.loss_window.us;
   if (outcome.loss_window > outcome.explained_loss)
     facts->metric_notes["loss-window"] = {WordsOf(DamageKind::kLostWrites).clause};
+  if (outcome.possible_loss_window > outcome.loss_window) {
+    facts->uncertainty["loss-window"] = (outcome.possible_loss_window - outcome.loss_window).us;
+    facts->metric_notes.try_emplace("loss-window",
+                                    MetricNote{"missing keys may have been lost or evicted"});
+  }
   if (outcome.clients && outcome.clients->unknown > 0)
     facts->unjudged["loss-window"] = UnknownWritesText(outcome.clients->unknown);
 }

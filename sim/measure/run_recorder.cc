@@ -298,7 +298,7 @@ RunFacts RunRecorder::Facts(const RunReport& report) const {
     }
   }
   if (result.clients && result.clients->mixed && result.clients->acknowledged == 0 &&
-      !frame_->process_changes.empty())
+      !report.scenario.workload->initial_keys && !frame_->process_changes.empty())
     facts.unjudged["emptied-shards"] =
         "only mixed clients have written, and their keys are not read back";
   if (result.clients && result.clients->unknown > 0) {

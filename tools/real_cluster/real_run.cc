@@ -7,6 +7,7 @@
 
 #include "sim/measure/phase_facts.h"
 #include "sim/model/timeline/moments.h"
+#include "sim/scenario/expect/default_limits.h"
 #include "sim/scenario/load/loader.h"
 #include "sim/scenario/schema/schema_table.h"
 #include "tools/real_cluster/cluster.h"
@@ -127,6 +128,17 @@ std::vector<sim::RefusedTime> RefusalsOf(const Observation& seen) {
   return refusals;
 }
 
+// Real runs write no initial keys, and know only when the first and the last lost write were made.
+void AddDoubtsAboutLosses(const RunReport& report, sim::RunFacts* facts) {
+  for (const char* name : {"lost-initial-keys", "client-evicted-writes"})
+    facts->metrics.erase(name);
+  if (report.result.clients == nullptr || report.result.clients->lost == 0) return;
+  const Duration span = report.result.clients->last_lost - report.result.clients->first_lost;
+  facts->uncertainty["loss-window"] = span.us;
+  if (span > sim::ExplainedLoss(report.scenario))
+    facts->unjudged["emptied-shards"] = "more writes are lost than one failover explains";
+}
+
 void Judge(const sim::RunFacts& facts, RealResult* result) {
   for (const sim::ExpectationResult& judged : Evaluate(result->report.scenario, facts)) {
     if (CanJudge(result->report.scenario.expect[judged.index], facts)) {
@@ -167,9 +179,7 @@ RealResult ResultOf(const RealSpec& spec, const Journal& journal, const RealClus
   report.refusals = RefusalsOf(seen);
   for (const Duration step : facts.steps) report.disturbances.push_back(Instant{} + step);
   AddOutcomeFacts(OutcomeOf(report), &facts);
-  // Real runs write no initial keys, and do not measure these.
-  for (const char* name : {"lost-initial-keys", "loss-window", "client-evicted-writes"})
-    facts.metrics.erase(name);
+  AddDoubtsAboutLosses(report, &facts);
   report.elections = seen.elections;
   report.false_pfails = static_cast<uint64_t>(facts.metrics.at("false-pfails").value_or(0));
   report.false_fails = static_cast<uint64_t>(facts.metrics.at("false-fails").value_or(0));

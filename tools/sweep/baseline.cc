@@ -127,8 +127,16 @@ sim::SeedsComparison JudgeLimit(const WorseLimit& limit, bool named,
   return out;
 }
 
+bool IsOutageLength(const SweepFigure& figure) {
+  constexpr std::string_view kParts[] = {"covered", "promoted", "ok_",       "slots_out",
+                                         "refused", "downtime", "error_time"};
+  return figure.unit == FigureUnit::kMicros && std::ranges::any_of(kParts, [&](auto part) {
+           return figure.first.find(part) != std::string::npos;
+         });
+}
+
 // Returns the limits on the harms that occur and that `named` leaves out. A wider named limit on
-// another time, or on another amount of lost writes, applies to them too.
+// another length of the outage, or on another amount of lost writes, applies to them too.
 std::vector<WorseLimit> DefaultLimits(std::span<const RunPair> pairs,
                                       std::span<const WorseLimit> named) {
   const std::vector<const FigureValues*> runs = RunsOf(pairs);
@@ -142,10 +150,9 @@ std::vector<WorseLimit> DefaultLimits(std::span<const RunPair> pairs,
     const auto is_it = [&](const WorseLimit& other) { return other.figure.text == figure.text; };
     if (!occurs || std::ranges::any_of(named, is_it)) continue;
     for (const WorseLimit& other : named) {
-      const bool related =
-          IsWriteLoss(figure) || IsWriteLoss(other.figure)
-              ? IsWriteLoss(figure) && IsWriteLoss(other.figure)
-              : figure.unit == FigureUnit::kMicros && other.figure.unit == figure.unit;
+      const bool related = IsWriteLoss(figure) || IsWriteLoss(other.figure)
+                               ? IsWriteLoss(figure) && IsWriteLoss(other.figure)
+                               : IsOutageLength(figure) && IsOutageLength(other.figure);
       if (related && other.share > limit.share) limit = {figure, other.share_text, other.share};
     }
     limits.push_back(std::move(limit));
@@ -231,7 +238,7 @@ std::string Baseline::Read(std::istream* in) {
     if (text.empty()) continue;
     const std::optional<SweepLine> line = ReadLine(text);
     if (line) {
-      old_.emplace(KeyOf(*line), RunOf(*line));
+      old_[KeyOf(*line)].runs.push_back(RunOf(*line));
     } else if (!in->eof()) {
       return name_ + ":" + std::to_string(number) +
              ": not a run result, expected a file of --save-baseline or of sweep";
@@ -244,11 +251,22 @@ void Baseline::Add(const sim::RunReport& run) {
   const SweepLine line = BaselineLine(run);
   const auto old = old_.find(KeyOf(line));
   if (old == old_.end()) return;
-  pairs_.push_back(PairOf(old->second, RunOf(line)));
+  const std::vector<SweepRun>& runs = old->second.runs;
+  const size_t in_order = std::min(old->second.used++, runs.size() - 1);
+  const auto unchanged = std::ranges::find(runs, line.hash, &SweepRun::hash);
+  pairs_.push_back(PairOf(unchanged == runs.end() ? runs[in_order] : *unchanged, RunOf(line)));
 }
 
 void Baseline::Judge(sim::SeedsReport* file) {
-  file->SetComparisons(name_, JudgeGate(pairs_, limits_));
+  std::vector<sim::SeedsComparison> all = JudgeGate(pairs_, limits_);
+  if (!pairs_.empty() && pairs_.size() < file->runs) {
+    const bool too_few = pairs_.size() < kFewestBaselineSeeds;
+    all.push_back({"not compared", too_few ? sim::Verdict::kInconclusive : sim::Verdict::kPass,
+                   absl::StrCat("the baseline lacks ", file->runs - pairs_.size(), " of ",
+                                sim::Plural(file->runs, "seed"), "; ", kRecreate),
+                   /*comparable=*/false});
+  }
+  file->SetComparisons(name_, std::move(all));
   pairs_.clear();
 }
 

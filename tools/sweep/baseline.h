@@ -67,7 +67,12 @@ class Baseline {
 
   std::string name_;
   std::vector<WorseLimit> limits_;
-  std::map<Key, SweepRun> old_;
+  // Several scenario files may have the same name. Their runs are kept in the baseline's order.
+  struct OldRuns {
+    std::vector<SweepRun> runs;
+    size_t used = 0;
+  };
+  std::map<Key, OldRuns> old_;
   std::vector<RunPair> pairs_;
 };
 

@@ -168,6 +168,19 @@ bool OutagesRuleOutChance(std::span<const RunPair> pairs, size_t worse) {
       });
 }
 
+// Says whether one run has excess loss only because its node timeout, which sets the threshold, is
+// shorter: the other one has none, and yet loses as much.
+bool DiffersOnlyInThreshold(const RunPair& pair) {
+  const bool in_a = HasAny(pair.a, "excess_loss");
+  if (in_a == HasAny(pair.b, "excess_loss")) return false;
+  const FigureValues& with = in_a ? pair.a : pair.b;
+  const FigureValues& without = in_a ? pair.b : pair.a;
+  return !HasAny(with, "lost_initial_keys") && HasAny(with, "loss_window_us") &&
+         HasAny(without, "loss_window_us") &&
+         static_cast<double>(with.at("loss_window_us")) <=
+             static_cast<double>(without.at("loss_window_us")) * (1 + kDefaultWorseShare);
+}
+
 std::vector<DamageDifference> CompareDamage(std::span<const RunPair> pairs) {
   std::vector<DamageDifference> all;
   for (size_t i = 0; sim::IsLasting(static_cast<sim::DamageKind>(i)); ++i) {
@@ -256,7 +269,8 @@ DamageDifference DamageDifferenceIn(std::span<const RunPair> pairs, sim::DamageK
   std::vector<SeedValues> values;
   for (const RunPair& pair : pairs) {
     const int64_t a = StoredDamage(pair.a)[kind];
-    const int64_t b = StoredDamage(pair.b)[kind];
+    const bool by_threshold = kind == sim::DamageKind::kLostWrites && DiffersOnlyInThreshold(pair);
+    const int64_t b = by_threshold ? a : StoredDamage(pair.b)[kind];
     out.runs[0] += a > 0 ? 1 : 0;
     out.runs[1] += b > 0 ? 1 : 0;
     values.push_back(Directed(pair.seed, a, b, worse));

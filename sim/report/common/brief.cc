@@ -173,6 +173,8 @@ std::string LostWritesNote(const RunReport& run, const Outcome& o) {
                                  " cannot be read at the end"));
   }
   if (c.evicted > 0) parts.push_back("Not counting " + RoundedPlural(c.evicted, "evicted write"));
+  if (c.possibly_lost > 0)
+    parts.push_back("A fault may have lost " + RoundedCount(c.possibly_lost) + " of those first");
   if (run.result.clients->mixed) parts.emplace_back("Not counting the mixed clients");
   if (!parts.empty()) return absl::StrJoin(parts, ". ");
   return c.acknowledged == 0 ? "No write was acknowledged" : "All can be read at the end";

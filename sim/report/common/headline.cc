@@ -44,7 +44,7 @@ std::string DataLossEffect(const Outcome& o) {
 
 void AddLastingOutage(const Outcome& o, Effects* effects) {
   const size_t lost = o.lost_shards.size();
-  if (lost > 0) {
+  if (lost > 0 && o.lost_shards != o.emptied_shards) {
     effects->push_back("wipes out " +
                        (lost == 1 ? ShardsText(o.lost_shards) : Plural(lost, "shard")));
   }
@@ -113,7 +113,9 @@ std::string DowntimeEffect(const Outcome& o) {
   const char* const requests = both                                 ? "requests"
                                : o.write_downtime > o.read_downtime ? "writes"
                                                                     : "reads";
-  return absl::StrCat("blocks ", requests, " for ", RoundedLength(DowntimeOf(o)), cause);
+  const bool at_once = o.longest_downtime * 10 >= DowntimeOf(o) * 9;
+  return absl::StrCat("blocks ", requests, " for ", RoundedLength(DowntimeOf(o)),
+                      at_once ? cause : " in total (longest: " + o.downtime_cause + ")");
 }
 
 // ---- Clients ----
@@ -174,18 +176,29 @@ std::vector<std::string> CausesOfDowntime(const RunReport& run, const Outcome& o
   const bool repeated = o.recovery_time && *o.recovery_time * 3 < DowntimeOf(o) * 2;
   if (repeated || o.downtime_cause.empty()) return CausesOf(run);
   const Instant began = o.downtime_began;
-  // min-replicas-max-lag and the timeouts of clients can delay the first error.
-  const Duration longest_delay = AnswerTime(run.scenario) + Seconds(15);
   // A request that a fault hits was sent shortly before it.
   const Instant noticed = began + Seconds(1);
+  HarmOrigin origin = {noticed, noticed};
+  if (o.downtime_cause == run.read_only_cause) {
+    for (const SlotOutage& outage : run.read_only_slots) origin.shards.push_back(outage.shard);
+    return CausesOf(run, origin);
+  }
+  // The timeouts of clients can delay the first error.
+  const Duration longest_delay = AnswerTime(run.scenario) + Seconds(15);
   const bool follows_step = std::ranges::any_of(
       run.disturbances, [&](Instant at) { return began - longest_delay <= at && at <= noticed; });
-  return follows_step ? CausesAt(run, noticed) : std::vector<std::string>();
+  return follows_step ? CausesOf(run, origin) : std::vector<std::string>();
+}
+
+std::vector<std::string> CausesOfLoss(const RunReport& run, const Outcome& o) {
+  HarmOrigin origin = {o.last_lost_write, o.lost_at.value_or(kNever), o.emptied_shards};
+  if (origin.shards.empty() && o.losing_shard) origin.shards.push_back(*o.losing_shard);
+  return origin.shards.empty() && !o.lost_at ? CausesOf(run) : CausesOf(run, origin);
 }
 
 std::optional<LeadingHarm> LeadingHarmOf(const RunReport& run, const Outcome& o) {
   if (std::string loss = DataLossEffect(o); !loss.empty())
-    return LeadingHarm{std::move(loss), o.lost_at ? CausesAt(run, *o.lost_at) : CausesOf(run)};
+    return LeadingHarm{std::move(loss), CausesOfLoss(run, o)};
   std::string downtime = DowntimeEffect(o);
   if (downtime.empty() || !run.violations.empty()) return std::nullopt;
   return LeadingHarm{std::move(downtime), CausesOfDowntime(run, o)};

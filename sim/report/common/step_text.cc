@@ -8,6 +8,7 @@
 #include "absl/strings/ascii.h"
 #include "absl/strings/str_cat.h"
 #include "core/base/strings.h"
+#include "core/base/words.h"
 #include "sim/report/common/rounded_text.h"
 #include "sim/text/text_format.h"
 
@@ -121,6 +122,10 @@ std::string WithTarget(std::string_view pattern, const std::string& target) {
   return text;
 }
 
+// The name of these commands includes their subcommand.
+constexpr std::string_view kContainerCommands[] = {"ACL",   "CLIENT",   "CLUSTER", "CONFIG",
+                                                   "DEBUG", "FUNCTION", "SCRIPT"};
+
 bool OnlySaves(const TimelineItem& item) {
   const std::string command = Lower(item.command);
   return item.Is(ActionKind::kCommand) &&
@@ -130,10 +135,13 @@ bool OnlySaves(const TimelineItem& item) {
 // Returns "FLUSHALL" for a command, and otherwise "killing a primary".
 std::string CauseText(const RunReport& run, const ClusterHistory::Step& step) {
   const TimelineItem& item = run.scenario.timeline[step.number];
-  const std::string_view name = std::string_view(item.command).substr(0, item.command.find(' '));
-  if (!name.empty() && name.size() <= kMaxCommandName &&
-      std::ranges::all_of(name, absl::ascii_isalpha))
-    return absl::AsciiStrToUpper(ToAbsl(name));
+  std::string name;
+  for (const std::string_view word : SplitWords(item.command, " ")) {
+    if (word.size() > kMaxCommandName || !std::ranges::all_of(word, absl::ascii_isalpha)) break;
+    absl::StrAppend(&name, name.empty() ? "" : " ", absl::AsciiStrToUpper(ToAbsl(word)));
+    if (std::ranges::count(kContainerCommands, name) == 0) break;
+  }
+  if (!name.empty()) return name;
   return WithTarget(StepWordsOf(item).cause, TargetText(run, step));
 }
 
@@ -189,12 +197,19 @@ std::vector<std::string> CausesOf(const RunReport& run) {
   return causes;
 }
 
-std::vector<std::string> CausesAt(const RunReport& run, Instant at) {
+std::vector<std::string> CausesOf(const RunReport& run, const HarmOrigin& origin) {
   std::vector<const ClusterHistory::Step*> steps = CausingSteps(run);
-  std::erase_if(steps, [at](const ClusterHistory::Step* step) { return step->at > at; });
+  std::erase_if(steps, [&](const ClusterHistory::Step* step) { return step->at > origin.until; });
+  const auto is_elsewhere = [&](const ClusterHistory::Step* step) {
+    return std::ranges::none_of(step->nodes, [&](NodeIndex node) {
+      return std::ranges::count(origin.shards, run.history.nodes[node.value].shard) > 0;
+    });
+  };
+  if (!std::ranges::all_of(steps, is_elsewhere)) std::erase_if(steps, is_elsewhere);
   std::vector<std::string> causes;
   for (const ClusterHistory::Step* step : steps) {
-    const bool in_force = IsFaultThatHit(run, *step) && step->undone_at.value_or(kNever) >= at;
+    const bool in_force =
+        IsFaultThatHit(run, *step) && step->undone_at.value_or(kNever) >= origin.from;
     if (in_force || step->at == steps.back()->at) causes.push_back(CauseText(run, *step));
   }
   return causes;

@@ -3,6 +3,7 @@
 #ifndef GOSSAMER_SIM_REPORT_COMMON_STEP_TEXT_H_
 #define GOSSAMER_SIM_REPORT_COMMON_STEP_TEXT_H_
 
+#include <cstdint>
 #include <span>
 #include <string>
 #include <vector>
@@ -21,8 +22,15 @@ std::string StepLabel(const RunReport& run, const ClusterHistory::Step& step);
 // Returns what may have caused harm, in order: "losing zone a", "a manual failover". Restarts after
 // a fault are left out.
 std::vector<std::string> CausesOf(const RunReport& run);
-// Returns the last of those until `at`, after the faults that are still in force then.
-std::vector<std::string> CausesAt(const RunReport& run, Instant at);
+// Where and when a harm arose.
+struct HarmOrigin {
+  Instant from;
+  Instant until = kNever;
+  std::vector<int64_t> shards = {};  // empty: not known
+};
+// Returns the last of those until then, after the faults that are in force meanwhile. Steps that
+// hit only other shards are left out, unless there are no others.
+std::vector<std::string> CausesOf(const RunReport& run, const HarmOrigin& origin);
 
 // Returns the zero of the replay's clock: the first fault, else the first action, else the start.
 Instant ClockZero(const RunReport& run);

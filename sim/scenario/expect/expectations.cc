@@ -190,7 +190,7 @@ Judgement JudgeMetric(const Expectation& e, const RunFacts& facts) {
       e.name + " is " + FormatMetric(e.name, value) + (holds ? AsExpected(e) : demand)};
   if (const auto unjudged = facts.unjudged.find(e.name);
       holds && e.max && unjudged != facts.unjudged.end())
-    return {Verdict::kInconclusive, e.name + ": " + unjudged->second};
+    return {Verdict::kInconclusive, unjudged->second};
   if (const auto open = facts.uncertainty.find(e.name); open != facts.uncertainty.end()) {
     const int64_t most = value + open->second;
     const bool always = holds && most <= e.max.value_or(most);

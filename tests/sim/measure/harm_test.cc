@@ -24,6 +24,7 @@ using ::testing::HasSubstr;
 using ::testing::IsEmpty;
 using ::testing::Le;
 using ::testing::Not;
+using ::testing::StartsWith;
 
 std::string ScenarioWith(const std::string& workload, const std::string& timeline,
                          const std::string& config = "") {
@@ -122,7 +123,62 @@ TEST(LossWindow, NamesTheCommandThatCausedIt) {
                                 "{at: 30s, action: command, target: {node: 0}, command: FLUSHALL},"
                                 "{at: 40s, for: 5s, fault: kill, target: {node: 0}}");
   EXPECT_EQ(run.verdict, Verdict::kFail);
-  EXPECT_THAT(BriefOfRun(run).verdict, ::testing::StartsWith("FLUSHALL"));
+  EXPECT_THAT(BriefOfRun(run).verdict, StartsWith("FLUSHALL"));
+}
+
+TEST(LossWindow, OfATakeoverIsExplainedWithoutAnOutage) {
+  const RunReport run =
+      RunWith("",
+              "{at: 10s, for: 4s, fault: partition, between: [{node: 0}, {node: 3}]},"
+              "{at: 13s, action: failover, mode: takeover, target: {node: 3}}");
+  EXPECT_GT(OutcomeOf(run).clients->lost, 0U);
+  EXPECT_EQ(run.verdict, Verdict::kPass);
+  EXPECT_THAT(run.warnings, IsEmpty());
+}
+
+TEST(Headline, LeavesOutStepsInOtherShardsAndLaterOnes) {
+  const std::string noise =
+      "{at: 5s, fault: kill, target: {node: 4}}, {at: 45s, action: failover, target: {node: 5}},";
+  const auto headline = [&](const std::string& workload, const std::string& cause) {
+    return BriefOfRun(RunWith(workload, noise + cause)).verdict;
+  };
+  const std::string restart = "{at: 20s, for: 1s, fault: kill, target: {node: 0}}";
+  EXPECT_THAT(headline("", restart), StartsWith("Killing a primary loses all data of shard 0"));
+  EXPECT_THAT(headline("reads: 100%", restart), StartsWith("Killing a primary loses all data"));
+  EXPECT_THAT(
+      headline("reads: 100%", "{at: 20s, action: command, target: {node: 0}, command: FLUSHALL}"),
+      StartsWith("FLUSHALL loses"));
+  EXPECT_THAT(
+      headline("server: {save: 25 1}", "{at: 8s, for: 35s, fault: disk-full, target: {node: 0}}"),
+      StartsWith("A full disk"));
+}
+
+TEST(Clients, RecoverWhenTheServerAcceptsTheWritesOfOthers) {
+  const std::string refuse =
+      "{at: 10s, action: command, target: {node: 0}, command: CONFIG SET maxmemory 1}";
+  const std::string accept =
+      ",{at: 35s, action: command, target: {node: 0}, command: CONFIG SET maxmemory 0}";
+  for (uint64_t seed = 1; seed <= 10; ++seed) {
+    const RunReport run = RunText(ScenarioWith("reads: 96%", refuse + accept), seed, 2);
+    EXPECT_EQ(run.verdict, Verdict::kPass) << seed;
+    EXPECT_THAT(BriefOfRun(run).verdict, HasSubstr("CONFIG SET"));
+  }
+  EXPECT_EQ(RunWith("reads: 96%", refuse).verdict, Verdict::kFail);
+}
+
+TEST(InitialKeys, OutlastAHarmlessEarlyFault) {
+  const std::string early = "{at: 1s, for: 100ms, fault: pause, target: {all: true}},";
+  for (const char* erase : {"{at: 20s, action: command, target: {node: 0}, command: FLUSHALL}",
+                            "{at: 20s, for: 1s, fault: kill, target: {all: true}}"})
+    EXPECT_EQ(RunWith("reads: 100%", early + erase).verdict, Verdict::kFail) << erase;
+  const std::string isolate = "{at: 0s, for: 20s, fault: partition, target: {node: 0}}";
+  EXPECT_EQ(OutcomeOf(RunWith("", isolate)).lost_initial_keys, 0U);
+}
+
+TEST(InitialKeys, SufficeBesideMixedClients) {
+  EXPECT_EQ(RunWith("reads: 100%, mixed: {}", "{at: 10s, for: 15s, fault: kill, target: {node: 0}}")
+                .verdict,
+            Verdict::kPass);
 }
 
 TEST(Eviction, IsNoLossButDoesNotHideOne) {

@@ -54,6 +54,15 @@ class Judge(Case):
                           workload={**CLIENTS, "rate": 40, "keys": 30, "value_size": 30000, "persistence": persistence, "server": server})
             self.assertEqual(self.report(REDIS, code=len(emptied))["impact"].get("emptied_shards", []), emptied)
 
+    def test_keys_that_a_cache_evicts_after_a_failover_are_not_reported_as_lost(self):
+        server = {"maxmemory": "3mb", "maxmemory-policy": "allkeys-lru", "repl-backlog-size": "100kb"}
+        self.scenario({"at": "5s", "fault": "kill", "target": {"node": 0}}, duration="20s", cluster={"shards": 3, "replicas_per_shard": 1},
+                      workload={**CLIENTS, "rate": 100, "keys": 500, "value_size": 30000, "server": server},
+                      expect=[{"metric": "client-lost-writes", "max": 0}])
+        report = self.report(REDIS, code=3)
+        self.assertEqual(report["clients"]["lost"], 0)
+        self.assertIn("client-lost-writes is unknown", str(report))
+
     def test_a_planned_failover_loses_nothing(self):
         report = self.check("replica-ignores-writes", "kept_writes", "lost after a planned failover", FAILOVER)
         self.assertEqual(report["impact"]["emptied_shards"], [0])

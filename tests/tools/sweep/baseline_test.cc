@@ -50,8 +50,7 @@ sim::SeedsComparison Judged(const std::string& old, const std::vector<sim::RunRe
   for (const sim::RunReport& run : runs) baseline.Add(run);
   sim::SeedsReport report = sim::SummarizeSeeds(runs);
   baseline.Judge(&report);
-  EXPECT_EQ(report.comparisons.size(), 1u);
-  return report.comparisons.at(0);
+  return report.comparisons.at(report.comparisons.size() - 1);
 }
 
 TEST(BaselineTest, WorseByMoreThanTheLimitFails) {
@@ -73,6 +72,21 @@ TEST(BaselineTest, TooFewPairsDecideNothing) {
   const sim::SeedsComparison none = Judged(old, {SeedRun(77, 1)});
   EXPECT_EQ(none.verdict, sim::Verdict::kInconclusive);
   EXPECT_NE(none.text.find("--save-baseline"), std::string::npos);
+}
+
+TEST(BaselineTest, SeedsThatItLacksAreReported) {
+  EXPECT_EQ(Judged(Saved(Series(2, 1)), Series(50, 1)).verdict, sim::Verdict::kInconclusive);
+  const sim::SeedsComparison some = Judged(Saved(Series(8, 1)), Series(50, 1));
+  EXPECT_EQ(some.verdict, sim::Verdict::kPass);
+  EXPECT_TRUE(some.text.starts_with("the baseline lacks 42 of 50 seeds")) << some.text;
+}
+
+TEST(BaselineTest, FilesWithTheSameNameAreKeptApart) {
+  std::vector<sim::RunReport> slow = Series(8, 3);
+  for (sim::RunReport& run : slow) run.environment.scenario_hash = "of another file";
+  const std::string old = Saved(Series(8, 1)) + Saved(slow);
+  EXPECT_EQ(Judged(old, slow).verdict, sim::Verdict::kPass);
+  EXPECT_EQ(Judged(old, Series(8, 3)).verdict, sim::Verdict::kFail);
 }
 
 TEST(BaselineTest, WhatNoLongerHappensFails) {

@@ -73,6 +73,17 @@ TEST(CompareTest, ASmallGainIsNoTradeOff) {
   EXPECT_EQ(JudgeBy(pairs, {"promoted", "client_lost_writes"}).status, "A is better");
 }
 
+TEST(CompareTest, ALongerNodeTimeoutDoesNotExcuseTheSameLoss) {
+  std::vector<RunPair> pairs = Pairs(15'000'000, 0, 20);
+  for (RunPair& pair : pairs) {
+    pair.a["loss_window_us"] = pair.b["loss_window_us"] = 16'000'000;
+    pair.a["excess_loss"] = kMillionths;
+  }
+  EXPECT_EQ(JudgeBy(pairs, {"promoted"}).status, "A is better");
+  for (RunPair& pair : pairs) pair.b["loss_window_us"] = 4'000'000;
+  EXPECT_EQ(JudgeBy(pairs, {"promoted"}).status, "B is better");
+}
+
 TEST(CompareTest, DifferencesOnBothSidesShowNothing) {
   const Comparison result = Compare(Pairs(-550'000, 100'000, 12), {Figure("promoted")});
   EXPECT_EQ(VerdictText(result.figures.front()), "no difference shown");
@@ -220,6 +231,19 @@ TEST(GateTest, OneMoreDamagedRunFailsWhateverTheLimit) {
     pairs[4].a[key] = kMillionths;
     EXPECT_EQ(GateVerdict(pairs, "promoted=10%"), sim::Verdict::kPass) << key;
   }
+}
+
+TEST(GateTest, OnlyALimitOnTheOutageWidensThatOnDowntime) {
+  std::vector<RunPair> pairs = Pairs(0, 0, 20);
+  for (RunPair& pair : pairs) {
+    pair.a["write_downtime_us"] = 7'000'000;
+    pair.b["write_downtime_us"] = 25'000'000;
+  }
+  const auto on_downtime = [&](const char* limit) {
+    return JudgeGate(pairs, {*ParseWorseLimit(limit)}).back().verdict;
+  };
+  EXPECT_EQ(on_downtime("covered=1000%"), sim::Verdict::kPass);
+  EXPECT_EQ(on_downtime("first_fail=1000%"), sim::Verdict::kFail);
 }
 
 TEST(GateTest, LostWritesCountIfRareAndNeverPassIfUnknown) {

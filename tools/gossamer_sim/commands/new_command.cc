@@ -115,7 +115,8 @@ ExitCode NewCommand(const Arguments& arguments) {
     scenario = FromOptionsAlone(wanted);
   }
   scenario.name = NameOf(arguments);
-  scenario.version = sim::kLatestScenarioVersion;
+  // The scenario of an incident passes if it reproduces what was seen, however harmful that was.
+  if (wanted.inputs.empty()) scenario.version = sim::kLatestScenarioVersion;
   scenario.lose = wanted.lose;
   if (!wanted.inputs.empty()) {
     const ExitCode code = TakeIncident(wanted.inputs, &scenario);
