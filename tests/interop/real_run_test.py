@@ -214,6 +214,13 @@ class Untimed(Case):
         self.assertGreater(figures["lost_writes"]["real"][0], 0)
         self.assertGreater(figures["lost_writes"]["simulated"]["p5"], 0)
 
+    def test_an_erased_shard_does_not_pass_the_default_limits(self):
+        scenario = FORGETFUL[:FORGETFUL.index("expect:")].replace("version: 1", "version: 2").replace("timeout: 60s", "timeout: 500ms")
+        done = subprocess.run(self.command(scenario.replace("duration: 6s", "duration: 8s"), "redis-server", "--quiet"),
+                              capture_output=True, text=True, check=False)
+        self.assertIn(done.returncode, (1, 3), done.stdout + done.stderr)
+        self.assertIn("loss-window is unknown", done.stdout)
+
     def test_clients_lose_nothing_with_an_append_only_file(self):
         _, figures = self.clients(FORGETFUL.replace("persistence: none", "persistence: aof-always").replace("min: 1", "max: 0"))
         self.assertEqual(figures["lost_writes"]["real"], [0])
