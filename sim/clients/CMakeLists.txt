@@ -1,5 +1,6 @@
 gossamer_layer(sim_clients
   SOURCES
+    address_set.h
     client_connections.cc
     client_map.cc
     client_result.cc

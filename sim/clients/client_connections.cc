@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "sim/clients/address_set.h"
 #include "sim/clients/clients.h"
 #include "sim/clients/retry_policy.h"
 
@@ -126,7 +127,10 @@ void Clients::OnReconnectFailed(uint32_t client, uint32_t address) {
 
 void Clients::CloseRemoved(uint32_t client) {
   Client& c = clients_[client];
-  const auto removed = [&c](uint32_t address) { return !c.routes.Lists(address); };
+  const AddressSet listed(c.routes.nodes());
+  const auto removed = [&](uint32_t address) {
+    return !listed.Has(c.routes.Dialed(static_cast<uint16_t>(address)));
+  };
   // Nothing needs a reconnect to an address that is neither listed nor awaited.
   std::erase_if(c.offline, [&](const auto& entry) {
     return removed(entry.first) && (entry.second.tickets.empty() || c.used.contains(entry.first));

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "sim/clients/address_set.h"
 #include "sim/clients/data_request.h"
 #include "sim/clients/retry_policy.h"
 
@@ -15,10 +16,9 @@ constexpr Duration kFailedRefreshDelay = Millis(100);
 
 // Appends those of `more` that *addresses lacks.
 void AppendNew(const std::vector<uint16_t>& more, std::vector<uint16_t>* addresses) {
-  std::vector<uint16_t> present = *addresses;
-  std::ranges::sort(present);
+  const AddressSet present(*addresses);
   for (const uint16_t address : more) {
-    if (!std::ranges::binary_search(present, address)) addresses->push_back(address);
+    if (!present.Has(address)) addresses->push_back(address);
   }
 }
 

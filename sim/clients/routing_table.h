@@ -34,6 +34,8 @@ class RoutingTable {
   std::vector<uint16_t> Primaries() const;
   // Returns the addresses that the client's command for the map has listed.
   const std::vector<uint16_t>& nodes() const;
+  // Returns the address that this client uses for an endpoint of the map.
+  uint16_t Dialed(uint16_t endpoint) const;
   // Says whether the map has the address, as an IP address or a host name.
   bool Lists(uint32_t address) const;
 
@@ -51,8 +53,6 @@ class RoutingTable {
 
   bool by_ip() const { return spec_->policy.map_source == ClientPolicy::MapSource::kClusterNodes; }
   uint16_t EndpointOf(Slot slot) const;
-  // Returns the address that this client uses for an endpoint of the map.
-  uint16_t Dialed(uint16_t endpoint) const;
   bool Uses(uint32_t destination, bool write, const SlotSet& slots) const;
 
   const WorkloadSpec* spec_;
