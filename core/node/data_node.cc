@@ -408,7 +408,8 @@ void DataNode::Apply(const ClusterUpdate& update) {
 }
 
 void DataNode::Obey(const order::Route& route) {
-  if (route.routing->primary && OwnsSlots(*data_.routing) && !OwnsSlots(*route.routing)) {
+  if (route.routing != data_.routing && route.routing->primary && OwnsSlots(*data_.routing) &&
+      !OwnsSlots(*route.routing)) {
     env_.log.Notice({DataEventType::kLastSlotLost}, "This primary no longer owns any slots");
   }
   ReopenWithdrawnImports(*route.routing, &data_);

@@ -71,7 +71,7 @@ class DataChecks::ProcessChecks final : public Keyspace::Observer {
       : node_(node), process_(*process), data_(process->data()), checks_(*checks) {}
 
   void AfterUpdate() {
-    if (std::exchange(routing_, data_.routing) == data_.routing) return;
+    if (std::exchange(reroutes_, data_.reroutes) == data_.reroutes) return;
     NoteSlots();
     turns_until_check_ = 1;
   }
@@ -194,8 +194,8 @@ class DataChecks::ProcessChecks final : public Keyspace::Observer {
   uint64_t changed_bytes_ = 0;
   uint64_t limit_bytes_ = 0;
 
-  std::shared_ptr<const Routing> routing_;  // that NoteSlots has seen
-  size_t migrations_ = 0;                   // under way, in the last turn
+  std::optional<uint64_t> reroutes_;  // that NoteSlots has seen
+  size_t migrations_ = 0;             // under way, in the last turn
   SlotSet seen_in_shard_;  // slots with keys that its shard has owned, in this node's view
   Instant next_slot_check_;
   std::map<Slot, Instant> foreign_since_;

@@ -105,6 +105,7 @@ void PeerTable::Remove(NodeKey key) {
   names_->Release(key);
   ++membership_;
   ++version_;
+  ++facts_version_;
 }
 
 void PeerTable::SetMyself(NodeKey key) {
@@ -142,6 +143,7 @@ void PeerTable::ReplaceFlags(NodeKey key, int flags) {
     }
   }
   if ((changed & kVersioned) != 0) ++version_;
+  if ((changed & (flag::kPrimary | flag::kReplica)) != 0) ++facts_version_;
   Refresh(key);
 }
 
@@ -190,6 +192,7 @@ void PeerTable::ShareFacts(NodeKey key, const PeerFactsRef& facts) {
   row.marks = marks;
   Count(row, 1);
   ++version_;
+  ++facts_version_;
   Refresh(key);
 }
 

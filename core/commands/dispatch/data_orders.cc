@@ -247,11 +247,13 @@ void ChangeReplicationId(std::string id, DataState* data) {
 void Reroute(std::shared_ptr<const Routing> routing, DataState* data, CommandHost* host) {
   const std::shared_ptr<const Routing> old = std::exchange(data->routing, std::move(routing));
   const Routing& now = *data->routing;
+  ++data->reroutes;
+  data->cluster_views.clear();
   data->replica = !now.primary;
   data->primary.ip = now.primary_ip;
   data->primary.port = now.primary_port;
   RerouteUnclaimedImports(data, host);
-  if (now.owner == old->owner && now.my_primary == old->my_primary) return;
+  if (&now == old.get() || (now.owner == old->owner && now.my_primary == old->my_primary)) return;
   NoteDepartedSlots(*old, data);
   for (size_t slot = 0; slot < data->slot_stats.size(); ++slot) {
     if (!IsOfMyShard(now, static_cast<Slot>(slot))) data->slot_stats[slot] = {};

@@ -353,6 +353,9 @@ struct DataState {
   // How much longer than usual each kind of background work may run in this turn, because clients
   // have kept it waiting.
   Duration background_credit;
+  // Counts the calls of Reroute(). Another node's failure causes one, but leaves `routing` as it
+  // is.
+  uint64_t reroutes = 0;
 };
 
 // An empty replica loads a full sync while it arrives, and the keys appear at its end.

@@ -26,8 +26,11 @@ std::string PlaceText(const State& s, NodeKey node, ViewClient client) {
 }
 
 Routing::Place PlaceOfNode(const State& s, NodeKey node, bool tls) {
-  return {PlaceText(s, node, {.tls = tls}), PlaceText(s, node, {.tls = tls, .ipv6 = true}),
-          s.peers.name(node).str()};
+  Routing::Place place = {PlaceText(s, node, {.tls = tls}), {}, s.peers.name(node).str()};
+  const PeerAddress& address = s.peers.facts(node).address;
+  const bool alike = address.client_ipv4 == address.client_ipv6;
+  place.ipv6 = alike ? place.ipv4 : PlaceText(s, node, {.tls = tls, .ipv6 = true});
+  return place;
 }
 
 void AddUnsavedClaims(const State& s, Routing* routing) {
@@ -64,6 +67,7 @@ Routing RoutingOf(const State& s) {
     }
     return number;
   };
+  routing.places.reserve(s.health.size + 2);
   routing.myself = number_of(s.myself);
   const NodeKey primary = s.my_primary();
   routing.my_primary = number_of(primary);

@@ -161,8 +161,8 @@ bool WaitingClients::HaveCopiesChanged() {
 
 Instant WaitingClients::EndWaits() {
   const bool replica = data_.replica && !data_.hands_over;
-  const bool rerouted = seen_routing_ != data_.routing || seen_replica_ != replica;
-  if (rerouted) seen_routing_ = data_.routing;
+  const bool rerouted = seen_reroutes_ != data_.reroutes || seen_replica_ != replica;
+  seen_reroutes_ = data_.reroutes;
   seen_replica_ = replica;
   std::set<uint64_t> tickets;
   if (std::exchange(data_.waits_changed, false) || rerouted) {

@@ -12,6 +12,7 @@
 #include <deque>
 #include <map>
 #include <memory>
+#include <optional>
 #include <set>
 #include <string>
 #include <string_view>
@@ -92,7 +93,7 @@ class WaitingClients final : private Keyspace::Observer {
   std::set<uint64_t> awaiting_copies_;
   // The state at the last call of EndWaits.
   std::vector<int64_t> seen_copies_;
-  std::shared_ptr<const Routing> seen_routing_;
+  std::optional<uint64_t> seen_reroutes_;
   bool seen_replica_ = false;
 };
 

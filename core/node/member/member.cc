@@ -58,6 +58,14 @@ void Member::Take(const ClusterNode& node, const Effect& effect) {
   }
 }
 
+// A mass failure marks hundreds of nodes in a moment, and none of these marks changes the routing.
+void Member::RefreshRouting(const State& s) {
+  const RoutingInputs inputs = {s.peers.facts_version(), s.health.ok, s.data_check.has_value()};
+  if (!std::exchange(reroutes_, false) && inputs == routing_inputs_) return;
+  routing_inputs_ = inputs;
+  routing_ = std::make_shared<const Routing>(RoutingOf(s));
+}
+
 ClusterUpdate Member::EndTurn(const ClusterNode& node, Now now) {
   const State& s = node.state();
   state_log_.Note(s, now.mono, &log_);
@@ -74,10 +82,10 @@ ClusterUpdate Member::EndTurn(const ClusterNode& node, Now now) {
   }
   reroutes_ |= std::exchange(routed_claims_, s.saves.claims_version) != s.saves.claims_version;
   if (reroutes_ || s.peers.version() != routed_version_ || s.health.ok != routed_ok_) {
-    reroutes_ = false;
+    RefreshRouting(s);
     routed_version_ = s.peers.version();
     routed_ok_ = s.health.ok;
-    update_.emplace_back(order::Route{std::make_shared<const Routing>(RoutingOf(s))});
+    update_.emplace_back(order::Route{routing_});
   }
   const order::DataCheck check{s.data_check.has_value(), node.copy_source()};
   if (std::exchange(data_check_, check) != check) update_.emplace_back(check);

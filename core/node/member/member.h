@@ -10,6 +10,7 @@
 
 #include <cstddef>
 #include <cstdint>
+#include <memory>
 #include <optional>
 #include <string_view>
 
@@ -56,6 +57,16 @@ class Member {
   bool IsSilent(Instant busy_since, Instant now);
 
  private:
+  // What the routing depends on, apart from commands and unsaved claims.
+  struct RoutingInputs {
+    uint64_t facts_version = 0;
+    bool ok = false;
+    bool checks_data = false;
+
+    friend bool operator==(const RoutingInputs&, const RoutingInputs&) = default;
+  };
+
+  void RefreshRouting(const State& s);
   void AddPause();
 
   const ServerConfig& config_;
@@ -83,6 +94,8 @@ class Member {
   uint64_t routed_claims_ = 0;
   bool routed_ok_ = false;
   bool reroutes_ = true;
+  std::shared_ptr<const Routing> routing_;
+  RoutingInputs routing_inputs_;
 };
 
 }  // namespace gossamer::server

@@ -62,7 +62,7 @@ void SlotHandover::Publish() {
     gate.reserved |= record->release->slots;
   }
   deletes_ = true;
-  claimed_in_ = nullptr;
+  claimed_in_.reset();
 }
 
 bool SlotHandover::Step() {
@@ -191,7 +191,8 @@ void SlotHandover::YieldGivenSlots() {
   const Routing& routing = *data_.routing;
   const Record* const record = participant_.record();
   if (record == nullptr) return;
-  const auto inputs = std::tie(data_.routing, record->term, record->version);
+  const auto inputs =
+      std::tuple<uint64_t, uint64_t, uint64_t>(data_.reroutes, record->term, record->version);
   if (yielded_for_ == inputs) return;
   yielded_for_ = inputs;
   SlotSet slots;
@@ -298,7 +299,7 @@ bool SlotHandover::IsSibling(size_t place) const {
 }
 
 bool SlotHandover::ClaimTakenSlots() {
-  if (claimed_in_ == data_.routing) return false;
+  if (claimed_in_ == data_.reroutes) return false;
   if (data_.now.mono < next_claim_) return true;
   const Routing& routing = *data_.routing;
   SlotSet slots = confirmed().taken;
@@ -324,7 +325,7 @@ bool SlotHandover::ClaimTakenSlots() {
     // The other owner may yet turn out to be a member.
     next_claim_ = data_.now.mono + Millis(200);
   } else if (by_owner.empty()) {
-    claimed_in_ = data_.routing;
+    claimed_in_ = data_.reroutes;
   }
   for (const auto& [owner, owned] : by_owner) {
     if (data_.migrations.options().prevents_takeover) break;

@@ -76,11 +76,11 @@ class SlotHandover {
 
   // Term, version and whether it was confirmed, of the record that the gate reflects.
   std::optional<std::tuple<uint64_t, uint64_t, bool>> published_;
-  // The routing, term and version from which the member last learned which slots it yields.
-  std::tuple<std::shared_ptr<const Routing>, uint64_t, uint64_t> yielded_for_;
+  // DataState::reroutes, term and version when the member last learned which slots it yields.
+  std::optional<std::tuple<uint64_t, uint64_t, uint64_t>> yielded_for_;
   SlotSet yielded_;
   bool deletes_ = false;
-  std::shared_ptr<const Routing> claimed_in_;  // the routing in which nothing is left to claim
+  std::optional<uint64_t> claimed_in_;  // DataState::reroutes when nothing was left to claim
   Instant next_claim_;
   // The slots of a release that ACCEPT-LOSS has ended. This node claims them only once, so that a
   // target that accepted them and returns can keep them.

@@ -100,15 +100,15 @@ bool SyncHost::Activate() {
   if (env_.member == nullptr || routing.shard_id.empty()) return false;
   // A node that ceases to be concerned needs one more step, to open the gate.
   active_ = participant_.IsConcerned(routing.shard_id) || data_.commit.enabled();
-  if (active_ && (viewed_ != data_.routing || data_.now.mono >= next_view_)) RefreshView();
+  if (active_ && (viewed_ != data_.reroutes || data_.now.mono >= next_view_)) RefreshView();
   return active_;
 }
 
 void SyncHost::RefreshView() {
-  viewed_ = data_.routing;
+  viewed_ = data_.reroutes;
   next_view_ = data_.now.mono + Millis(100);
   env_.member->Inspect([this](const ClusterNode& member) {
-    participant_.SetView(GossipView(member.state(), *viewed_, config_));
+    participant_.SetView(GossipView(member.state(), *data_.routing, config_));
   });
   const Leader* const leader = participant_.leader();
   SetSuccessors(leader == nullptr ? std::vector<uint64_t>() : leader->Successors());

@@ -199,8 +199,8 @@ class SyncHost final : private sync_replication::Participant::Host, private Prim
   SlotHandover handover_;
   bool active_ = false;
   bool found_asynchronous_ = false;
-  bool rechecks_ = false;                  // active_ must be reevaluated
-  std::shared_ptr<const Routing> viewed_;  // the routing last shown to the participant
+  bool rechecks_ = false;           // active_ must be reevaluated
+  std::optional<uint64_t> viewed_;  // DataState::reroutes when the participant last got a view
   Instant next_view_;
   Drain drain_;
   Instant unpaused_at_;        // when no planned failover was last under way

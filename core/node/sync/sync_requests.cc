@@ -98,7 +98,7 @@ sync_replication::Answer SyncHost::AnswerTo(const sync_replication::Request& req
   }
   const sync_replication::Store& store = participant_.store();
   const bool own = request.shard == data_.routing->shard_id;
-  if ((own || request.shard == participant_.view().shard) && viewed_ != data_.routing)
+  if ((own || request.shard == participant_.view().shard) && viewed_ != data_.reroutes)
     RefreshView();
   // A promise counts from the real time, which is later than that of the turn.
   AdvanceTime(env_.clock.Read(), &data_.now);

@@ -1,5 +1,6 @@
 #include "core/node/member/member.h"
 
+#include <memory>
 #include <string>
 #include <string_view>
 #include <variant>
@@ -50,6 +51,27 @@ class MemberTest : public testing::Test {
                     &effects_};
   Member member_{config_, &log_};
 };
+
+TEST_F(MemberTest, RebuildsTheRoutingOnlyIfItsInputsHaveChanged) {
+  const auto routing = [this] {
+    std::shared_ptr<const Routing> sent;
+    for (const ClusterOrder& one : member_.EndTurn(node_, now_)) {
+      if (const auto* route = std::get_if<order::Route>(&one)) sent = route->routing;
+    }
+    return sent;
+  };
+  State& s = node_.mutable_state();
+  const std::shared_ptr<const Routing> first = routing();
+  ASSERT_NE(first, nullptr);
+  EXPECT_EQ(routing(), nullptr);
+  s.peers.SetKnowsLeases(s.myself, true);
+  EXPECT_EQ(routing(), first);
+  s.peers.EditFacts(s.myself, [](PeerFacts* facts) { facts->address.client_port = 7001; });
+  const std::shared_ptr<const Routing> moved = routing();
+  EXPECT_THAT(moved->places[moved->myself].ipv4, HasSubstr(":7001"));
+  member_.NoteCommand();
+  EXPECT_NE(routing(), moved);
+}
 
 TEST_F(MemberTest, WarnsOfFailingSavesTwiceAMinute) {
   for (int i = 0; i < 600; ++i) member_.NoteSave("disk full", now_.mono + Millis(100 * i));
