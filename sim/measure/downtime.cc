@@ -74,7 +74,7 @@ void AddDowntime(const RunReport& run, Outcome* out) {
   }
   out->write_downtime = TotalTime(writes, end);
   out->read_downtime = TotalTime(reads, end);
-  const Duration unexplained = std::max(out->write_downtime, out->read_downtime) - outage;
+  const Duration unexplained = out->downtime() - outage;
   // Retries and map refreshes outlast every outage by a little.
   if (unexplained < std::max(outage / 2, Seconds(2))) return;
   out->downtime_cause = DowntimeCause(run, unexplained);

@@ -406,9 +406,8 @@ void AddLosses(const RunReport& run, Outcome* out) {
 // Only a failover or an interruption explains a loss, and only of the writes that an isolated
 // primary accepted.
 bool HasExcessLoss(const Outcome& o, bool interrupted) {
-  const bool loses = o.clients ? o.clients->lost > 0 : o.lost_bytes.value_or(0) > 0;
   const bool explained = (interrupted || o.failed_over) && o.loss_window <= o.explained_loss;
-  return o.lost_initial_keys > 0 || (loses && !explained);
+  return o.lost_initial_keys > 0 || (o.loses_writes() && !explained);
 }
 
 }  // namespace

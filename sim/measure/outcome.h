@@ -7,6 +7,7 @@
 #ifndef GOSSAMER_SIM_MEASURE_OUTCOME_H_
 #define GOSSAMER_SIM_MEASURE_OUTCOME_H_
 
+#include <algorithm>
 #include <array>
 #include <compare>
 #include <cstddef>
@@ -161,12 +162,17 @@ struct Outcome {
   uint64_t lost_initial_keys = 0;
   // A restart may have erased these shards, but they had no keys that would show it. Sorted.
   std::vector<int64_t> unverified_shards = {};
-  Duration possible_loss_window = {};                  // set if ClientOutcome::possibly_lost is
-  std::optional<int64_t> losing_shard = std::nullopt;  // of the loss at lost_at
-  Instant last_lost_write = {};                        // its acknowledgement
-  bool failed_over = false;                            // some replica was promoted
-  Duration longest_downtime = {};                      // the period that downtime_began
+  // The loss window with ClientOutcome::possibly_lost, or zero if there are no such writes.
+  Duration possible_loss_window = {};
+  // The shard of the loss at lost_at, and when it acknowledged the last of the lost writes.
+  std::optional<int64_t> losing_shard = std::nullopt;
+  Instant last_lost_write = {};
+  bool failed_over = false;        // some replica was promoted
+  Duration longest_downtime = {};  // the length of the period that starts at downtime_began
 
+  Duration downtime() const { return std::max(write_downtime, read_downtime); }
+  // Says whether acknowledged writes are lost, of a workload or at a write_rate.
+  bool loses_writes() const { return clients ? clients->lost > 0 : lost_bytes.value_or(0) > 0; }
   bool down_at_end() const { return slots_unserved > 0 || slots_out_at_end > 0 || refused_at_end; }
   // Says whether slots were down at different times, so that slots_out overstates the outage.
   bool down_in_turn() const {

@@ -66,7 +66,7 @@ struct SeedsComparison {
   std::string name;  // of the figure: "covered"
   Verdict verdict = Verdict::kPass;
   std::string text;        // both medians, the difference, the seeds
-  bool comparable = true;  // false: the two series measured it by different definitions
+  bool comparable = true;  // false: the entry names figures or seeds that were left out
 };
 
 struct SeedsReport {

@@ -42,10 +42,6 @@ std::string WithUnit(const SweepFigure& figure, double value) {
   return figure.Number(value) + (unit.empty() ? "" : " " + unit);
 }
 
-std::string ValueText(const SweepFigure& figure, int64_t value) {
-  return value == kEndlessHarm ? "never" : WithUnit(figure, static_cast<double>(value));
-}
-
 // Returns "median 20.1 s, was 19.9 s; " of the pairs that have both values, or nothing.
 std::string MediansText(const SweepFigure& figure, std::span<const RunPair> pairs) {
   std::vector<int64_t> before;
@@ -78,8 +74,9 @@ std::string RegressionText(const WorseLimit& limit, const Regression& regression
   if (!regression.found) return text + ", which chance can explain";
   if (worst.after == kEndlessHarm)
     return absl::StrCat(text, "; in seed ", worst.seed, " it no longer happens or never ends");
-  return absl::StrCat(text, "; most in seed ", worst.seed, ": ", ValueText(figure, worst.after),
-                      ", was ", ValueText(figure, worst.before));
+  return absl::StrCat(text, "; most in seed ", worst.seed, ": ",
+                      WithUnit(figure, static_cast<double>(worst.after)), ", was ",
+                      WithUnit(figure, static_cast<double>(worst.before)));
 }
 
 bool HasValue(const SweepFigure& figure, const FigureValues& run) {

@@ -95,7 +95,7 @@ struct DamageDifference {
   std::array<size_t, 2> runs{};      // that have it
   std::vector<uint64_t> seeds = {};  // in which that side has more; sorted
   size_t better = 0;                 // pairs in which it has less
-  bool decisive = false;             // chance is no excuse
+  bool decisive = false;             // the difference is too large or too severe for chance
 
   bool one_sided() const { return runs[1 - worse] == 0; }
 };

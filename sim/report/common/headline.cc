@@ -20,10 +20,6 @@ using Effects = std::vector<std::string>;
 
 // ---- Data ----
 
-bool HasLostWrites(const Outcome& o) {
-  return o.clients ? o.clients->lost > 0 : o.lost_bytes.value_or(0) > 0;
-}
-
 std::string LostWritesEffect(const Outcome& o) {
   return "loses " + (o.clients ? RoundedPlural(o.clients->lost, "write")
                                : BytesText(o.lost_bytes.value_or(0)) + " of writes");
@@ -33,7 +29,7 @@ std::string LostWritesEffect(const Outcome& o) {
 std::string DataLossEffect(const Outcome& o) {
   if (!o.emptied_shards.empty()) return "loses all data of " + ShardsText(o.emptied_shards);
   if (!DamageOf(o).Has(DamageKind::kLostWrites)) return {};
-  if (!HasLostWrites(o)) return "loses data from before the run";
+  if (!o.loses_writes()) return "loses data from before the run";
   if (o.lost_initial_keys > 0) return LostWritesEffect(o) + " and older data";
   if (o.loss_window <= o.explained_loss) return LostWritesEffect(o);
   return absl::StrCat(LostWritesEffect(o), " (", RoundedLength(o.loss_window),
@@ -94,8 +90,6 @@ void AddServiceEffects(const Outcome& o, Effects* effects) {
   }
 }
 
-Duration DowntimeOf(const Outcome& o) { return std::max(o.write_downtime, o.read_downtime); }
-
 bool AreClientsStuck(const Outcome& o) {
   return o.clients && !IsRecovered(o.clients->recovery()) && !o.down_at_end();
 }
@@ -109,12 +103,12 @@ std::string DowntimeEffect(const Outcome& o) {
                         c.waiting > 0 ? " hanging" : " failing" + cause);
   }
   if (cause.empty() || !IsRecovered(o.service())) return {};
-  const bool both = std::min(o.read_downtime, o.write_downtime) * 3 >= DowntimeOf(o) * 2;
+  const bool both = std::min(o.read_downtime, o.write_downtime) * 3 >= o.downtime() * 2;
   const char* const requests = both                                 ? "requests"
                                : o.write_downtime > o.read_downtime ? "writes"
                                                                     : "reads";
-  const bool at_once = o.longest_downtime * 10 >= DowntimeOf(o) * 9;
-  return absl::StrCat("blocks ", requests, " for ", RoundedLength(DowntimeOf(o)),
+  const bool at_once = o.longest_downtime * 10 >= o.downtime() * 9;
+  return absl::StrCat("blocks ", requests, " for ", RoundedLength(o.downtime()),
                       at_once ? cause : " in total (longest: " + o.downtime_cause + ")");
 }
 
@@ -134,7 +128,7 @@ void AddClientEffects(const Outcome& o, bool first, Effects* effects) {
 }
 
 void AddLesserEffects(const Outcome& o, size_t named, Effects* effects) {
-  if (HasLostWrites(o) && DataLossEffect(o).empty()) effects->push_back(LostWritesEffect(o));
+  if (o.loses_writes() && DataLossEffect(o).empty()) effects->push_back(LostWritesEffect(o));
   if (DamageOf(o).Has(DamageKind::kStaleReads)) {
     effects->push_back(absl::StrCat("causes ", RoundedPlural(o.clients->stale_reads, "stale read"),
                                     " (up to ", RoundedLength(o.clients->stalest), " old)"));
@@ -173,7 +167,7 @@ struct LeadingHarm {
 
 std::vector<std::string> CausesOfDowntime(const RunReport& run, const Outcome& o) {
   // No single period accounts for most of it.
-  const bool repeated = o.recovery_time && *o.recovery_time * 3 < DowntimeOf(o) * 2;
+  const bool repeated = o.recovery_time && *o.recovery_time * 3 < o.downtime() * 2;
   if (repeated || o.downtime_cause.empty()) return CausesOf(run);
   const Instant began = o.downtime_began;
   // A request that a fault hits was sent shortly before it.
@@ -240,9 +234,9 @@ std::string HeadlineOf(const RunReport& run, const Outcome& outcome) {
 }
 
 std::string WorstSeedSentence(std::span<const SeedImpact> seeds, const Outcome& shown) {
-  const auto downtime = [](const SeedImpact& seed) { return DowntimeOf(seed.impact); };
+  const auto downtime = [](const SeedImpact& seed) { return seed.impact.downtime(); };
   const SeedImpact& worst = *std::ranges::max_element(seeds, {}, downtime);
-  const Duration notable = std::max(DowntimeOf(shown) * 3 / 2, DowntimeOf(shown) + Seconds(2));
+  const Duration notable = std::max(shown.downtime() * 3 / 2, shown.downtime() + Seconds(2));
   if (downtime(worst) < notable) return {};
   const auto count = std::ranges::count_if(
       seeds, [&](const SeedImpact& seed) { return downtime(seed) >= notable; });

@@ -395,8 +395,7 @@ constexpr Statement kStatements[] = {
     // What the clients see.
     {[](O o) { return !o.downtime_cause.empty() && o.recovery_time; }, DowntimeText,
      [](S s) {
-       const SeedImpact& worst =
-           s.Worst([](O o) { return std::max(o.write_downtime, o.read_downtime); });
+       const SeedImpact& worst = s.Worst([](O o) { return o.downtime(); });
        return absl::StrCat("in seed ", worst.seed, ", ", DowntimeText(worst.impact));
      }},
     {[](O o) { return ClientsEnd(o, Recovery::kNever); }, ClientProblem,

@@ -34,10 +34,8 @@ std::string ChecksText(const SeedsReport& seeds) {
       const std::optional<DamageKind> kind = DamageOf(seed.impact).Headline();
       return kind && IsLasting(*kind);
     });
-    const bool loses = std::ranges::any_of(seeds.impacts, [](const SeedImpact& seed) {
-      const Outcome& o = seed.impact;
-      return o.lost_bytes.value_or(0) > 0 || (o.clients && o.clients->lost > 0);
-    });
+    const bool loses =
+        std::ranges::any_of(seeds.impacts, &Outcome::loses_writes, &SeedImpact::impact);
     return harmed  ? "the scenario accepts this harm"
            : loses ? "the scenario accepts this loss"
                    : "all checks pass";
