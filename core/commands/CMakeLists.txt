@@ -25,6 +25,7 @@ gossamer_layer(commands
     state/key_events.cc
     state/key_tracking.cc
     state/latency_log.cc
+    state/place_table.cc
     state/routing.cc
     state/script_cache.cc
     state/slot_migrations.cc
@@ -126,6 +127,7 @@ gossamer_layer(commands
     state/latency_histogram.h
     state/latency_log.h
     state/pauses.h
+    state/place_table.h
     state/routing.h
     state/script_cache.h
     state/scripting_state.h

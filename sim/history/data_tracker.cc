@@ -302,8 +302,7 @@ void DataTracker::UpdateSlots(Process* process) {
     Process::SlotRole role;
     role.owns = routing.owner[slot] != Routing::kNobody && routing.owner[slot] == routing.myself;
     role.imports = routing.importing.contains(slot);
-    if (target != routing.migrating.end())
-      role.migrates_to = routing.places[target->second].node_id;
+    if (target != routing.migrating.end()) role.migrates_to = NodeIdOf(routing, target->second);
     const Process::SlotRole old = std::exchange(process->slots[tag], role);
     if (process->term == 0) continue;
     if ((role.owns && !old.owns) || (role.imports && !old.imports)) order_.Add(Handover{tag});

@@ -217,7 +217,7 @@ void FileChecks::CheckSlots(uint32_t node) {
     }
     // The holder of a term takes these back from its sibling, and their keys are acknowledged.
     const ClusterNode* const member = machines_.servers().node(node);
-    if (data.commit.serving() && IsSibling(member, routing.places[owner].node_id)) continue;
+    if (data.commit.serving() && IsSibling(member, NodeIdOf(routing, owner))) continue;
     Judge(node, absl::StrCat("node ", node),
           "has started with a key of another node's slot; it is " + KeyName(key));
     return;

@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "absl/strings/str_cat.h"
+#include "core/commands/state/place_table.h"
 #include "core/node/sync/sync_host.h"
 #include "sim/clients/node_config.h"
 
@@ -40,10 +41,11 @@ ShardProspects::ShardProspects(const Machines& machines, const RecordHistory& hi
     node.users = &process->data().data().users;
     const State& s = member->state();
     for (const NodeKey peer : s.peers.order()) {
-      const auto place =
-          std::ranges::find(routing.places, s.peers.name(peer).str(), &Routing::Place::node_id);
-      if (place == routing.places.end() || s.peers.slot_count(peer) == 0) continue;
-      node.owners[static_cast<uint16_t>(place - routing.places.begin())] =
+      // The routing may be older than the member's table, where a key can have a new name.
+      const bool routed = routing.shared_places->Contains(peer.value) &&
+                          NodeIdOf(routing, peer.value) == s.peers.name(peer).view();
+      if (!routed || s.peers.slot_count(peer) == 0) continue;
+      node.owners[peer.value] =
           peer == s.myself ? routing.shard_id : s.peers.facts(peer).shard_id.str();
     }
     running_.push_back(std::move(node));

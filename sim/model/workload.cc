@@ -42,7 +42,7 @@ uint32_t ImporterOf(uint32_t owner, Slot slot, const Machines& machines) {
   const Routing& routing = *machines.process(owner)->data().data().routing;
   if (!routing.migrating.contains(slot)) return owner;
   const uint32_t address =
-      machines.servers().AddressOf(routing.places[routing.migrating.at(slot)].ipv4);
+      machines.servers().AddressOf(PlaceOf(routing, routing.migrating.at(slot)).ipv4);
   return address == kNoServer ? kNoServer : machines.servers().HolderOf(address);
 }
 

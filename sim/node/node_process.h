@@ -39,8 +39,9 @@ struct ProcessContext {
   BusAccess* bus = nullptr;  // may be null
   std::vector<NodeObserver*> observers;
   NodeDialer::Hurry hurry;
-  Duration replica_lag;      // see NodeClients
-  bool ideal_disks = false;  // see NodeDisk
+  Duration replica_lag;                                     // see NodeClients
+  bool ideal_disks = false;                                 // see NodeDisk
+  mutable std::shared_ptr<const PlaceTable> latest_places;  // see server::Member
 };
 
 class NodeProcess final : private DataThread,
@@ -176,7 +177,7 @@ class NodeProcess final : private DataThread,
   NodeDialer dialer_{node_, context_.servers, context_.streams, this, context_.hurry};
   NodeBusPort port_{node_, config_, context_.servers, context_.bus, &scheduler_, this};
   MemberLog member_log_{this};
-  server::Member member_{config_, &member_log_};
+  server::Member member_{config_, &member_log_, &context_.latest_places};
   server::DataNode data_{&config_, {clock_, *this, disk_, dialer_, *this, &port_}};
   NodeClients clients_{&data_.clients(), context_.streams, this, &rng_, context_.replica_lag};
 

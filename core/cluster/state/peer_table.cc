@@ -105,7 +105,7 @@ void PeerTable::Remove(NodeKey key) {
   names_->Release(key);
   ++membership_;
   ++version_;
-  ++facts_version_;
+  ++address_version_;
 }
 
 void PeerTable::SetMyself(NodeKey key) {
@@ -143,7 +143,6 @@ void PeerTable::ReplaceFlags(NodeKey key, int flags) {
     }
   }
   if ((changed & kVersioned) != 0) ++version_;
-  if ((changed & (flag::kPrimary | flag::kReplica)) != 0) ++facts_version_;
   Refresh(key);
 }
 
@@ -176,6 +175,7 @@ void PeerTable::ShareFacts(NodeKey key, const PeerFactsRef& facts) {
     if (old_primary.valid()) UnlinkReplica(key, old_primary);
     if (new_primary.valid()) LinkReplica(key, new_primary);
   }
+  if (!had_facts || this->facts(key).address != facts->get().address) ++address_version_;
   facts->AddRef();
   if (had_facts) ReleaseFacts(key);
   cold_[key.value].facts = facts->id();
@@ -192,7 +192,6 @@ void PeerTable::ShareFacts(NodeKey key, const PeerFactsRef& facts) {
   row.marks = marks;
   Count(row, 1);
   ++version_;
-  ++facts_version_;
   Refresh(key);
 }
 

@@ -165,8 +165,8 @@ class PeerTable {
   // This number rises whenever facts, a role, FAIL, MIGRATE_TO, KnowsLeases or the membership
   // changes.
   uint64_t version() const { return version_; }
-  // This number rises whenever facts, a role or the membership changes.
-  uint64_t facts_version() const { return facts_version_; }
+  // This number rises whenever an address or the membership changes.
+  uint64_t address_version() const { return address_version_; }
   // This number rises whenever a node comes or goes.
   uint64_t membership() const { return membership_; }
   // The number of nodes that are in a handshake.
@@ -368,7 +368,7 @@ class PeerTable {
   MonoMs base_ms_;
   NodeKey myself_;
   uint64_t version_ = 1;
-  uint64_t facts_version_ = 1;
+  uint64_t address_version_ = 1;
   uint64_t membership_ = 1;
 
   LineAlignedVector<Hot> hot_;

@@ -23,6 +23,10 @@ class SlotMap {
   // An unclaimed slot has no owner, or one that stopped claiming it: anybody may take it.
   bool unclaimed(Slot slot) const { return !owner_[slot].valid() || not_claiming_.test(slot); }
   uint32_t assigned() const { return assigned_; }
+  // Returns the owners of all slots.
+  const std::vector<NodeKey>& owners() const { return owner_; }
+  // This number rises whenever an owner changes.
+  uint32_t version() const { return version_; }
   // Calls visit(SlotRange, NodeKey), rising, for each run of `slots` that has one owner, or none.
   template <class Visit>
   void ForEachOwner(const SlotSet& slots, Visit visit) const {
@@ -32,6 +36,7 @@ class SlotMap {
   void Assign(Slot slot, NodeKey owner) {
     if (!owner_[slot].valid()) ++assigned_;
     owner_[slot] = owner;
+    ++version_;
     not_claiming_.reset(slot);
   }
   // Gives all of `slots` to `owner`, or to nobody if that is kNoKey.
@@ -40,12 +45,14 @@ class SlotMap {
       if (before.valid()) assigned_ -= range.size();
       if (owner.valid()) assigned_ += range.size();
       FillRange(range, owner, &owner_);
+      ++version_;
     });
     not_claiming_ -= slots;
   }
   void Unassign(Slot slot) {
     if (owner_[slot].valid()) --assigned_;
     owner_[slot] = kNoKey;
+    ++version_;
     not_claiming_.reset(slot);
   }
   const SlotSet& not_claiming() const { return not_claiming_; }
@@ -90,6 +97,7 @@ class SlotMap {
   uint32_t assigned_ = 0;
   std::map<Slot, NodeKey> migrating_;
   std::map<Slot, NodeKey> importing_;
+  uint32_t version_ = 0;
   SlotSet not_claiming_;  // last, as it is large and heartbeats need only what is above
 };
 

@@ -43,6 +43,23 @@ void RestoreBacklog(const std::string& id, int64_t end, std::string_view tail, D
   data->log.Append(tail);
 }
 
+// Says whether the node has the same role, its shard the same slots, and the same slots have no
+// owner. That holds for all but a few nodes after a failover.
+bool KeepsRoleAndSlots(const Routing& old, const Routing& now) {
+  if (old.primary != now.primary || old.owner.size() != now.owner.size()) return false;
+  // Without branches the compiler vectorizes the loop.
+  const auto kind = [](uint16_t owner, uint16_t myself, uint16_t my_primary) -> uint16_t {
+    return (owner == Routing::kNobody ? 3 : 0) | (owner == myself ? 1 : 0) |
+           (owner == my_primary ? 1 : 0);
+  };
+  uint16_t differences = 0;
+  for (size_t slot = 0; slot < now.owner.size(); ++slot) {
+    differences |= kind(old.owner[slot], old.myself, old.my_primary) ^
+                   kind(now.owner[slot], now.myself, now.my_primary);
+  }
+  return differences == 0;
+}
+
 void NoteDepartedSlots(const Routing& old, DataState* data) {
   const Routing& now = *data->routing;
   if (!old.in_cluster || (old.primary && now.primary)) return;
@@ -253,7 +270,7 @@ void Reroute(std::shared_ptr<const Routing> routing, DataState* data, CommandHos
   data->primary.ip = now.primary_ip;
   data->primary.port = now.primary_port;
   RerouteUnclaimedImports(data, host);
-  if (&now == old.get() || (now.owner == old->owner && now.my_primary == old->my_primary)) return;
+  if (&now == old.get() || KeepsRoleAndSlots(*old, now)) return;
   NoteDepartedSlots(*old, data);
   for (size_t slot = 0; slot < data->slot_stats.size(); ++slot) {
     if (!IsOfMyShard(now, static_cast<Slot>(slot))) data->slot_stats[slot] = {};

@@ -42,7 +42,7 @@ void NoteUnclaimedImport(const SlotSet& slots, DataState* data, CommandHost* hos
     if (IsOfMyShard(routing, slot)) return;
     import.slots.set(slot);
     if (import.source.empty() && routing.owner[slot] != Routing::kNobody) {
-      import.source = routing.places[routing.owner[slot]].node_id;
+      import.source = NodeIdOf(routing, routing.owner[slot]);
     }
   });
   if (const auto source = host->FindNode(import.source)) import.source_link = source->link;

@@ -2,36 +2,14 @@
 
 #include <algorithm>
 #include <optional>
+#include <utility>
 
 #include "core/base/integer_text.h"
 #include "core/cluster/text/node_view.h"
+#include "core/commands/state/place_table.h"
 
 namespace gossamer {
 namespace {
-
-std::string PlaceText(const State& s, NodeKey node, ViewClient client) {
-  const std::string& hostname = s.peers.facts(node).address.hostname;
-  std::string host;
-  switch (s.options.preferred_endpoint_type) {
-    case EndpointType::kIp:
-      host = std::string(ClientIp(s, node, client));
-      break;
-    case EndpointType::kHostname:
-      host = hostname.empty() ? "?" : hostname;
-      break;
-    case EndpointType::kUnknown:
-      break;
-  }
-  return host + ":" + std::to_string(ClientPort(s, node, client.tls));
-}
-
-Routing::Place PlaceOfNode(const State& s, NodeKey node, bool tls) {
-  Routing::Place place = {PlaceText(s, node, {.tls = tls}), {}, s.peers.name(node).str()};
-  const PeerAddress& address = s.peers.facts(node).address;
-  const bool alike = address.client_ipv4 == address.client_ipv6;
-  place.ipv6 = alike ? place.ipv4 : PlaceText(s, node, {.tls = tls, .ipv6 = true});
-  return place;
-}
 
 void AddUnsavedClaims(const State& s, Routing* routing) {
   if (s.saves.claims.empty() || !s.i_am_primary()) return;
@@ -48,50 +26,59 @@ void AddUnsavedClaims(const State& s, Routing* routing) {
 }  // namespace
 
 Routing RoutingOf(const State& s) {
+  const std::shared_ptr<const PlaceTable> table = PlaceTable::Of(s, nullptr);
+  Routing routing = RoutingOf(s, nullptr);
+  for (uint16_t node = 0; node < table->size(); ++node) {
+    const auto place = [&](bool tls) {
+      return table->Contains(node) ? table->at(node, tls) : Routing::Place();
+    };
+    routing.places.push_back(place(/*tls=*/false));
+    if (s.options.tls_port != 0) routing.tls_places.push_back(place(/*tls=*/true));
+  }
+  return routing;
+}
+
+Routing RoutingOf(const State& s, std::shared_ptr<const PlaceTable> places) {
+  static_assert(kNoKey.value == Routing::kNobody);
   Routing routing;
+  routing.shared_places = std::move(places);
   routing.in_cluster = true;
   routing.ok = s.health.ok;
   routing.allow_reads_when_down = s.options.allow_reads_when_down && !s.data_check;
   routing.allow_channels_when_down = s.options.allow_pubsubshard_when_down;
   routing.primary = s.i_am_primary();
   routing.shard_id = s.peers.facts(s.myself).shard_id.str();
-  // Most nodes own slots, and a replica's primary does.
-  std::vector<uint16_t> numbers(s.peers.row_count(), Routing::kNobody);
-  const auto number_of = [&](NodeKey node) {
-    if (!node.valid()) return Routing::kNobody;
-    uint16_t& number = numbers[node.value];
-    if (number == Routing::kNobody) {
-      number = static_cast<uint16_t>(routing.places.size());
-      routing.places.push_back(PlaceOfNode(s, node, /*tls=*/false));
-      if (s.options.tls_port != 0) routing.tls_places.push_back(PlaceOfNode(s, node, /*tls=*/true));
-    }
-    return number;
-  };
-  routing.places.reserve(s.health.size + 2);
-  routing.myself = number_of(s.myself);
+  routing.myself = s.myself.value;
   const NodeKey primary = s.my_primary();
-  routing.my_primary = number_of(primary);
+  routing.my_primary = primary.value;
   if (primary.valid()) {
     routing.primary_ip = std::string(ClientIp(s, primary, {}));
     routing.primary_port = ClientPort(s, primary, false);
     routing.primary_tls_port = ClientPort(s, primary, true);
   }
   routing.owner.resize(kSlots);
-  s.slots.ForEachOwner(SlotSet::All(), [&](SlotRange range, NodeKey owner) {
-    FillRange(range, number_of(owner), &routing.owner);
-  });
-  for (const auto& [slot, node] : s.slots.migrating()) routing.migrating[slot] = number_of(node);
-  for (const auto& [slot, node] : s.slots.importing()) routing.importing[slot] = number_of(node);
+  std::ranges::transform(s.slots.owners(), routing.owner.begin(), &NodeKey::value);
+  const SlotSet& own = s.peers.facts(s.myself).slots->set();
+  if (!own.empty()) routing.likely_owned = own.Ranges().front().first;
+  for (const auto& [slot, node] : s.slots.migrating()) routing.migrating[slot] = node.value;
+  for (const auto& [slot, node] : s.slots.importing()) routing.importing[slot] = node.value;
   AddUnsavedClaims(s, &routing);
   return routing;
 }
 
+const Routing::Place& PlaceOf(const Routing& routing, uint16_t node, bool tls) {
+  if (routing.shared_places != nullptr) return routing.shared_places->at(node, tls);
+  return (tls ? routing.tls_places : routing.places)[node];
+}
+
 bool OwnsSlots(const Routing& routing) {
+  if (routing.myself == Routing::kNobody || routing.owner.empty()) return false;
+  if (routing.owner[routing.likely_owned] == routing.myself) return true;
   // Without an early exit the compiler vectorizes the loop, which is then much faster than a
   // search.
   uint16_t found = 0;
   for (const uint16_t owner : routing.owner) found |= owner == routing.myself ? 1 : 0;
-  return routing.myself != Routing::kNobody && found != 0;
+  return found != 0;
 }
 
 std::string_view OwnerOfAll(const Routing& routing, const SlotSet& slots) {
@@ -100,16 +87,16 @@ std::string_view OwnerOfAll(const Routing& routing, const SlotSet& slots) {
     all = all.value_or(owner) == owner ? owner : Routing::kNobody;
   });
   const uint16_t owner = all.value_or(Routing::kNobody);
-  return owner == Routing::kNobody ? std::string_view() : routing.places[owner].node_id;
+  return owner == Routing::kNobody ? std::string_view() : NodeIdOf(routing, owner);
 }
 
 std::string OpenSlotsText(const Routing& routing) {
   std::string text;
   for (const auto& [slot, node] : routing.importing) {
-    text += std::to_string(slot) + "<" + routing.places[node].node_id + ",";
+    text += std::to_string(slot) + "<" + NodeIdOf(routing, node) + ",";
   }
   for (const auto& [slot, node] : routing.migrating) {
-    text += std::to_string(slot) + ">" + routing.places[node].node_id + ",";
+    text += std::to_string(slot) + ">" + NodeIdOf(routing, node) + ",";
   }
   return text;
 }
@@ -141,7 +128,7 @@ std::string Redirection(const Routing& routing, Slot slot, const KeyAccess& acce
     if (access.write) return "CLUSTERDOWN The cluster is down and only accepts read commands";
   }
   const auto place = [&](uint16_t node) {
-    const Routing::Place& where = (access.tls ? routing.tls_places : routing.places)[node];
+    const Routing::Place& where = PlaceOf(routing, node, access.tls);
     return std::to_string(slot) + " " + (access.ipv6 ? where.ipv6 : where.ipv4);
   };
   if (access.channel) return IsOfMyShard(routing, slot) ? "" : "MOVED " + place(owner);

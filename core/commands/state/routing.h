@@ -8,6 +8,7 @@
 
 #include <cstdint>
 #include <map>
+#include <memory>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -17,6 +18,8 @@
 #include "core/slots/slot_set.h"
 
 namespace gossamer {
+
+class PlaceTable;
 
 struct Routing {
   static constexpr uint16_t kNobody = UINT16_MAX;
@@ -40,8 +43,9 @@ struct Routing {
   std::string primary_ip;  // of my_primary, for ROLE
   uint16_t primary_port = 0;
   uint16_t primary_tls_port = 0;
-  std::vector<uint16_t> owner;    // by slot
-  std::vector<Place> places;      // by the number that `owner` uses
+  std::vector<uint16_t> owner;  // by slot
+  // By the number that `owner` uses. Read them with PlaceOf, since `shared_places` replaces them.
+  std::vector<Place> places;
   std::vector<Place> tls_places;  // the same for clients with TLS, if this node takes any
   std::map<Slot, uint16_t> migrating;
   std::map<Slot, uint16_t> importing;
@@ -49,15 +53,27 @@ struct Routing {
   // the save is overdue.
   std::optional<SlotSet> unsaved = {};
   bool save_overdue = false;
+  // If set, it has the places, and `places` and `tls_places` are empty.
+  std::shared_ptr<const PlaceTable> shared_places = {};
+  // OwnsSlots looks at this slot first.
+  Slot likely_owned = 0;
 };
 
+// Returns a routing with `places` of its own. Nodes are numbered by their NodeKey.
 Routing RoutingOf(const State& s);
+// The same with shared places, which formats no address. REQUIRES: `places` are those of `s`.
+Routing RoutingOf(const State& s, std::shared_ptr<const PlaceTable> places);
+// REQUIRES: `node` is a number that the routing uses; `tls` only if this node takes TLS clients.
+const Routing::Place& PlaceOf(const Routing& routing, uint16_t node, bool tls = false);
+inline const std::string& NodeIdOf(const Routing& routing, uint16_t node) {
+  return PlaceOf(routing, node).node_id;
+}
 bool OwnsSlots(const Routing& routing);
 // These two are for a member of a cluster. The first returns the id of the node that has all of the
 // slots, or nothing.
 std::string_view OwnerOfAll(const Routing& routing, const SlotSet& slots);
 inline const std::string& MyNodeId(const Routing& routing) {
-  return routing.places[routing.myself].node_id;
+  return NodeIdOf(routing, routing.myself);
 }
 
 // The RDB AUX field that lists importing and migrating slots for replicas: `7<node,9>node,`.

@@ -6,6 +6,8 @@
 #include <utility>
 #include <variant>
 
+#include "core/commands/state/place_table.h"
+
 namespace gossamer::server {
 namespace {
 
@@ -60,10 +62,22 @@ void Member::Take(const ClusterNode& node, const Effect& effect) {
 
 // A mass failure marks hundreds of nodes in a moment, and none of these marks changes the routing.
 void Member::RefreshRouting(const State& s) {
-  const RoutingInputs inputs = {s.peers.facts_version(), s.health.ok, s.data_check.has_value()};
-  if (!std::exchange(reroutes_, false) && inputs == routing_inputs_) return;
-  routing_inputs_ = inputs;
-  routing_ = std::make_shared<const Routing>(RoutingOf(s));
+  RoutingInputs inputs = {.addresses = s.peers.address_version(),
+                          .owners = s.slots.version(),
+                          .migrating = s.slots.migrating(),
+                          .importing = s.slots.importing(),
+                          .shard = s.peers.facts(s.myself).shard_id,
+                          .my_primary = s.my_primary(),
+                          .primary = s.i_am_primary(),
+                          .ok = s.health.ok,
+                          .checks_data = s.data_check.has_value()};
+  const bool commanded = std::exchange(reroutes_, false);
+  if (!commanded && inputs == routing_inputs_) return;
+  if (commanded || inputs.addresses != routing_inputs_.addresses) {
+    places_ = latest_places_ = PlaceTable::Of(s, latest_places_);
+  }
+  routing_inputs_ = std::move(inputs);
+  routing_ = std::make_shared<const Routing>(RoutingOf(s, places_));
 }
 
 ClusterUpdate Member::EndTurn(const ClusterNode& node, Now now) {

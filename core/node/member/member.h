@@ -10,6 +10,7 @@
 
 #include <cstddef>
 #include <cstdint>
+#include <map>
 #include <memory>
 #include <optional>
 #include <string_view>
@@ -25,8 +26,11 @@ namespace gossamer::server {
 
 class Member {
  public:
-  // Both outlive it.
-  Member(const ServerConfig& config, Log* log) : config_(config), log_(*log) {}
+  // The arguments outlive it. Members on one thread save memory if they have the same
+  // `latest_places`, where each leaves its newest table for the others to share; it may be null.
+  Member(const ServerConfig& config, Log* log,
+         std::shared_ptr<const PlaceTable>* latest_places = nullptr)
+      : config_(config), log_(*log), latest_places_(latest_places ? *latest_places : places_) {}
 
   // Returns the argument of ClusterNode::OnData.
   DataFacts FactsFor(const DataStatus& status, Now now) const;
@@ -59,7 +63,13 @@ class Member {
  private:
   // What the routing depends on, apart from commands and unsaved claims.
   struct RoutingInputs {
-    uint64_t facts_version = 0;
+    uint64_t addresses = 0;  // PeerTable::address_version
+    uint32_t owners = 0;     // SlotMap::version
+    std::map<Slot, NodeKey> migrating;
+    std::map<Slot, NodeKey> importing;
+    ShardId shard;
+    NodeKey my_primary;
+    bool primary = false;
     bool ok = false;
     bool checks_data = false;
 
@@ -71,6 +81,8 @@ class Member {
 
   const ServerConfig& config_;
   Log& log_;
+  std::shared_ptr<const PlaceTable> places_;
+  std::shared_ptr<const PlaceTable>& latest_places_;
   StateLog state_log_;
   ClusterUpdate update_;
   bool barred_ = false;

@@ -122,7 +122,7 @@ void ReplicaLinks::OnSync(Call& call, bool linked) {
   // Two nodes that were told to replicate each other would both report a link without any primary.
   const Routing& routing = *data_.routing;
   if (!feed.copies && routing.my_primary != Routing::kNobody &&
-      feed.node_id == routing.places[routing.my_primary].node_id) {
+      feed.node_id == NodeIdOf(routing, routing.my_primary)) {
     return call.reply.Error("NOMASTERLINK This node is a replica of the one that asks");
   }
   feed.wants_history = call.words.size() > 1;

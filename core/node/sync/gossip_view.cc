@@ -42,7 +42,7 @@ sync_replication::ClusterView GossipView(const State& s, const Routing& routing,
   if (routing.primary) {
     view.primary = view.myself;
   } else if (routing.my_primary != Routing::kNobody) {
-    view.primary = routing.places[routing.my_primary].node_id;
+    view.primary = NodeIdOf(routing, routing.my_primary);
   }
   view.nodes.reserve(s.peers.size());
   int owners = 0;

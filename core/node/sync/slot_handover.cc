@@ -285,9 +285,9 @@ Verdict SlotHandover::OnRequest(const Record& source) {
 }
 
 // The shard ID is not enough: a Valkey 8 or Redis replica keeps it after CLUSTER RESET SOFT.
-bool SlotHandover::IsSibling(size_t place) const {
+bool SlotHandover::IsSibling(uint16_t place) const {
   const Routing& routing = *data_.routing;
-  const std::string& id = routing.places[place].node_id;
+  const std::string& id = NodeIdOf(routing, place);
   if (!participant_.view().IsMember(id)) return false;
   if (participant_.facts().IsKnownMember(id)) return true;
   if (participant_.view().Find(id)->foreign) return false;
@@ -307,8 +307,13 @@ bool SlotHandover::ClaimTakenSlots() {
   slots |= taken_back_;
   // A sibling that was elected during an import has all slots but the new ones, so gossip demotes
   // neither node. The holder of the term decides.
-  std::vector<bool> sibling(routing.places.size());
-  for (size_t place = 0; place < sibling.size(); ++place) sibling[place] = IsSibling(place);
+  std::map<uint16_t, bool> siblings;
+  ForEachRun(SlotSet::All(), routing.owner, [&](SlotRange range, uint16_t owner) {
+    if (owner == routing.myself || owner == Routing::kNobody) return;
+    const auto [known, added] = siblings.try_emplace(owner);
+    if (added) known->second = IsSibling(owner);
+    if (known->second) slots.SetRange(range);
+  });
   std::map<uint16_t, SlotSet> by_owner;
   for (uint32_t number = 0; number < kSlots; ++number) {
     const auto slot = static_cast<Slot>(number);
@@ -318,7 +323,7 @@ bool SlotHandover::ClaimTakenSlots() {
       taken_back_.reset(slot);
       continue;
     }
-    const bool ours = (sibling[owner] || slots.test(slot)) && !data_.commit.released.test(slot);
+    const bool ours = slots.test(slot) && !data_.commit.released.test(slot);
     if (ours && !removed_.test(slot)) by_owner[owner].set(slot);
   }
   if (by_owner.empty() && participant_.facts().SharesShardId()) {
@@ -330,7 +335,7 @@ bool SlotHandover::ClaimTakenSlots() {
   for (const auto& [owner, owned] : by_owner) {
     if (data_.migrations.options().prevents_takeover) break;
     ClusterCommand command;
-    command.words = {"SYNCSLOTS", "TAKE", routing.places[owner].node_id};
+    command.words = {"SYNCSLOTS", "TAKE", NodeIdOf(routing, owner)};
     AppendSlotRanges(owned, &command.words);
     // After a success this also paces two nodes that keep claiming the same slots.
     const bool taken = env_.member->Command(command, {}).ok();

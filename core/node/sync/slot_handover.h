@@ -56,7 +56,7 @@ class SlotHandover {
   void EndExports();
   void DeleteGivenKeys();
   // True if the node at that index of Routing::places is known to be a member of this shard.
-  bool IsSibling(size_t place) const;
+  bool IsSibling(uint16_t place) const;
   // Returns whether it has to be called again soon.
   bool ClaimTakenSlots();
   void ApplyAssignments();

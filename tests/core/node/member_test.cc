@@ -68,7 +68,7 @@ TEST_F(MemberTest, RebuildsTheRoutingOnlyIfItsInputsHaveChanged) {
   EXPECT_EQ(routing(), first);
   s.peers.EditFacts(s.myself, [](PeerFacts* facts) { facts->address.client_port = 7001; });
   const std::shared_ptr<const Routing> moved = routing();
-  EXPECT_THAT(moved->places[moved->myself].ipv4, HasSubstr(":7001"));
+  EXPECT_THAT(PlaceOf(*moved, moved->myself).ipv4, HasSubstr(":7001"));
   member_.NoteCommand();
   EXPECT_NE(routing(), moved);
 }
