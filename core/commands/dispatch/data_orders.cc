@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <array>
+#include <span>
 #include <string_view>
 
 #include "absl/functional/function_ref.h"
@@ -47,17 +48,21 @@ void RestoreBacklog(const std::string& id, int64_t end, std::string_view tail, D
 // owner. That holds for all but a few nodes after a failover.
 bool KeepsRoleAndSlots(const Routing& old, const Routing& now) {
   if (old.primary != now.primary || old.owner.size() != now.owner.size()) return false;
-  // Without branches the compiler vectorizes the loop.
-  const auto kind = [](uint16_t owner, uint16_t myself, uint16_t my_primary) -> uint16_t {
-    return (owner == Routing::kNobody ? 3 : 0) | (owner == myself ? 1 : 0) |
-           (owner == my_primary ? 1 : 0);
-  };
-  uint16_t differences = 0;
-  for (size_t slot = 0; slot < now.owner.size(); ++slot) {
-    differences |= kind(old.owner[slot], old.myself, old.my_primary) ^
-                   kind(now.owner[slot], now.myself, now.my_primary);
+  if (now.owner.size() != kSlots) return old.owner == now.owner;
+  const bool same_nodes = old.myself == now.myself && old.my_primary == now.my_primary;
+  constexpr size_t kBlock = 256;
+  for (size_t first = 0; first < kSlots; first += kBlock) {
+    const auto before = std::span(old.owner).subspan(first, kBlock);
+    const auto after = std::span(now.owner).subspan(first, kBlock);
+    if (same_nodes && std::equal(before.begin(), before.end(), after.begin())) continue;
+    for (auto slot = static_cast<Slot>(first); slot < first + kBlock; ++slot) {
+      if (IsOfMyShard(old, slot) != IsOfMyShard(now, slot) ||
+          IsOfAnotherShard(old, slot) != IsOfAnotherShard(now, slot)) {
+        return false;
+      }
+    }
   }
-  return differences == 0;
+  return true;
 }
 
 void NoteDepartedSlots(const Routing& old, DataState* data) {

@@ -24,6 +24,8 @@ std::string PlaceText(const State& s, NodeKey node, ViewClient client) {
   return host + ":" + std::to_string(ClientPort(s, node, client.tls));
 }
 
+}  // namespace
+
 Routing::Place PlaceOfNode(const State& s, NodeKey node, bool tls) {
   Routing::Place place = {PlaceText(s, node, {.tls = tls}), {}, s.peers.name(node).str()};
   const PeerAddress& address = s.peers.facts(node).address;
@@ -31,8 +33,6 @@ Routing::Place PlaceOfNode(const State& s, NodeKey node, bool tls) {
   place.ipv6 = alike ? place.ipv4 : PlaceText(s, node, {.tls = tls, .ipv6 = true});
   return place;
 }
-
-}  // namespace
 
 bool PlaceTable::Describes(const State& s, NodeKey node) const {
   if (!s.peers.Contains(node)) return !Contains(node.value);

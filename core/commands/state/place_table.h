@@ -15,6 +15,9 @@
 
 namespace gossamer {
 
+// Formats the addresses of a known node.
+Routing::Place PlaceOfNode(const State& s, NodeKey node, bool tls);
+
 class PlaceTable {
  public:
   // Returns the table of `s`. It reuses what is equal in `similar`, which may be null or the table

@@ -26,14 +26,25 @@ void AddUnsavedClaims(const State& s, Routing* routing) {
 }  // namespace
 
 Routing RoutingOf(const State& s) {
-  const std::shared_ptr<const PlaceTable> table = PlaceTable::Of(s, nullptr);
   Routing routing = RoutingOf(s, nullptr);
-  for (uint16_t node = 0; node < table->size(); ++node) {
-    const auto place = [&](bool tls) {
-      return table->Contains(node) ? table->at(node, tls) : Routing::Place();
-    };
-    routing.places.push_back(place(/*tls=*/false));
-    if (s.options.tls_port != 0) routing.tls_places.push_back(place(/*tls=*/true));
+  std::vector<uint16_t> numbers(s.peers.row_count(), Routing::kNobody);
+  const auto number_of = [&](NodeKey node) {
+    if (!node.valid()) return Routing::kNobody;
+    uint16_t& number = numbers[node.value];
+    if (number == Routing::kNobody) {
+      number = static_cast<uint16_t>(routing.places.size());
+      routing.places.push_back(PlaceOfNode(s, node, /*tls=*/false));
+      if (s.options.tls_port != 0) routing.tls_places.push_back(PlaceOfNode(s, node, /*tls=*/true));
+    }
+    return number;
+  };
+  routing.myself = number_of(s.myself);
+  routing.my_primary = number_of(s.my_primary());
+  s.slots.ForEachOwner(SlotSet::All(), [&](SlotRange range, NodeKey owner) {
+    FillRange(range, number_of(owner), &routing.owner);
+  });
+  for (auto* open : {&routing.migrating, &routing.importing}) {
+    for (auto& [slot, node] : *open) node = number_of(NodeKey{node});
   }
   return routing;
 }

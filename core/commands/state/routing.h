@@ -59,9 +59,10 @@ struct Routing {
   Slot likely_owned = 0;
 };
 
-// Returns a routing with `places` of its own. Nodes are numbered by their NodeKey.
+// Returns a routing with `places` of its own, for the nodes that it uses.
 Routing RoutingOf(const State& s);
-// The same with shared places, which formats no address. REQUIRES: `places` are those of `s`.
+// Returns one with shared places, which formats no address and numbers nodes by their NodeKey.
+// REQUIRES: `places` are those of `s`.
 Routing RoutingOf(const State& s, std::shared_ptr<const PlaceTable> places);
 // REQUIRES: `node` is a number that the routing uses; `tls` only if this node takes TLS clients.
 const Routing::Place& PlaceOf(const Routing& routing, uint16_t node, bool tls = false);

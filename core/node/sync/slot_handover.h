@@ -55,7 +55,7 @@ class SlotHandover {
   void EndRelease(bool granted);
   void EndExports();
   void DeleteGivenKeys();
-  // True if the node at that index of Routing::places is known to be a member of this shard.
+  // True if the node with that number in Routing::owner is known to be a member of this shard.
   bool IsSibling(uint16_t place) const;
   // Returns whether it has to be called again soon.
   bool ClaimTakenSlots();

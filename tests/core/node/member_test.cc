@@ -42,6 +42,27 @@ class MemberTest : public testing::Test {
     return pauses;
   }
 
+  // Ends a turn, and returns the routing that it sends, if any.
+  std::shared_ptr<const Routing> SentRouting(Member* member) {
+    std::shared_ptr<const Routing> sent;
+    for (const ClusterOrder& one : member->EndTurn(node_, now_)) {
+      if (const auto* route = std::get_if<order::Route>(&one)) sent = route->routing;
+    }
+    return sent;
+  }
+
+  NodeKey AddPeer(char letter, uint16_t port) {
+    NodeName name;
+    name.bytes.fill(letter);
+    const NodeKey key = tables_.pool.names().Intern(name);
+    PeerFacts facts;
+    facts.slots = tables_.pool.slot_sets().empty();
+    facts.address.endpoint = {IpText::From("10.0.0.1"), port, 0, 17000};
+    node_.mutable_state().peers.Add(key, facts, flag::kPrimary, now_.mono.us / 1000);
+    tables_.pool.names().Release(key);
+    return key;
+  }
+
   const Now now_{.mono = Instant{123'000'000}, .wall = {}};
   ServerConfig config_;
   KeptLog log_;
@@ -53,24 +74,60 @@ class MemberTest : public testing::Test {
 };
 
 TEST_F(MemberTest, RebuildsTheRoutingOnlyIfItsInputsHaveChanged) {
-  const auto routing = [this] {
-    std::shared_ptr<const Routing> sent;
-    for (const ClusterOrder& one : member_.EndTurn(node_, now_)) {
-      if (const auto* route = std::get_if<order::Route>(&one)) sent = route->routing;
-    }
-    return sent;
-  };
   State& s = node_.mutable_state();
-  const std::shared_ptr<const Routing> first = routing();
+  const std::shared_ptr<const Routing> first = SentRouting(&member_);
   ASSERT_NE(first, nullptr);
-  EXPECT_EQ(routing(), nullptr);
-  s.peers.SetKnowsLeases(s.myself, true);
-  EXPECT_EQ(routing(), first);
+  EXPECT_EQ(SentRouting(&member_), nullptr);
+  s.peers.EditFacts(s.myself, [](PeerFacts* facts) { facts->config_epoch = Epoch{9}; });
+  EXPECT_EQ(SentRouting(&member_), first);
   s.peers.EditFacts(s.myself, [](PeerFacts* facts) { facts->address.client_port = 7001; });
-  const std::shared_ptr<const Routing> moved = routing();
+  const std::shared_ptr<const Routing> moved = SentRouting(&member_);
   EXPECT_THAT(PlaceOf(*moved, moved->myself).ipv4, HasSubstr(":7001"));
   member_.NoteCommand();
-  EXPECT_NE(routing(), moved);
+  EXPECT_NE(SentRouting(&member_), moved);
+}
+
+TEST_F(MemberTest, ANewOwnerFormatsNoAddressAndANewAddressOnlyItself) {
+  State& s = node_.mutable_state();
+  const NodeKey a = AddPeer('a', 7001);
+  const NodeKey b = AddPeer('b', 7002);
+  s.slots.Assign(Slot{5}, a);
+  s.health.ok = true;
+  const std::shared_ptr<const Routing> first = SentRouting(&member_);
+  EXPECT_EQ(Redirection(*first, 5, {}), "MOVED 5 10.0.0.1:7001");
+
+  s.slots.Assign(Slot{5}, b);
+  s.peers.EditFacts(b, [](PeerFacts* facts) { facts->config_epoch = Epoch{1}; });
+  const std::shared_ptr<const Routing> second = SentRouting(&member_);
+  EXPECT_EQ(Redirection(*second, 5, {}), "MOVED 5 10.0.0.1:7002");
+  EXPECT_EQ(second->shared_places, first->shared_places);
+
+  s.peers.EditFacts(b, [](PeerFacts* facts) { facts->address.client_ipv4 = "192.0.2.7"; });
+  const std::shared_ptr<const Routing> third = SentRouting(&member_);
+  EXPECT_EQ(Redirection(*third, 5, {}), "MOVED 5 192.0.2.7:7002");
+  EXPECT_EQ(&PlaceOf(*third, a.value), &PlaceOf(*first, a.value));
+  // The data thread may still use the earlier ones.
+  EXPECT_EQ(Redirection(*second, 5, {}), "MOVED 5 10.0.0.1:7002");
+
+  s.options.preferred_endpoint_type = EndpointType::kUnknown;
+  member_.NoteCommand();
+  EXPECT_EQ(Redirection(*SentRouting(&member_), 5, {}), "MOVED 5 :7002");
+}
+
+TEST_F(MemberTest, MembersShareEqualPlaces) {
+  std::shared_ptr<const PlaceTable> latest;
+  Member first(config_, &log_, &latest);
+  Member second(config_, &log_, &latest);
+  EXPECT_EQ(SentRouting(&first)->shared_places, SentRouting(&second)->shared_places);
+}
+
+TEST_F(MemberTest, RoutingOfAStateAloneHasItsOwnPlaces) {
+  node_.mutable_state().slots.Assign(Slot{5}, AddPeer('a', 7001));
+  const Routing routing = RoutingOf(node_.state());
+  EXPECT_EQ(routing.places.at(routing.owner[5]).ipv4, "10.0.0.1:7001");
+  EXPECT_EQ(routing.places.at(routing.owner[5]).node_id, std::string(kNameLength, 'a'));
+  EXPECT_EQ(routing.places.size(), 2u);
+  EXPECT_FALSE(OwnsSlots(routing));
 }
 
 TEST_F(MemberTest, WarnsOfFailingSavesTwiceAMinute) {
