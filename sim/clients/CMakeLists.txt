@@ -11,7 +11,9 @@ gossamer_layer(sim_clients
     history.h
     key_reader.cc
     key_reader.h
+    map_builder.cc
     map_fetcher.cc
+    map_builder.h
     map_fetcher.h
     map_refresher.cc
     map_replies.cc

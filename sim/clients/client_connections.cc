@@ -135,7 +135,7 @@ void Clients::CloseRemoved(uint32_t client) {
   std::erase_if(c.offline, [&](const auto& entry) {
     return removed(entry.first) && (entry.second.tickets.empty() || c.used.contains(entry.first));
   });
-  if (std::erase_if(c.used, removed) == 0) return;
+  if (absl::erase_if(c.used, removed) == 0) return;
   // No request that waits for such a pool may get the connection of one that ends below.
   for (auto& [address, pool] : c.pools) {
     if (!c.used.contains(address)) pool.tickets.clear();

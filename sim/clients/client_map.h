@@ -22,6 +22,7 @@ struct ClientMap {
   std::map<uint16_t, uint16_t> ip_of;  // for those of `nodes` that are not IP addresses
 };
 
+// Returns the map of one node. A MapBuilder is faster for the maps of many.
 ClientMap MapOf(const ClusterNode& node, const Servers& servers);
 
 }  // namespace gossamer::sim

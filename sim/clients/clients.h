@@ -18,6 +18,7 @@
 #include <string_view>
 #include <vector>
 
+#include "absl/container/btree_set.h"
 #include "core/base/rng.h"
 #include "core/slots/slot_set.h"
 #include "sim/clients/client_backend.h"
@@ -84,8 +85,8 @@ class Clients {
     explicit Client(const WorkloadSpec* spec) : routes(spec) {}
 
     RoutingTable routes;
-    int64_t moved_since = 0;  // MOVED replies since the last map
-    std::set<uint32_t> used;  // addresses that may have requests, for OnRemovedNode
+    int64_t moved_since = 0;         // MOVED replies since the last map
+    absl::btree_set<uint32_t> used;  // addresses that may have requests, for OnRemovedNode
     // By address: when the kernel gives up, or gave up, the connection that does not answer.
     std::map<uint32_t, Instant> disconnected_at;
     std::map<uint32_t, OfflineQueue> offline;  // by address

@@ -5,6 +5,7 @@
 namespace gossamer::sim {
 
 void RoutingTable::SetMap(std::shared_ptr<const ClientMap> map) {
+  if (map != map_) primaries_.clear();
   map_ = std::move(map);
   moved_.clear();
 }
@@ -25,6 +26,7 @@ void RoutingTable::NoteMoved(Slot slot, uint32_t address) {
   std::ranges::replace(map->replicas[successor] = shard->second, successor, primary);
   for (auto& [moved, owner] : moved_) owner = owner == primary ? successor : owner;
   map_ = std::move(map);
+  primaries_.clear();
 }
 
 uint16_t RoutingTable::EndpointOf(Slot slot) const {
@@ -54,10 +56,9 @@ std::vector<uint16_t> RoutingTable::ReadersOf(Slot slot) const {
 }
 
 std::vector<uint16_t> RoutingTable::Primaries() const {
-  std::vector<uint16_t> primaries;
-  primaries.reserve(map_->replicas.size());
-  for (const auto& [primary, replicas] : map_->replicas) primaries.push_back(Dialed(primary));
-  return primaries;
+  if (!primaries_.empty()) return primaries_;
+  for (const auto& [primary, replicas] : map_->replicas) primaries_.push_back(Dialed(primary));
+  return primaries_;
 }
 
 const std::vector<uint16_t>& RoutingTable::nodes() const {

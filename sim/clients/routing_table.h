@@ -57,6 +57,7 @@ class RoutingTable {
 
   const WorkloadSpec* spec_;
   std::shared_ptr<const ClientMap> map_;
+  mutable std::vector<uint16_t> primaries_;  // caches Primaries
   std::map<Slot, uint16_t> moved_;
   std::map<std::pair<uint32_t, bool>, Outcome> outcomes_;  // by destination and `write`
 };

@@ -8,6 +8,7 @@
 
 #include "core/node/sync/state_keeper.h"
 #include "sim/clients/key_values.h"
+#include "sim/clients/map_builder.h"
 #include "sim/clients/node_config.h"
 #include "sim/clients/operators.h"
 #include "sim/clients/request_pool.h"
@@ -64,6 +65,7 @@ struct DataNodes::Impl {
   WriteAudit audit;
   RequestPool requests;
   Operators operators;
+  MapBuilder map_builder{&servers};
   std::vector<CachedMap> maps;  // by node
   WriteHistory& writes;
   std::vector<uint32_t> groups;  // by node
@@ -223,8 +225,7 @@ std::shared_ptr<const ClientMap> DataNodes::Map(uint32_t node) {
   const ClusterNode& member = *impl_->servers.node(node);
   Impl::CachedMap& cached = impl_->maps[node];
   if (cached.map == nullptr || cached.version != member.state().peers.version()) {
-    cached = {std::make_shared<const ClientMap>(MapOf(member, impl_->servers)),
-              member.state().peers.version()};
+    cached = {impl_->map_builder.Build(member.state()), member.state().peers.version()};
   }
   return cached.map;
 }
