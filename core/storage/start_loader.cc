@@ -3,6 +3,7 @@
 #include <array>
 #include <utility>
 
+#include "core/base/check.h"
 #include "core/base/quoted_words.h"
 
 namespace gossamer {
@@ -54,6 +55,8 @@ absl::Status StartLoader::Open(const StartFile& file) {
   file_bytes_ = replay_from_ = 0;
   loader_.reset();
   reader_.reset();
+  // The next file may have no commands, and then the stream ends with this one.
+  stream_tail();
   replay_.reset();
   auto opened = storage_.Open(file.path, Storage::Mode::kRead);
   if (opened.ok()) {
@@ -137,7 +140,7 @@ absl::Status StartLoader::End(const StartFile& file) {
   }
   if (replay_ && (replay_->commands() != 0 || replay_->stream_position())) {
     position_ = replay_->stream_position();
-    stream_tail_ = replay_->stream_tail();
+    tail_in_replay_ = true;
     if (replay_->commands() != 0) stream_database_ = replay_->database();
   }
   file_ = nullptr;
@@ -165,6 +168,19 @@ absl::Status StartLoader::Finish() {
   absl::StatusOr<bool> more = true;
   while (more.ok() && *more) more = Step();
   return more.status();
+}
+
+absl::Status StartLoader::LoadAppended(std::string_view bytes) {
+  GOSSAMER_CHECK(appendable());
+  const StartFile& file = files_[--at_];
+  file_bytes_ += bytes.size();
+  const absl::Status taken = Take(bytes);
+  return Explained(taken.ok() ? End(file) : taken, "cannot load " + file.path);
+}
+
+const std::string& StartLoader::stream_tail() const {
+  if (std::exchange(tail_in_replay_, false)) stream_tail_ = replay_->stream_tail();
+  return stream_tail_;
 }
 
 }  // namespace gossamer

@@ -57,6 +57,13 @@ class StartLoader {
   absl::StatusOr<bool> Step();
   // Reads all that is left.
   absl::Status Finish();
+  // Says whether all is loaded, and the last file is an increment that ends with a whole command.
+  bool appendable() const {
+    return at_ == files_.size() && at_ != 0 && !truncated_ &&
+           files_.back().kind == StartFile::Kind::kIncrement;
+  }
+  // Loads bytes as if the last file had had them at its end. REQUIRES: appendable().
+  absl::Status LoadAppended(std::string_view bytes);
 
   Now began() const { return began_; }
   uint64_t total_bytes() const { return total_bytes_; }
@@ -70,7 +77,7 @@ class StartLoader {
   const std::optional<StoredPosition>& position() const { return position_; }
   // The bytes of the stream that lead there, as in AofReplay, and the database that it has
   // selected.
-  const std::string& stream_tail() const { return stream_tail_; }
+  const std::string& stream_tail() const;
   DatabaseId stream_database() const { return stream_database_; }
   bool append_only() const { return !files_.empty() && files_[0].kind != StartFile::Kind::kDump; }
   // The last file ended within a command or a transaction, which was cut off.
@@ -106,7 +113,8 @@ class StartLoader {
   std::optional<AofReplay> replay_;
   uint64_t replay_from_ = 0;  // bytes of the file before its commands
   std::optional<StoredPosition> position_ = StoredPosition{};
-  std::string stream_tail_;
+  mutable std::string stream_tail_;
+  mutable bool tail_in_replay_ = false;  // stream_tail_ is yet to be copied from replay_
   DatabaseId stream_database_;
   UninitializedVector<char> buffer_;
 };

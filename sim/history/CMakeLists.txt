@@ -8,6 +8,7 @@ gossamer_layer(sim_history
     serverless_host.h
     shard_prospects.cc shard_prospects.h
     specification.cc specification.h
+    trial_load.cc trial_load.h
     verdicts.h
     write_audit.cc write_audit.h
     write_stalls.cc write_stalls.h

@@ -6,9 +6,6 @@
 #include <utility>
 
 #include "absl/strings/str_cat.h"
-#include "core/storage/append_only_file.h"
-#include "core/storage/start_loader.h"
-#include "sim/history/serverless_host.h"
 
 namespace gossamer::sim::traffic {
 namespace {
@@ -79,9 +76,9 @@ void FileChecks::Promised(uint32_t node, Promise promise, size_t step, const std
   }
   if (promise == Promise::kSaved && machines_.process(node)->config().deletes_sync_files) return;
   tracker_.disk(node).Promised(promise, step, why);
-  if (std::has_single_bit(++n.promises[IndexOf(promise)]) || unexplained) {
-    n.due[IndexOf(promise)] = true;
-  }
+  const bool from_start = std::has_single_bit(++n.promises[IndexOf(promise)]);
+  if (from_start) n.trials[IndexOf(promise)] = nullptr;
+  if (from_start || unexplained) n.due[IndexOf(promise)] = true;
 }
 
 void FileChecks::OnStop(uint32_t node, bool orderly) {
@@ -94,6 +91,8 @@ void FileChecks::OnStop(uint32_t node, bool orderly) {
     Promised(node, Promise::kSaved, changes.back().step, "its shutdown at " + InstantText(now()));
   }
   TryRestart(node);
+  // The node's disk may be replaced before it starts again.
+  nodes_[node].trials = {};
 }
 
 // ---- Loaded data ----
@@ -164,24 +163,18 @@ void FileChecks::TryRestart(uint32_t node) {
 }
 
 std::string FileChecks::TryFiles(uint32_t node, Promise promise) {
-  const std::unique_ptr<SimulatedStorage> files =
-      machines_.files(node).Copy(/*synced_only=*/promise == Promise::kSynced);
+  std::unique_ptr<TrialLoad>& trial = nodes_[node].trials[IndexOf(promise)];
+  const auto inspect = [&] {
+    if (!trial->status().ok()) return absl::StrCat("cannot be loaded; ", trial->status().message());
+    const StoredPosition position = trial->position();
+    return Inspect(node, promise, trial->data(), position.id, position.offset);
+  };
   const DataState& live = tracker_.data(node);
-  StorageOptions options = machines_.process(node)->config();
-  options.aof_load_truncated = true;
-  DataState data(live.keys.shape(), {}, std::string(kNameLength, '0'), /*seed=*/0);
-  data.now = live.now;
-  data.loading = true;
-  ServerlessHost host;
-  absl::StatusOr<std::vector<StartFile>> list =
-      AppendOnlyFile(options, &data, files.get()).FilesToLoad(promise != Promise::kSaved);
-  if (!list.ok()) return absl::StrCat("cannot be loaded; ", list.status().message());
-  StartLoader loader(options, *std::move(list), &data, &host, files.get());
-  if (const absl::Status loaded = loader.Finish(); !loaded.ok()) {
-    return absl::StrCat("cannot be loaded; ", loaded.message());
-  }
-  const StoredPosition position = loader.position().value_or(StoredPosition{});
-  return Inspect(node, promise, data, position.id, position.offset);
+  // Only a load from the start, which is what a restart does, can lead to a report.
+  if (trial != nullptr && trial->CatchUp(live.now) && inspect().empty()) return "";
+  trial = std::make_unique<TrialLoad>(&machines_.files(node), machines_.process(node)->config(),
+                                      live, promise);
+  return inspect();
 }
 
 namespace {

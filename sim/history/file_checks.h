@@ -3,7 +3,8 @@
 // It notes what replies and the node's status promise about the files. It does not wait for a
 // restart to see whether they keep it: it loads a copy of them, as a crash or a power loss would
 // leave it, whenever a file is replaced or removed, whenever a promise is made that no change of
-// the disk can account for, and after the 1st, 2nd, 4th, 8th... promise. Thread safety: none.
+// the disk can account for, and after the 1st, 2nd, 4th, 8th... promise. Only the second kind of
+// trial may continue the previous one with what has been appended since. Thread safety: none.
 #ifndef GOSSAMER_SIM_HISTORY_FILE_CHECKS_H_
 #define GOSSAMER_SIM_HISTORY_FILE_CHECKS_H_
 
@@ -12,6 +13,7 @@
 #include <cstdint>
 #include <deque>
 #include <map>
+#include <memory>
 #include <optional>
 #include <string>
 #include <vector>
@@ -19,6 +21,7 @@
 #include "sim/clients/history.h"
 #include "sim/history/data_tracker.h"
 #include "sim/history/disk_history.h"
+#include "sim/history/trial_load.h"
 #include "sim/history/verdicts.h"
 #include "sim/node/machines.h"
 
@@ -59,6 +62,8 @@ class FileChecks {
     std::array<std::deque<Mark>, DiskHistory::kPromises> pending;
     std::array<uint64_t, DiskHistory::kPromises> promises = {};
     std::array<bool, DiskHistory::kPromises> due = {};
+    // The last trial, while the next one may continue it.
+    std::array<std::unique_ptr<TrialLoad>, DiskHistory::kPromises> trials;
     // These two are as of the last trial.
     uint64_t replacements = 0;
     uint64_t rdb_version = 0;

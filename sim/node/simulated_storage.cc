@@ -26,6 +26,7 @@ class SimulatedStorage::OpenFile final : public File {
   absl::Status Truncate(uint64_t bytes) override {
     absl::Status tried = storage_.Try(Operation::kShrink);
     if (tried.ok()) content_->bytes.resize(bytes);
+    if (tried.ok()) ++storage_.counts_.truncations;
     content_->synced_bytes = std::min(content_->synced_bytes, content_->bytes.size());
     return tried;
   }
@@ -159,6 +160,13 @@ std::unique_ptr<SimulatedStorage> SimulatedStorage::Copy(bool synced_only) const
     copy->files_[path] = std::make_shared<Content>(Content{content->bytes.substr(0, size), size});
   }
   return copy;
+}
+
+std::string_view SimulatedStorage::BytesOf(const std::string& path, bool synced_only) const {
+  const auto found = files_.find(path);
+  if (found == files_.end()) return {};
+  const Content& content = *found->second;
+  return std::string_view(content.bytes).substr(0, synced_only ? content.synced_bytes : SIZE_MAX);
 }
 
 void SimulatedStorage::Restore(const SimulatedStorage& copy,

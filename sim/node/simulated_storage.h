@@ -36,6 +36,7 @@ class SimulatedStorage final : public Storage {
     uint64_t replacements = 0;  // a file was made, replaced or removed
     uint64_t appends = 0;
     uint64_t syncs = 0;
+    uint64_t truncations = 0;
   };
 
   SimulatedStorage(uint64_t seed, Fails fails) : rng_(seed, "storage"), fails_(std::move(fails)) {}
@@ -64,6 +65,8 @@ class SimulatedStorage final : public Storage {
   uint64_t VersionOf(const std::string& path) const;
   // Returns the files as a crash would leave them or, with `synced_only`, the worst power loss.
   std::unique_ptr<SimulatedStorage> Copy(bool synced_only) const;
+  // Returns what such a copy would have of one file. It is valid until the next change.
+  std::string_view BytesOf(const std::string& path, bool synced_only) const;
   // Replaces the files whose paths `selects` accepts by those of `copy`. REQUIRES: no process runs.
   void Restore(const SimulatedStorage& copy,
                const std::function<bool(const std::string&)>& selects);
