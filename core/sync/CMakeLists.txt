@@ -23,6 +23,7 @@ gossamer_layer(sync
     state/lease_promise.h
     state/message.cc state/message.h
     state/mode.cc state/mode.h
+    state/node_ids.h
     state/options.h
     state/peer_states.cc state/peer_states.h
     state/record.cc state/record.h

@@ -16,13 +16,13 @@ bool IsDoubtful(const ShardFacts& facts, const Record& other) {
   if (other.phase != Phase::kOn || facts.bugs.Has(Bug::kSyncUnconfirmedDrop)) return false;
   if (other.shard != facts.view.shard) return true;
   return facts.has_record() && NextGeneration(other.term) == NextGeneration(facts.record()->term) &&
-         !Contains(other.copies, facts.copy());
+         !facts.IsCopyIn(other);
 }
 
 // True if this node might yet win a term without that record, and therefore should not store it.
 bool MayWinWithout(const ShardFacts& facts, const Holder& sender, const Record& other) {
   const auto may_grant = [&](const Holder& one) {
-    if (one.node == facts.view.myself) return one == facts.seat();
+    if (one.node == facts.view.myself) return facts.IsMySeat(one);
     const Answer* const answer = facts.peers.AnswerOf(one.node);
     if (answer == nullptr) return one.node != other.primary;
     return !HasNewerRecord(*answer, *facts.record()) &&
@@ -105,7 +105,7 @@ void Participant::Step(const DataView& data, Instant now) {
   witness_.RepairStore(now);
   if (mode_.Step()) OnRecordCreated();
   const std::string_view shard = facts_.has_record() ? std::string_view(view().shard) : "";
-  if (store_.state().shard != shard) store_.NewCopy(std::string(shard));
+  if (!SameId(store_.state().shard, shard)) store_.NewCopy(std::string(shard));
   EndTermIfLost();
   if (auto* const replica = std::get_if<Follower>(&role_)) replica->Step();
   if (candidate() != nullptr && candidate()->Step()) BeginTerm();
@@ -158,8 +158,7 @@ bool Participant::Learn(const Record& other) {
   if (facts_.IsOfOtherOwner(other)) return false;
   const bool is_new = record() == nullptr || IsNewer(other, *record());
   // A primary saves each record before it sends it.
-  if (facts_.restart && is_new && other.primary == view().myself &&
-      Contains(other.copies, facts_.copy())) {
+  if (facts_.restart && is_new && other.primary == view().myself && facts_.IsCopyIn(other)) {
     host_.Mark(RarePath::kSyncFilesOlderThanRecord);
     host_.Notice({DataEventType::kFilesOlderThanRecord},
                  "This node's files are older than a record that it wrote, as after a restore");

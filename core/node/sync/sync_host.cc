@@ -464,7 +464,8 @@ void SyncHost::TakeAnswers() {
 void SyncHost::SendRequests() {
   const std::vector<std::string>& wanted = participant_.contacts();
   // This runs in every turn, and the contacts rarely change.
-  if (!std::ranges::equal(contacts_, wanted, {}, &decltype(contacts_)::value_type::first)) {
+  if (!std::ranges::equal(contacts_, wanted, sync_replication::SameId,
+                          &decltype(contacts_)::value_type::first)) {
     std::erase_if(contacts_,
                   [&](const auto& one) { return !std::ranges::binary_search(wanted, one.first); });
     for (const std::string& node : wanted) contacts_.try_emplace(node);

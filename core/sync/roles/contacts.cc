@@ -36,7 +36,7 @@ void Contacts::OnAnswer(const std::string& node, const Question& question, const
 bool Contacts::HearsMajority() const {
   return facts_.has_record() && IsMajority(facts_.record()->seats, [this](const Holder& one) {
            const auto found = schedules_.find(one.node);
-           return one == facts_.seat() ||
+           return facts_.IsMySeat(one) ||
                   (found != schedules_.end() && found->second.seat == one.id &&
                    facts_.now < found->second.next_at + Seconds(1));
          });

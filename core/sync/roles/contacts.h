@@ -4,7 +4,6 @@
 #define GOSSAMER_CORE_SYNC_ROLES_CONTACTS_H_
 
 #include <cstdint>
-#include <map>
 #include <string>
 #include <vector>
 
@@ -59,7 +58,7 @@ class Contacts {
 
   const ShardFacts& facts_;
   std::vector<std::string> nodes_;
-  std::map<std::string, Schedule> schedules_;
+  MapById<Schedule> schedules_;
   uint64_t serial_ = 1;
   bool review_due_ = true;
   bool calm_ = false;

@@ -108,7 +108,7 @@ bool Follower::PrimaryIsSilent() const {
   if (witness_.HeardPrimary(facts_.view.shard, facts_.view.node_timeout, facts_.now)) return false;
   return IsMajority(facts_.record()->seats, [this](const Holder& one) {
     const Answer* const answer = facts_.peers.AnswerOf(one.node);
-    return one == facts_.seat() ||
+    return facts_.IsMySeat(one) ||
            (answer != nullptr && answer->seat == one.id &&
             std::cmp_greater(answer->unled_ms, facts_.view.node_timeout.ms()));
   });
@@ -119,7 +119,7 @@ int64_t Follower::TakeoverRank() const {
   int64_t rank = 0;
   bool listed_earlier = true;
   for (const Holder& other : facts_.record()->copies) {
-    listed_earlier = listed_earlier && other != facts_.copy();
+    listed_earlier = listed_earlier && !facts_.IsMyCopy(other);
     if (other.node == facts_.view.myself || other.node == facts_.view.primary) continue;
     const PeerStates::Peer* const peer = facts_.peers.Find(other.node);
     const Answer* const answer = facts_.peers.AnswerOf(other);

@@ -93,7 +93,10 @@ bool Leader::OwesRound(const std::string& node, uint64_t round) const {
 }
 
 bool Leader::IsSilent(const std::string& node, Duration time) const {
-  const Peer* const peer = FindPeer(node);
+  return IsSilent(FindPeer(node), time);
+}
+
+bool Leader::IsSilent(const Peer* peer, Duration time) const {
   return peer != nullptr && peer->waiting_since != kNever && now_ - peer->waiting_since > time;
 }
 
@@ -246,8 +249,8 @@ bool Leader::IsOverdue(const Track& track) const {
   // A forgotten node may go on acknowledging writes, but gets no read round.
   if (!track.member) return true;
   if (now_ - track.mark_at + track.late_for > timeout()) return true;
-  if (IsSilent(track.copy.node, timeout())) return true;
   const Peer* const peer = FindPeer(track.copy.node);
+  if (IsSilent(peer, timeout())) return true;
   if (peer == nullptr) return false;
   // Its process has ended, or has come back with another copy.
   return (peer->unreachable && !track.connected) ||
@@ -279,7 +282,7 @@ bool Leader::HearsAllCopies() const {
   return std::ranges::all_of(tracks_, [this](const Track& track) {
     const Peer* const peer = FindPeer(track.copy.node);
     return !track.awaited || (track.member && peer != nullptr && peer->copy == track.copy.id &&
-                              !peer->unreachable && !IsSilent(track.copy.node, timeout()));
+                              !peer->unreachable && !IsSilent(peer, timeout()));
   });
 }
 
@@ -368,13 +371,15 @@ bool Leader::Responds(const Holder& seat) const {
   if (seat == self_.seat) return true;
   const Peer* const peer = FindPeer(seat.node);
   return peer != nullptr && seat.id != 0 && peer->seat == seat.id && !peer->unreachable &&
-         !IsSilent(seat.node, timeout());
+         !IsSilent(peer, timeout());
 }
 
 std::vector<Holder> Leader::SeatsDown() const {
-  std::vector<Holder> seats = record_.seats;
-  std::erase_if(seats, [this](const Holder& seat) { return Responds(seat); });
-  return seats;
+  std::vector<Holder> down;
+  for (const Holder& seat : record_.seats) {
+    if (!Responds(seat)) down.push_back(seat);
+  }
+  return down;
 }
 
 std::optional<std::vector<Holder>> Leader::NextSeats(const std::vector<std::string>& wanted) const {

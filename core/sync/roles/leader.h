@@ -5,7 +5,6 @@
 #define GOSSAMER_CORE_SYNC_ROLES_LEADER_H_
 
 #include <cstdint>
-#include <map>
 #include <optional>
 #include <string>
 #include <vector>
@@ -131,6 +130,7 @@ class Leader {
 
   Duration timeout() const { return Millis(options_.replica_timeout_ms); }
   const Peer* FindPeer(const std::string& node) const;
+  bool IsSilent(const Peer* peer, Duration time) const;
   Track& TrackOf(uint64_t copy);
   // Makes the tracks agree with the proposed and the confirmed record.
   void Await();
@@ -162,7 +162,7 @@ class Leader {
   int64_t committed_ = -1;
   int64_t committed_write_ = 0;
   int64_t awaited_write_ = 0;  // the next value of committed_write()
-  std::map<std::string, Peer> peers_;
+  MapById<Peer> peers_;
   std::vector<Track> tracks_;
 };
 

@@ -15,7 +15,7 @@ Record FirstRecord(const ShardFacts& facts, ParticipantHost* host) {
   first.term = facts.entry()->term;
   first.version = 0;
   first.primary = facts.view.myself;
-  if (!Contains(first.copies, facts.copy())) {
+  if (!facts.IsCopyIn(first)) {
     host->Mark(RarePath::kSyncSponsoredTerm);
     host->Notice({DataEventType::kAheadOfRestartedCopies},
                  "This node has more data than the in-sync copies, which have restarted");
@@ -24,7 +24,7 @@ Record FirstRecord(const ShardFacts& facts, ParticipantHost* host) {
   }
   for (const Holder& other : facts.record()->copies) {
     const bool may_drop = std::cmp_greater(first.copies.size() - 1, facts.options.min_replicas);
-    if (may_drop && other != facts.copy() && facts.view.Suspects(other.node))
+    if (may_drop && !facts.IsMyCopy(other) && facts.view.Suspects(other.node))
       std::erase(first.copies, other);
   }
   host->Notice({DataEventType::kTermWon},
@@ -52,12 +52,13 @@ bool Primary::serves() const {
 
 bool Primary::IsSuperseded() const {
   const Record& own = leader_.record();
-  return !facts_.has_record() || own.shard != facts_.view.shard || IsNewer(*facts_.record(), own);
+  return !facts_.has_record() || !SameId(own.shard, facts_.view.shard) ||
+         IsNewer(*facts_.record(), own);
 }
 
 bool Primary::HoldsTerm() const {
   return !IsSuperseded() && facts_.view.is_primary() &&
-         facts_.entry()->term == leader_.record().term && leader_.self().copy == facts_.copy();
+         facts_.entry()->term == leader_.record().term && facts_.IsMyCopy(leader_.self().copy);
 }
 
 bool Primary::IsNominee(const std::string& node) const {
@@ -227,7 +228,7 @@ std::string Primary::CheckInvariants() const {
   if (!leader_.open() && *facts_.record() != leader_.record()) {
     return "the confirmed record is not the stored one";
   }
-  if (leader_.self().copy != facts_.copy()) return "the leader has given up its copy";
+  if (!facts_.IsMyCopy(leader_.self().copy)) return "the leader has given up its copy";
   return leader_.CheckInvariants();
 }
 

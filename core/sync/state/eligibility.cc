@@ -41,12 +41,11 @@ bool LeadsByItself(const ShardFacts& facts, const std::string& member, const Ans
 }
 
 bool MayBeDropped(const ShardFacts& facts) {
-  if (facts.holds_term || facts.data.streaming ||
-      Contains(facts.NewestRecord().copies, facts.copy()))
+  if (facts.holds_term || facts.data.streaming || facts.IsCopyIn(facts.NewestRecord()))
     return false;
   return !IsMajority(facts.record()->seats, [&](const Holder& one) {
     const Answer* const answer = facts.peers.AnswerOf(one.node);
-    return one == facts.seat() || (answer != nullptr && answer->seat == one.id &&
+    return facts.IsMySeat(one) || (answer != nullptr && answer->seat == one.id &&
                                    !HasNewerRecord(*answer, *facts.record()));
   });
 }

@@ -5,7 +5,6 @@
 #define GOSSAMER_CORE_SYNC_STATE_PEER_STATES_H_
 
 #include <cstdint>
-#include <map>
 #include <optional>
 #include <string>
 #include <vector>
@@ -64,7 +63,7 @@ class PeerStates {
                                        const std::vector<RankedNode>& others = {}) const;
 
  private:
-  std::map<std::string, Peer> peers_;
+  MapById<Peer> peers_;
 };
 
 }  // namespace gossamer::sync_replication

@@ -13,6 +13,7 @@
 #include "absl/functional/function_ref.h"
 #include "absl/status/statusor.h"
 #include "core/slots/slot_set.h"
+#include "core/sync/state/node_ids.h"
 
 namespace gossamer::sync_replication {
 
@@ -22,7 +23,10 @@ struct Holder {
   std::string node;
   uint64_t id = 0;
 
-  friend bool operator==(const Holder&, const Holder&) = default;
+  bool Is(std::string_view other_node, uint64_t other_id) const {
+    return id == other_id && SameId(node, other_node);
+  }
+  friend bool operator==(const Holder& a, const Holder& b) { return a.Is(b.node, b.id); }
 };
 bool Contains(const std::vector<Holder>& holders, const Holder& holder);
 bool ContainsNode(const std::vector<Holder>& holders, const std::string& node);

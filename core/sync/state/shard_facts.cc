@@ -22,8 +22,13 @@ const Record& ShardFacts::NewestRecord() const {
   return peers.Newest(*record());
 }
 
+bool ShardFacts::IsCopyIn(const Record& other) const {
+  return std::ranges::any_of(other.copies, [this](const Holder& one) { return IsMyCopy(one); });
+}
+
 bool ShardFacts::in_sync() const {
-  return has_record() && (Contains(record()->copies, copy()) || bugs.Has(Bug::kSyncInSet));
+  const Record* const own = record();
+  return IsInForce(own) && (IsCopyIn(*own) || bugs.Has(Bug::kSyncInSet));
 }
 
 bool ShardFacts::cut_off() const {

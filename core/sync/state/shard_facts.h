@@ -34,6 +34,12 @@ struct ShardFacts {
 
   Holder copy() const { return {view.myself, store.state().copy}; }
   Holder seat() const { return {view.myself, store.SeatIn(view.shard)}; }
+  // These compare with the two above, without copying the node ID.
+  bool IsMyCopy(const Holder& other) const { return other.Is(view.myself, store.state().copy); }
+  bool IsMySeat(const Holder& other) const {
+    return other.Is(view.myself, store.SeatIn(view.shard));
+  }
+  bool IsCopyIn(const Record& other) const;
   bool in_sync() const;
   bool owes_lease() const { return promise.IsRunning(now); }
   bool disk_fails() const { return store.failing() || data.aof_fails; }

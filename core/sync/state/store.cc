@@ -26,7 +26,7 @@ absl::Status Store::Load(std::string_view text) {
 }
 
 const Entry* Store::Find(std::string_view shard) const {
-  if (own_entry_ != nullptr && shard == own_entry_->record.shard) return own_entry_;
+  if (own_entry_ != nullptr && SameId(shard, own_entry_->record.shard)) return own_entry_;
   const auto found = state_.entries.find(shard);
   return found == state_.entries.end() ? nullptr : &found->second;
 }

@@ -12,6 +12,7 @@
 #include <vector>
 
 #include "core/base/time.h"
+#include "core/sync/state/node_ids.h"
 #include "core/sync/state/state_file.h"
 
 namespace gossamer::sync_replication {
@@ -40,8 +41,8 @@ struct NodeView {
 
 struct ClusterView {
   const NodeView* Find(std::string_view id) const {
-    const auto found = std::ranges::lower_bound(nodes, id, {}, &NodeView::id);
-    return found != nodes.end() && found->id == id ? &*found : nullptr;
+    const auto found = std::ranges::lower_bound(nodes, id, IdLess(), &NodeView::id);
+    return found != nodes.end() && SameId(found->id, id) ? &*found : nullptr;
   }
   bool Suspects(std::string_view id) const {
     const NodeView* const node = Find(id);
@@ -49,17 +50,18 @@ struct ClusterView {
   }
   bool IsMember(std::string_view id) const {
     const NodeView* const node = Find(id);
-    return node != nullptr && node->shard == shard;
+    return node != nullptr && SameId(node->shard, shard);
   }
   // Returns another member that may run Gossamer and passes the test, or null.
   template <class Test>
   const NodeView* FindSibling(Test test) const {
     const auto found = std::ranges::find_if(nodes, [&](const NodeView& node) {
-      return node.shard == shard && node.id != myself && !node.foreign && test(node.id);
+      return SameId(node.shard, shard) && !SameId(node.id, myself) && !node.foreign &&
+             test(node.id);
     });
     return found == nodes.end() ? nullptr : &*found;
   }
-  bool is_primary() const { return primary == myself; }
+  bool is_primary() const { return SameId(primary, myself); }
 
   std::string myself;
   std::string shard;

@@ -2,9 +2,11 @@
 #include <gtest/gtest.h>
 
 #include <string>
+#include <vector>
 
 #include "absl/strings/str_replace.h"
 #include "core/sync/state/message.h"
+#include "core/sync/state/node_ids.h"
 #include "core/sync/state/state_file.h"
 
 namespace gossamer::sync_replication {
@@ -25,6 +27,18 @@ constexpr char kFile[] =
 
 std::string ErrorOf(const std::string& text) {
   return std::string(ParseState(text).status().message());
+}
+
+TEST(SyncTextTest, IdsCompareAsStringsDo) {
+  const std::string a(kNameLength, 'a');
+  const std::vector<std::string> ids = {
+      "", "a", "b", "\xe9", a, a + "a", a.substr(1) + "b", "b" + a.substr(1), a.substr(1)};
+  for (const std::string& first : ids) {
+    for (const std::string& second : ids) {
+      EXPECT_EQ(SameId(first, second), first == second) << first << " " << second;
+      EXPECT_EQ(IdLess()(first, second), first < second) << first << " " << second;
+    }
+  }
 }
 
 TEST(SyncTextTest, ReadsAndWritesFormat1) {
