@@ -98,10 +98,19 @@ void StreamTransfer::SendHeldBack(uint32_t index, int end, const MessageRef& mes
   Transmit(index, end, message, leave);
 }
 
+// The other end may still get its socket while the handshake's last packet is under way.
+bool StreamTransfer::PeerIsGone(const Connection& row, int end) const {
+  return !row.Has(conn::Holds(1 - end) | conn::kConnecting) &&
+         (end == 1 || packets_.MarkOf(row, 0) < queue_->now());
+}
+
 void StreamTransfer::Append(uint32_t index, int end, Backlog* backlog, const MessageRef& message) {
-  backlog->messages.push_back(message);
-  backlog->bytes += message->encoded_length;
   const Connection& row = table_[index];
+  // Retransmit discards such a backlog unread, so only its size matters. After the loss of a zone
+  // there are a million of them.
+  const bool unread = backlog->why == Backlog::Why::kStalled && PeerIsGone(row, end);
+  if (!unread) backlog->messages.push_back(message);
+  backlog->bytes += message->encoded_length;
   if (backlog->bytes > kKernelBytes && row.Has(conn::Holds(end))) {
     sink_->OnQueue(row.node[end], LinkId{row.link[end]}, backlog->bytes - kKernelBytes);
   }

@@ -50,6 +50,8 @@ class StreamTransfer {
 
  private:
   void SendHeldBack(uint32_t index, int end, const MessageRef& message, Instant leave);
+  // Says whether no process has the other end of the connection, nor ever will.
+  bool PeerIsGone(const Connection& row, int end) const;
   void Append(uint32_t index, int end, Backlog* backlog, const MessageRef& message);
   void Transmit(uint32_t index, int end, const MessageRef& message, Instant leave);
   void Deliver(uint32_t index, int end, const MessageRef& message, Instant leave);
