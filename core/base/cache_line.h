@@ -28,6 +28,18 @@ inline void PrefetchBytes(const void* memory, size_t bytes) {
     PrefetchLine(static_cast<const char*>(memory) + at);
   }
 }
+// Fetches an object without some large members, which are given in the order of their addresses.
+template <class Object, class... Member>
+void PrefetchExcept(const Object& object, const Member&... skipped) {
+  const void* from = &object;
+  const auto fetch_until = [&from](const void* end, const void* next) {
+    const auto bytes = static_cast<const char*>(end) - static_cast<const char*>(from);
+    if (bytes > 0) PrefetchBytes(from, static_cast<size_t>(bytes));
+    from = next;
+  };
+  (fetch_until(&skipped, &skipped + 1), ...);
+  fetch_until(&object + 1, nullptr);
+}
 
 // An allocator whose memory begins at a cache line.
 template <class T>

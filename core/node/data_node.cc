@@ -6,6 +6,7 @@
 #include <variant>
 #include <vector>
 
+#include "core/base/cache_line.h"
 #include "core/base/hash.h"
 #include "core/commands/dispatch/data_orders.h"
 #include "core/commands/dispatch/slot_import.h"
@@ -217,6 +218,12 @@ Instant DataNode::Poll() {
   return due;
 }
 
+void DataNode::Prefetch() const {
+  PrefetchExcept(*this, data_.keys, data_.commit.released, data_.commit.reserved,
+                 data_.departed_slots, data_.foreign_slots, discards_, claimable_slots_);
+  PrefetchLine(data_.routing.get());
+}
+
 bool DataNode::RepeatOnCredit(absl::FunctionRef<bool()> step) {
   bool more = step();
   if (!more || data_.background_credit.us == 0) return more;
@@ -386,8 +393,9 @@ DataStatus DataNode::status() const {
   const bool is_stranger = data_.replica && data_.commit.enabled() && offset == 0;
   if (!sync_->has_record()) return {facts, electable && !is_stranger, stays_in_shard};
   // A copy in the in-sync set lacks nothing, however long ago it heard from its primary.
-  if (sync_->qualified()) facts.data_fresh = data_.now.mono;
-  const bool stands = electable && sync_->qualified() && !sync_->DefersToPrimary();
+  const bool qualified = sync_->qualified();
+  if (qualified) facts.data_fresh = data_.now.mono;
+  const bool stands = electable && qualified && !sync_->DefersToPrimary();
   return {facts, stands, /*stays_in_shard=*/true};
 }
 

@@ -81,6 +81,8 @@ class DataNode {
     if (gate.poll_wanted || (gate.holds() && (grew || gate.round_wanted))) return true;
     return !data_.followers.empty() && (grew || data_.acknowledgement_wanted);
   }
+  // Fetches what every turn reads into the CPU cache, for a host that runs many nodes.
+  void Prefetch() const;
   // How many ready connections the host had better serve before the next Poll.
   int connections_per_turn() const;
 

@@ -72,7 +72,7 @@ class DataChecks::ProcessChecks final : public Keyspace::Observer {
 
   void AfterUpdate() {
     if (std::exchange(reroutes_, data_.reroutes) == data_.reroutes) return;
-    NoteSlots();
+    if (std::exchange(routing_, data_.routing) != data_.routing) NoteSlots();
     turns_until_check_ = 1;
   }
 
@@ -194,8 +194,9 @@ class DataChecks::ProcessChecks final : public Keyspace::Observer {
   uint64_t changed_bytes_ = 0;
   uint64_t limit_bytes_ = 0;
 
-  std::optional<uint64_t> reroutes_;  // that NoteSlots has seen
-  size_t migrations_ = 0;             // under way, in the last turn
+  std::optional<uint64_t> reroutes_;        // at the last update
+  std::shared_ptr<const Routing> routing_;  // that NoteSlots has seen
+  size_t migrations_ = 0;                   // under way, in the last turn
   SlotSet seen_in_shard_;  // slots with keys that its shard has owned, in this node's view
   Instant next_slot_check_;
   std::map<Slot, Instant> foreign_since_;

@@ -5,6 +5,11 @@
 #include "core/base/check.h"
 
 namespace gossamer::sim {
+namespace {
+
+constexpr size_t kProcessesBeyondCache = 200;
+
+}  // namespace
 
 Machines::Machines(const Options& options, const Servers* servers, EventQueue* queue)
     : rng_(options.seed, "data"),
@@ -20,6 +25,7 @@ Machines::Machines(const Options& options, const Servers* servers, EventQueue* q
     if (processes_[node] != nullptr) processes_[node]->Hurry(deadline);
   };
   context_.replica_lag = options.replica_lag;
+  context_.prefetches = size() >= kProcessesBeyondCache;
   context_.ideal_disks = options.ideal_disks;
   for (uint32_t node = 0; node < size(); ++node) files_.push_back(NewFiles(node));
 }

@@ -5,6 +5,7 @@
 #include <utility>
 #include <variant>
 
+#include "core/base/cache_line.h"
 #include "core/commands/dispatch/dump_loader.h"
 
 namespace gossamer::sim {
@@ -139,15 +140,19 @@ void NodeProcess::Wake() {
 }
 
 void NodeProcess::SetTimer(Instant at) {
-  if (at == kNever || (!timers_.empty() && *timers_.begin() <= at)) return;
-  timers_.insert(at);
+  if (at == kNever || (!timers_.empty() && timers_.back() <= at)) return;
+  timers_.push_back(at);
   scheduler_.At(at, [self = std::weak_ptr(self_), at] {
     if (const auto process = self.lock()) (*process)->OnTimer(at);
   });
 }
 
 void NodeProcess::OnTimer(Instant at) {
-  timers_.erase(at);
+  if (context_.prefetches) {
+    Prefetch();
+    data_.Prefetch();
+  }
+  std::erase(timers_, at);
   const Instant now = scheduler_.now();
   if (!woken_ && step_ == Step::kServe && now < poll_due_) return SetTimer(poll_due_);
   const Instant ready = ReadyAt();
@@ -269,6 +274,11 @@ Instant NodeProcess::ThreadDelay() {
   last_message_ =
       std::max(last_message_, scheduler_.now() + (scheduler_.instant() ? Duration{} : delay));
   return last_message_;
+}
+
+void NodeProcess::Prefetch() const {
+  PrefetchExcept(*this, config_, data_);
+  PrefetchLine(&config_.stall_timeout_ms);
 }
 
 void NodeProcess::EndMemberTurn() {

@@ -8,7 +8,6 @@
 #define GOSSAMER_SIM_NODE_NODE_PROCESS_H_
 
 #include <cstdint>
-#include <deque>
 #include <functional>
 #include <memory>
 #include <optional>
@@ -39,8 +38,9 @@ struct ProcessContext {
   BusAccess* bus = nullptr;  // may be null
   std::vector<NodeObserver*> observers;
   NodeDialer::Hurry hurry;
-  Duration replica_lag;                                     // see NodeClients
-  bool ideal_disks = false;                                 // see NodeDisk
+  Duration replica_lag;      // see NodeClients
+  bool ideal_disks = false;  // see NodeDisk
+  bool prefetches = false;   // the processes do not fit in the CPU cache
   mutable std::shared_ptr<const PlaceTable> latest_places;  // see server::Member
 };
 
@@ -99,6 +99,8 @@ class NodeProcess final : private DataThread,
 
   server::Member& member() { return member_; }
   const server::DataStatus& status() const { return port_.status(); }
+  // Fetches what a turn of the member reads here into the CPU cache.
+  void Prefetch() const;
   // Sends the data thread what the member's turn asks of it.
   void EndMemberTurn();
   void Deliver(server::ChannelMessage message);
@@ -181,7 +183,7 @@ class NodeProcess final : private DataThread,
   server::DataNode data_{&config_, {clock_, *this, disk_, dialer_, *this, &port_}};
   NodeClients clients_{&data_.clients(), context_.streams, this, &rng_, context_.replica_lag};
 
-  std::deque<std::function<void()>> posted_;
+  std::vector<std::function<void()>> posted_;
   Instant last_message_;  // arrival from the bus thread
   std::optional<absl::Status> loaded_;
   mutable std::unique_ptr<Keyspace> file_keys_;  // caches HeldKeys
@@ -190,7 +192,7 @@ class NodeProcess final : private DataThread,
   Instant turn_began_ = kNever;
   Instant poll_due_ = kNever;
   BlockedInterval last_blocked_;
-  std::set<Instant> timers_;
+  std::vector<Instant> timers_;  // the earliest is last
   bool opened_ = false;
   bool running_ = false;  // within Run
   bool woken_ = false;    // since the turn began

@@ -227,8 +227,9 @@ struct Session {
            lib_version.size();
   }
   // Returns the address without its port, and without the brackets of IPv6.
-  std::string ip() const {
-    const std::string host = address.substr(0, address.rfind(':'));
+  std::string ip() const { return std::string(ip_view()); }
+  std::string_view ip_view() const {
+    const std::string_view host = std::string_view(address).substr(0, address.rfind(':'));
     return host.starts_with('[') ? host.substr(1, host.size() - 2) : host;
   }
   // Returns whether its commands were already authorized and propagated elsewhere.

@@ -152,11 +152,12 @@ bool WaitingClients::IsOver(const Waiter& waiter, bool rerouted) const {
 }
 
 bool WaitingClients::HaveCopiesChanged() {
-  std::vector<int64_t> copies = {data_.aof.on, data_.aof.synced, data_.replica};
+  copies_.assign({data_.aof.on, data_.aof.synced, data_.replica});
   for (const ConnectedReplica& replica : data_.followers) {
-    copies.insert(copies.end(), {replica.online, replica.acknowledged, replica.synced});
+    copies_.insert(copies_.end(), {replica.online, replica.acknowledged, replica.synced});
   }
-  return std::exchange(seen_copies_, copies) != copies;
+  copies_.swap(seen_copies_);
+  return copies_ != seen_copies_;
 }
 
 Instant WaitingClients::EndWaits() {

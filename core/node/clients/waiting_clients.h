@@ -93,6 +93,7 @@ class WaitingClients final : private Keyspace::Observer {
   std::set<uint64_t> awaiting_copies_;
   // The state at the last call of EndWaits.
   std::vector<int64_t> seen_copies_;
+  std::vector<int64_t> copies_;  // scratch of HaveCopiesChanged
   std::optional<uint64_t> seen_reroutes_;
   bool seen_replica_ = false;
 };

@@ -511,21 +511,29 @@ bool ReplicaLinks::Step() {
   return (dump_ != nullptr && dump_->snapshot != nullptr && StepDump()) || more;
 }
 
+// Each turn calls this, so it reuses the entries and their strings.
 void ReplicaLinks::PublishFollowers() {
-  data_.followers.clear();
+  size_t count = 0;
   for (const auto& [id, feed] : feeds_) {
-    if (feed.stage < Stage::kWaits || feed.dump_only || clients_.Find(id) == nullptr) continue;
-    const std::string ip =
-        feed.announced_host.empty() ? clients_.Find(id)->session().ip() : feed.announced_host;
-    data_.followers.push_back({ip, feed.port, feed.stage == Stage::kStream, feed.version,
-                               feed.acknowledged, feed.synced, feed.acknowledged_at,
-                               feed.stage < Stage::kAcknowledge && feed.file == nullptr,
-                               feed.node_id, feed.sync_copy});
-    if (feed.stage > Stage::kWaits && data_.Has(Bug::kLoadingReplicaCounts) &&
-        !std::exchange(data_.followers.back().online, true)) {
-      data_.followers.back().acknowledged = feed.position;
-    }
+    Connection* const connection = clients_.Find(id);
+    if (feed.stage < Stage::kWaits || feed.dump_only || connection == nullptr) continue;
+    if (count == data_.followers.size()) data_.followers.emplace_back();
+    ConnectedReplica& replica = data_.followers[count++];
+    const bool miscounted = feed.stage > Stage::kWaits && feed.stage != Stage::kStream &&
+                            data_.Has(Bug::kLoadingReplicaCounts);
+    replica.address =
+        feed.announced_host.empty() ? connection->session().ip_view() : feed.announced_host;
+    replica.port = feed.port;
+    replica.online = feed.stage == Stage::kStream || miscounted;
+    replica.version = feed.version;
+    replica.acknowledged = miscounted ? feed.position : feed.acknowledged;
+    replica.synced = feed.synced;
+    replica.acknowledged_at = feed.acknowledged_at;
+    replica.waits_for_dump = feed.stage < Stage::kAcknowledge && feed.file == nullptr;
+    replica.node_id = feed.node_id;
+    replica.sync_copy = feed.sync_copy;
   }
+  data_.followers.resize(count);
 }
 
 void ReplicaLinks::ForgetOldHistory() {

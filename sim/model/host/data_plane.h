@@ -33,6 +33,8 @@ class DataPlane {
 
   // ---- The cluster member. REQUIRES: the node's process runs. ----
 
+  // Fetches what the next turn of the member reads here into the CPU cache.
+  virtual void Prefetch(uint32_t /*node*/) const {}
   // Returns when the member takes input again: now, later, or kNever until a stall ends.
   virtual Instant SilentUntil(uint32_t node) = 0;
   // Gives the member the status of its data, before the inputs of a turn.

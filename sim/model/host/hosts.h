@@ -134,6 +134,7 @@ class Hosts : public NetworkSink {
     if (DataNodes* data = data_nodes()) data->MoveKeys(slots, from, to);
   }
   DataPlane& data_plane() { return *data_; }
+  const DataPlane& data_plane() const { return *data_; }
 
   // Links are about to change.
   void NoteLinksChange() { data_->Settle(); }

@@ -4,6 +4,7 @@
 #include <utility>
 #include <variant>
 
+#include "core/base/cache_line.h"
 #include "core/commands/dispatch/dispatch.h"
 #include "core/node/clients/slot_gate.h"
 #include "sim/clients/operator_client.h"
@@ -56,6 +57,11 @@ void RealData::Begin(ReplicationModel* start) {
 }
 
 // ---- The bus thread ----
+
+void RealData::Prefetch(uint32_t node) const {
+  PrefetchBytes(&threads_[node], sizeof(threads_[node]));
+  if (const NodeProcess* running = machines_.process(node)) running->Prefetch();
+}
 
 Instant RealData::SilentUntil(uint32_t node) {
   return threads_[node].stalls > 0 ? kNever : process(node).SilentUntil();

@@ -43,6 +43,7 @@ class RealData final : public DataPlane, private BusAccess, private NodeObserver
   void Stall(uint32_t node, NodeThread thread, bool stalled);
   DataNodes& nodes() { return data_; }
 
+  void Prefetch(uint32_t node) const override;
   Instant SilentUntil(uint32_t node) override;
   BlockedInterval LastBlocked(uint32_t node) override;
   std::string WriteRefusal(uint32_t node) override;

@@ -35,6 +35,7 @@ void FetchState(const Hosts& hosts, uint32_t node) {
   if (const State* state = StateOf(hosts, node)) {
     FetchFields(state, &state->slots);
     FetchFields(&state->absent_replicas, &state->clock_step);
+    if (hosts.data_plane().has_threads()) hosts.data_plane().Prefetch(node);
   }
   const uint32_t source = hosts.replication().source(node);
   if (source < hosts.size()) hosts.replication().Prefetch(source);
