@@ -63,6 +63,11 @@ if(GOSSAMER_BENCH AND GOSSAMER_TESTS)
       --base $<TARGET_FILE:gossamer-sim> -- run "${PROJECT_SOURCE_DIR}/scenarios/quickstart.yaml"
     LABELS bench)
   set_tests_properties(bench_builds PROPERTIES PASS_REGULAR_EXPRESSION "times faster: [0-9].*digests: equal")
+  gossamer_add_ctest(bench_storm
+    COMMAND "${Python3_EXECUTABLE}" "${CMAKE_CURRENT_SOURCE_DIR}/storm_bench.py" $<TARGET_FILE:gossamer-sim>
+      --base $<TARGET_FILE:gossamer-sim> --shards 6 --seeds 1
+    LABELS bench)
+  set_tests_properties(bench_storm PROPERTIES PASS_REGULAR_EXPRESSION "with clients / without: wall time +[0-9].*fuzz --sync")
   foreach(row IN ITEMS "eviction;3000;lru, standalone" "pause;20000;^set, BGSAVE" "memory;1000;^100 B" "command;10;^hash")
     list(POP_FRONT row name size only)
     gossamer_add_ctest(bench_${name}
