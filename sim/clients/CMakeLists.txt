@@ -5,15 +5,11 @@ gossamer_layer(sim_clients
     client_map.cc
     client_result.cc
     clients.cc
-    command_mix.cc
-    command_mix.h
-    history.cc
-    history.h
     key_reader.cc
     key_reader.h
     map_builder.cc
-    map_fetcher.cc
     map_builder.h
+    map_fetcher.cc
     map_fetcher.h
     map_refresher.cc
     map_replies.cc
@@ -27,14 +23,18 @@ gossamer_layer(sim_clients
     operators.cc
     operators.h
     request_pool.cc
-    request_series.cc
     request_pool.h
+    request_series.cc
     resharder.cc
     resharder.h
     retry_policy.cc
     routing_table.cc
-    values.cc
-    values.h
+    traffic/command_mix.cc
+    traffic/command_mix.h
+    traffic/history.cc
+    traffic/history.h
+    traffic/values.cc
+    traffic/values.h
     workload_history.h
     write_history.cc
   HEADERS

@@ -5,7 +5,7 @@
 #include <string_view>
 
 #include "core/cluster/cluster_node.h"
-#include "sim/clients/values.h"
+#include "sim/clients/traffic/values.h"
 
 namespace gossamer::sim::traffic {
 namespace {

@@ -17,8 +17,8 @@
 
 #include "core/base/rng.h"
 #include "sim/clients/client_map.h"
-#include "sim/clients/command_mix.h"
-#include "sim/clients/history.h"
+#include "sim/clients/traffic/command_mix.h"
+#include "sim/clients/traffic/history.h"
 #include "sim/node/byte_streams.h"
 #include "sim/node/resp_client.h"
 

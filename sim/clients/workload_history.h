@@ -5,7 +5,7 @@
 
 #include <cstddef>
 
-#include "sim/clients/history.h"
+#include "sim/clients/traffic/history.h"
 #include "sim/clients/write_history.h"
 
 namespace gossamer::sim {

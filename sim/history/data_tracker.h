@@ -15,8 +15,8 @@
 #include <utility>
 #include <vector>
 
-#include "sim/clients/history.h"
-#include "sim/clients/values.h"
+#include "sim/clients/traffic/history.h"
+#include "sim/clients/traffic/values.h"
 #include "sim/history/disk_history.h"
 #include "sim/history/key_order.h"
 #include "sim/history/verdicts.h"

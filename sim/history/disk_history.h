@@ -13,7 +13,7 @@
 #include <utility>
 #include <vector>
 
-#include "sim/clients/values.h"
+#include "sim/clients/traffic/values.h"
 
 namespace gossamer::sim::traffic {
 

@@ -18,7 +18,7 @@
 #include <string>
 #include <vector>
 
-#include "sim/clients/history.h"
+#include "sim/clients/traffic/history.h"
 #include "sim/history/data_tracker.h"
 #include "sim/history/disk_history.h"
 #include "sim/history/trial_load.h"

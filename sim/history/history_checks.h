@@ -18,7 +18,7 @@
 #include <utility>
 #include <vector>
 
-#include "sim/clients/history.h"
+#include "sim/clients/traffic/history.h"
 #include "sim/history/data_tracker.h"
 #include "sim/history/file_checks.h"
 #include "sim/history/key_order.h"

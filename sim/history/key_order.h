@@ -17,8 +17,8 @@
 #include <variant>
 #include <vector>
 
-#include "sim/clients/history.h"
-#include "sim/clients/values.h"
+#include "sim/clients/traffic/history.h"
+#include "sim/clients/traffic/values.h"
 #include "sim/history/verdicts.h"
 #include "sim/judge/loss_policy.h"
 

@@ -9,8 +9,8 @@
 #include <string_view>
 #include <vector>
 
-#include "sim/clients/history.h"
-#include "sim/clients/values.h"
+#include "sim/clients/traffic/history.h"
+#include "sim/clients/traffic/values.h"
 #include "sim/history/serverless_host.h"
 
 namespace gossamer::sim::traffic {

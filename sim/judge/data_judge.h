@@ -10,7 +10,7 @@
 #include <vector>
 
 #include "sim/clients/client_result.h"
-#include "sim/clients/history.h"
+#include "sim/clients/traffic/history.h"
 #include "sim/clients/write_history.h"
 #include "sim/judge/guarantees.h"
 #include "sim/judge/hazard_log.h"

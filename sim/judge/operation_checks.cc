@@ -6,7 +6,7 @@
 #include <vector>
 
 #include "absl/strings/str_cat.h"
-#include "sim/clients/history.h"
+#include "sim/clients/traffic/history.h"
 
 namespace gossamer::sim::judge {
 namespace {

@@ -6,7 +6,7 @@
 #include <cstdint>
 
 #include "sim/clients/client_result.h"
-#include "sim/clients/history.h"
+#include "sim/clients/traffic/history.h"
 #include "sim/clients/write_history.h"
 #include "sim/judge/run_log.h"
 

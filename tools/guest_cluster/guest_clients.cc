@@ -9,7 +9,7 @@
 #include "core/base/utf8.h"
 #include "core/slots/key_slot.h"
 #include "sim/clients/key_values.h"
-#include "sim/clients/values.h"
+#include "sim/clients/traffic/values.h"
 #include "sim/judge/list_versions.h"
 #include "sim/model/host/simulated_backend.h"
 #include "sim/scenario/expect/durable_promise.h"

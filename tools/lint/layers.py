@@ -72,6 +72,7 @@ SUBFOLDERS: dict[str, tuple[str, ...]] = {
     "core/node": ("environment", "member persistence memory clients", "replication migration", "sync", "admin"),
     "core/sync": ("state", "roles"),
     "sim/scenario": ("types", "expect", "schema", "layout", "load", "generate", "saved"),
+    "sim/clients": ("traffic",),
     "sim/audit": ("common", "observe", "remedy", "health"),
     "sim/model": ("common", "network cpu", "host", "lanes start", "timeline", "outside"),
     "sim/check": ("common", "safety liveness quality"),
@@ -87,8 +88,8 @@ SUBFOLDERS: dict[str, tuple[str, ...]] = {
 JUDGE = "sim/judge/"
 OUTSIDE_HEADERS = (
     JUDGE, "core/base/", "core/slots/", "core/resp/reply_parser.h", "core/cluster/settings/", "sim/engine/delay_histogram.h",
-    "sim/scenario/types/", "sim/scenario/expect/", "sim/clients/client_result.h", "sim/clients/history.h", "sim/clients/key_values.h",
-    "sim/clients/failure_periods.h", "sim/clients/request_series.h", "sim/clients/write_history.h",
+    "sim/scenario/types/", "sim/scenario/expect/", "sim/clients/client_result.h", "sim/clients/traffic/history.h",
+    "sim/clients/key_values.h", "sim/clients/failure_periods.h", "sim/clients/request_series.h", "sim/clients/write_history.h",
 )
 
 # Subfolders that are one layer with their parent. The rules of the protocol call each other in both directions.
@@ -443,7 +444,8 @@ def self_test() -> int:
     cases = [(f"{path}: {text!r} must break {rule}", rule in rules_for(path, text)) for path, text, rule in bad]
     cases += [(f"{path}: {text!r} must pass", not rules_for(path, text)) for path, text in good]
     for header, allowed in [("core/base/time.h", True), ("core/cluster/cluster_node.h", False), ("sim/clients/clients.h", False)]:
-        texts = {"sim/judge/a.cc": '#include "sim/clients/history.h"', "sim/clients/history.h": f'#include "{header}"', header: ""}
+        texts = {"sim/judge/a.cc": '#include "sim/clients/traffic/history.h"',
+                 "sim/clients/traffic/history.h": f'#include "{header}"', header: ""}
         cases.append((f"the judge reaches {header}", (path_to_node_state("sim/judge/a.cc", texts.__getitem__) is None) == allowed))
     ring = {"sim/model": {"sim/check": "sim/model/a.h:1"}, "sim/check": {"sim/model": "sim/check/a.h:1"}}
     cases.append(("a cycle is found", find_cycle(ring) is not None))

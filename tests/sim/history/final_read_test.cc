@@ -4,8 +4,8 @@
 
 #include <string>
 
-#include "sim/clients/history.h"
 #include "sim/clients/map_replies.h"
+#include "sim/clients/traffic/history.h"
 #include "tests/sim/history/traffic_fixture.h"
 
 namespace gossamer::sim {

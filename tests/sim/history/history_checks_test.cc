@@ -11,8 +11,8 @@
 #include "core/commands/dispatch/call.h"
 #include "core/slots/key_slot.h"
 #include "sim/check/checkers.h"
-#include "sim/clients/history.h"
-#include "sim/clients/values.h"
+#include "sim/clients/traffic/history.h"
+#include "sim/clients/traffic/values.h"
 #include "sim/history/verdicts.h"
 #include "tests/sim/history/traffic_fixture.h"
 

@@ -1,4 +1,4 @@
-#include "sim/clients/values.h"
+#include "sim/clients/traffic/values.h"
 
 #include <algorithm>
 #include <array>

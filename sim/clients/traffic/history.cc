@@ -1,4 +1,4 @@
-#include "sim/clients/history.h"
+#include "sim/clients/traffic/history.h"
 
 #include <charconv>
 #include <utility>
@@ -6,7 +6,7 @@
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_format.h"
 #include "absl/strings/str_join.h"
-#include "sim/clients/values.h"
+#include "sim/clients/traffic/values.h"
 
 namespace gossamer::sim::traffic {
 

@@ -1,7 +1,7 @@
 // A CommandMix draws the pipelines of the mixed clients. Every value that it writes is unique, and
 // collections stay small. Thread safety: none.
-#ifndef GOSSAMER_SIM_CLIENTS_COMMAND_MIX_H_
-#define GOSSAMER_SIM_CLIENTS_COMMAND_MIX_H_
+#ifndef GOSSAMER_SIM_CLIENTS_TRAFFIC_COMMAND_MIX_H_
+#define GOSSAMER_SIM_CLIENTS_TRAFFIC_COMMAND_MIX_H_
 
 #include <cstdint>
 #include <set>
@@ -10,7 +10,7 @@
 #include <vector>
 
 #include "core/base/rng.h"
-#include "sim/clients/history.h"
+#include "sim/clients/traffic/history.h"
 #include "sim/scenario/types/scenario.h"
 
 namespace gossamer::sim::traffic {
@@ -62,4 +62,4 @@ class CommandMix {
 
 }  // namespace gossamer::sim::traffic
 
-#endif  // GOSSAMER_SIM_CLIENTS_COMMAND_MIX_H_
+#endif  // GOSSAMER_SIM_CLIENTS_TRAFFIC_COMMAND_MIX_H_

@@ -1,7 +1,7 @@
 // The History holds every command that a mixed client has sent, with its reply and with where and
 // when it ran. Thread safety: none.
-#ifndef GOSSAMER_SIM_CLIENTS_HISTORY_H_
-#define GOSSAMER_SIM_CLIENTS_HISTORY_H_
+#ifndef GOSSAMER_SIM_CLIENTS_TRAFFIC_HISTORY_H_
+#define GOSSAMER_SIM_CLIENTS_TRAFFIC_HISTORY_H_
 
 #include <cstddef>
 #include <cstdint>
@@ -73,4 +73,4 @@ std::string InstantText(Instant at);
 
 }  // namespace gossamer::sim::traffic
 
-#endif  // GOSSAMER_SIM_CLIENTS_HISTORY_H_
+#endif  // GOSSAMER_SIM_CLIENTS_TRAFFIC_HISTORY_H_

@@ -1,10 +1,10 @@
-#include "sim/clients/command_mix.h"
+#include "sim/clients/traffic/command_mix.h"
 
 #include <algorithm>
 #include <array>
 
 #include "core/base/strings.h"
-#include "sim/clients/values.h"
+#include "sim/clients/traffic/values.h"
 
 namespace gossamer::sim::traffic {
 namespace {

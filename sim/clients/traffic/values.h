@@ -2,8 +2,8 @@
 //
 // Keys are numbers: each hash tag has kKeysPerTag of them, in the order of KeyKind. Equal values
 // have the same number, whichever node holds them. Thread safety: none.
-#ifndef GOSSAMER_SIM_CLIENTS_VALUES_H_
-#define GOSSAMER_SIM_CLIENTS_VALUES_H_
+#ifndef GOSSAMER_SIM_CLIENTS_TRAFFIC_VALUES_H_
+#define GOSSAMER_SIM_CLIENTS_TRAFFIC_VALUES_H_
 
 #include <cstdint>
 #include <deque>
@@ -68,4 +68,4 @@ std::string Shortened(std::string text);
 
 }  // namespace gossamer::sim::traffic
 
-#endif  // GOSSAMER_SIM_CLIENTS_VALUES_H_
+#endif  // GOSSAMER_SIM_CLIENTS_TRAFFIC_VALUES_H_
