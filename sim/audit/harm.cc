@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <cmath>
 
+#include "sim/scenario/schema/fault_table.h"
 #include "sim/scenario/types/added_nodes.h"
 
 namespace gossamer::sim::audit {
@@ -85,7 +86,8 @@ Harm HarmOf(const RunReport& run) {
   // A sync that succeeds at a later attempt is no loop.
   if (run.syncs && run.syncs->unsynced > 0) harm.aborted_syncs = run.syncs->aborted;
   for (const IncidentTimes& incident : run.incidents) {
-    if (incident.fault == FaultKind::kPause && incident.FirstFail()) ++harm.false_failures;
+    if (FaultInfoOf(incident.fault).category == FaultCategory::kPause && incident.FirstFail())
+      ++harm.false_failures;
   }
   harm.false_failures = std::max<uint64_t>(harm.false_failures, outcome.needless_failovers());
   for (const TimelineStep& step : run.steps) harm.refused_commands += step.refusals.size();

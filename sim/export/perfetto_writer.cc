@@ -6,6 +6,7 @@
 #include "absl/strings/str_cat.h"
 #include "core/base/strings.h"
 #include "core/cluster/cluster_node.h"
+#include "sim/scenario/schema/fault_table.h"
 #include "sim/scenario/schema/schema_table.h"
 
 namespace gossamer::sim {
@@ -112,7 +113,7 @@ void PerfettoWriter::OnIncident(Instant at, const Incident& incident) {
     Lane(tracks.back(), kCluster, absl::StrCat("fault ", incident.number + 1));
     stream_.Begin(at, tracks.back(), std::move(mark));
   }
-  if (!item.is_fault || item.fault != FaultKind::kPartition) return;
+  if (!IsFaultOf(item, FaultCategory::kPartition)) return;
   for (const NodeIndex node : incident.victims) {
     if (!Shows(node)) continue;
     tracks.push_back(Track(Kind::kPartition, node.value, incident.number));

@@ -3,6 +3,7 @@
 #include <array>
 
 #include "sim/scenario/expect/durable_promise.h"
+#include "sim/scenario/schema/fault_table.h"
 #include "sim/scenario/schema/schema_table.h"
 #include "sim/scenario/types/added_nodes.h"
 
@@ -16,8 +17,8 @@ constexpr std::array<std::string_view, kFeatures> kFeatureNames = {
     "pods",      "data-size", "lasting-damage", "triggers",   "sync-replication", "procedures"};
 
 bool IsLasting(const TimelineItem& item) {
-  return item.is_fault && !item.length && item.fault != FaultKind::kResetConnection &&
-         item.fault != FaultKind::kClockSkew;
+  return item.is_fault && !item.length && !HasTrait(item, fault_trait::kMomentary) &&
+         !IsFaultOf(item, FaultCategory::kClock);
 }
 
 }  // namespace

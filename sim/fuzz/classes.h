@@ -37,7 +37,6 @@ enum class Feature : uint8_t {
   kProcedures,
 };
 
-inline constexpr size_t kFaultKinds = static_cast<size_t>(FaultKind::kSyscallError) + 1;
 inline constexpr size_t kActionKinds = static_cast<size_t>(ActionKind::kReconcile) + 1;
 inline constexpr size_t kFeatures = static_cast<size_t>(Feature::kProcedures) + 1;
 inline constexpr size_t kClasses = kFaultKinds + kActionKinds + kFeatures;

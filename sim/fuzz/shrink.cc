@@ -17,6 +17,7 @@
 #include "sim/scenario/expect/expectations.h"
 #include "sim/scenario/load/loader.h"
 #include "sim/scenario/schema/describe.h"
+#include "sim/scenario/schema/fault_table.h"
 #include "sim/scenario/schema/schema_table.h"
 #include "sim/scenario/types/added_nodes.h"
 #include "sim/scenario/types/triggers.h"
@@ -107,7 +108,8 @@ bool HoldsAtAnySize(const Scenario& s) {
 bool NeedsWorkload(const TimelineItem& item) {
   const ActivityInfo* const activity = FindActivity(item.when);
   if (item.is_step() || (activity != nullptr && activity->event)) return true;
-  return item.is_fault ? item.fault == FaultKind::kStall || item.mode == "monotonic"
+  return item.is_fault ? FaultInfoOf(item.fault).engines.model == ModelSupport::kWithWorkload ||
+                             item.mode == "monotonic"
                        : item.Is(ActionKind::kCommand) || item.Is(ActionKind::kReconcile) ||
                              (item.mode == "atomic" && !IsScaling(item));
 }

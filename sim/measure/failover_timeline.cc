@@ -6,6 +6,7 @@
 #include "core/bus/types.h"
 #include "core/cluster/state/event.h"
 #include "sim/check/common/unserved_cause.h"
+#include "sim/scenario/schema/fault_table.h"
 
 namespace gossamer::sim {
 namespace {
@@ -152,10 +153,10 @@ void FailoverTimeline::OnIncident(Instant at, const Incident& incident) {
   if (!incident.item->is_fault) {
     for (const NodeIndex node : incident.victims) service_.OnNode(at, node);
   }
-  std::vector<NodeIndex> away =
-      incident.item->fault == FaultKind::kPartition ? cut_off : incident.victims;
+  const bool cuts = IsFaultOf(*incident.item, FaultCategory::kPartition);
+  std::vector<NodeIndex> away = cuts ? cut_off : incident.victims;
   // A cut takes nothing from who is down.
-  if (incident.item->fault == FaultKind::kPartition) {
+  if (cuts) {
     std::erase_if(away, [this](NodeIndex node) { return !probe_->live(node); });
   }
   // What every node refused has no victims; nor has a cut that leaves everybody a majority.
@@ -203,7 +204,7 @@ bool FailoverTimeline::WasPrimary(const Incident& incident, NodeIndex node) cons
   if (std::find(primaries.begin(), primaries.end(), node) != primaries.end()) return true;
   // Faults of links leave the node running, so that it can be asked.
   const PeerTable* peers = probe_->peers(node);
-  return incident.item->fault != FaultKind::kPause && peers != nullptr &&
+  return !IsFaultOf(*incident.item, FaultCategory::kPause) && peers != nullptr &&
          peers->IsVoting(peers->myself());
 }
 

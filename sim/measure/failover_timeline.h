@@ -79,7 +79,7 @@ struct VictimTimes {
 struct IncidentTimes {
   uint32_t number = 0;  // position in the scenario's timeline
   Instant at;
-  FaultKind fault = FaultKind::kKill;
+  FaultKind fault = {};
   std::string text;
   std::vector<VictimTimes> victims;
   std::vector<int64_t> lost_shards;

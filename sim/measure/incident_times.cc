@@ -5,6 +5,7 @@
 
 #include "sim/measure/common/statistics.h"
 #include "sim/measure/failover_timeline.h"
+#include "sim/scenario/schema/fault_table.h"
 
 namespace gossamer::sim {
 namespace {
@@ -40,16 +41,9 @@ bool WantsCover(const VictimTimes& victim) { return victim.was_primary && victim
 }  // namespace
 
 bool TakesNodesAway(FaultKind kind) {
-  switch (kind) {
-    case FaultKind::kKill:
-    case FaultKind::kHostLoss:
-    case FaultKind::kPause:
-    case FaultKind::kShutdown:
-    case FaultKind::kPartition:
-      return true;
-    default:
-      return false;
-  }
+  const FaultCategory category = FaultInfoOf(kind).category;
+  return category == FaultCategory::kExit || category == FaultCategory::kPause ||
+         category == FaultCategory::kPartition;
 }
 
 size_t IncidentTimes::primaries() const {

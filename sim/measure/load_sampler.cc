@@ -4,6 +4,7 @@
 
 #include "core/bus/types.h"
 #include "sim/model/world.h"
+#include "sim/scenario/schema/fault_table.h"
 
 namespace gossamer::sim {
 namespace {
@@ -27,7 +28,7 @@ MessageGroup GroupOf(size_t type) {
 bool WorkTakesTime(const World& world) {
   const Scenario& s = world.scenario();
   const auto slows = [](const TimelineItem& item) {
-    return item.is_fault && item.fault == FaultKind::kSlow;
+    return HasTrait(item, fault_trait::kCostsCpu);
   };
   return world.options().cpu.value_or(s.cpu).preset != "none" ||
          std::any_of(s.timeline.begin(), s.timeline.end(), slows);

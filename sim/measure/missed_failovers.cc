@@ -11,6 +11,7 @@
 #include "sim/check/common/failover_obstacle.h"
 #include "sim/check/common/node_conditions.h"
 #include "sim/check/common/unserved_cause.h"
+#include "sim/scenario/schema/fault_table.h"
 #include "sim/scenario/schema/schema_table.h"
 
 namespace gossamer::sim {
@@ -19,27 +20,7 @@ namespace {
 constexpr size_t kMaxReasonsOfAKind = 5;
 constexpr size_t kMaxSlotRangesListed = 3;
 
-bool IsHiddenFault(const TimelineItem& item) {
-  if (!item.is_fault) return false;
-  switch (item.fault) {
-    case FaultKind::kSlow:
-    case FaultKind::kDelay:
-    case FaultKind::kLoss:
-    case FaultKind::kCorrupt:
-    case FaultKind::kReorder:
-    case FaultKind::kSlice:
-    case FaultKind::kBandwidth:
-    case FaultKind::kBlackhole:
-    case FaultKind::kDiskStall:
-    case FaultKind::kDiskFull:
-    case FaultKind::kStall:
-    case FaultKind::kDiskError:
-    case FaultKind::kSyscallError:
-      return true;
-    default:
-      return false;
-  }
-}
+bool IsHiddenFault(const TimelineItem& item) { return HasTrait(item, fault_trait::kHidden); }
 
 // Returns "Slot 7 is" or "Slots 0-5460, 8000 are".
 std::string SlotsAreText(const SlotSet& slots) {

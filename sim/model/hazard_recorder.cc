@@ -12,6 +12,7 @@
 #include "sim/model/world.h"
 #include "sim/node/data_checks.h"
 #include "sim/scenario/expect/durable_promise.h"
+#include "sim/scenario/schema/fault_table.h"
 
 namespace gossamer::sim {
 namespace {
@@ -113,7 +114,7 @@ void HazardRecorder::OnEvent(Instant at, NodeIndex node, const Event& event) {
 }
 
 void HazardRecorder::OnIncident(Instant /*at*/, const Incident& incident) {
-  if (incident.sides.empty() || incident.item->fault == FaultKind::kResetConnection) return;
+  if (incident.sides.empty() || HasTrait(*incident.item, fault_trait::kMomentary)) return;
   link_faults_.push_back(incident.number);
 }
 

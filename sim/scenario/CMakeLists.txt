@@ -22,6 +22,7 @@ gossamer_layer(sim_scenario
     expect/run_values.cc
     expect/run_values.h
     schema/describe.cc
+    schema/fault_table.cc
     schema/kind_table.cc
     schema/schema_table.cc
     schema/schema_timeline.h
@@ -111,6 +112,7 @@ gossamer_layer(sim_scenario
     expect/run_length.h
     schema/describe.h
     schema/schema_data.h
+    schema/fault_table.h
     schema/schema_table.h
     schema/schema_workload.h
     layout/cluster_address.h

@@ -18,6 +18,7 @@
 #include "sim/scenario/layout/layout.h"
 #include "sim/scenario/load/load_directives.h"
 #include "sim/scenario/schema/describe.h"
+#include "sim/scenario/schema/fault_table.h"
 #include "sim/scenario/schema/schema_table.h"
 #include "sim/scenario/types/triggers.h"
 #include "tools/guest_cluster/node_watch.h"
@@ -141,18 +142,16 @@ class Remover {
   }
 
   bool Keeps(sim::TimelineItem* item) {
-    using enum sim::FaultKind;
     place_ = item->place;
     const std::string what = Quoted(sim::WordOf(*item));
-    const auto is = [item](sim::FaultKind kind) { return item->is_fault && item->fault == kind; };
     const std::string command = Lower(item->command);
     const bool deletes = command.starts_with("flush") || command.starts_with("del ") ||
                          command.find("maxmemory-policy") != std::string::npos;
     const bool waits_for_event = !item->when.empty() && sim::FindActivity(item->when) == nullptr;
     const size_t before = found_.size();
-    RefuseIf(is(kSlow) || is(kStall), what, absl::StrCat(kNoCpuTime, "; use 'pause'"));
-    RefuseIf(is(kDuplicate) || is(kCorrupt), what,
-             "a binary uses TCP, which delivers each byte once and unchanged");
+    const std::string refusal(item->is_fault ? sim::FaultInfoOf(item->fault).engines.binary_refusal
+                                             : "");
+    RefuseIf(!refusal.empty(), what, refusal);
     RefuseIf(item->mode == "monotonic", "a skew of the monotonic clock",
              "the wall clock can be skewed");
     RefuseIf(!item->pod.with_data && !s_.workload, "'with_data'", kUseWorkload);

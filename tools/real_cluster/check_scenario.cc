@@ -8,40 +8,12 @@
 #include "core/bus/types.h"
 #include "core/cluster/text/nodes_conf.h"
 #include "sim/scenario/layout/layout.h"
+#include "sim/scenario/schema/fault_table.h"
 #include "sim/scenario/schema/schema_table.h"
 #include "sim/scenario/types/added_nodes.h"
 
 namespace gossamer::real {
 namespace {
-
-using sim::FaultKind;
-
-// Returns what a fault needs that only a simulation has, or nothing for faults that a signal makes.
-std::string_view NeedOf(FaultKind kind) {
-  switch (kind) {
-    case FaultKind::kKill:
-    case FaultKind::kPause:
-    case FaultKind::kShutdown:
-      return "";
-    case FaultKind::kHostLoss:
-      return "a simulated network: a lost host is silent, the kernel of a killed process answers";
-    case FaultKind::kSlow:
-      return "a simulated processor";
-    case FaultKind::kDiskStall:
-    case FaultKind::kDiskFull:
-    case FaultKind::kDiskCorrupt:
-    case FaultKind::kDiskError:
-      return "a simulated disk";
-    case FaultKind::kSyscallError:
-      return "the simulated kernel of --binary";
-    case FaultKind::kClockSkew:
-      return "simulated clocks: all processes share the machine's";
-    case FaultKind::kStall:
-      return "simulated threads";
-    default:
-      return "a simulated network";
-  }
-}
 
 // A scenario may not set these options: each process has its own ports and files on this machine,
 // and the others must find it there.
@@ -103,7 +75,8 @@ void CheckScenario(const sim::Scenario& scenario, sim::DiagnosticSink* sink) {
       RefuseWithReal("'" + std::string(key) + "' of " + std::string(sim::WordOf(item)), item.place,
                      sink);
     }
-    const std::string_view need = item.is_fault ? NeedOf(item.fault) : std::string_view();
+    const std::string_view need =
+        item.is_fault ? sim::FaultInfoOf(item.fault).engines.real_needs : std::string_view();
     if (need.empty()) continue;
     sink->Add(sim::Severity::kError, item.place, 1,
               "fault '" + std::string(sim::FaultName(item.fault)) + "' needs " + std::string(need),

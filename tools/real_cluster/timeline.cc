@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "sim/model/timeline/moments.h"
+#include "sim/scenario/schema/fault_table.h"
 #include "sim/text/text_format.h"
 #include "tools/real_server/clocks.h"
 
@@ -164,7 +165,7 @@ void RealTimeline::ApplyFault(const TimelineItem& item, Rng* rng, RealIncident* 
   incident->at = Now();
   // All signals go out first: waiting for one process must not delay the next one's.
   for (const NodeIndex node : nodes) access_.Hit(item.fault, node, incident->number);
-  if (item.fault == FaultKind::kPause) return;
+  if (sim::IsFaultOf(item, sim::FaultCategory::kPause)) return;
   for (const NodeIndex node : nodes) NoteRefusal(node, access_.AwaitEnd(node), refusals);
 }
 
@@ -186,7 +187,7 @@ void RealTimeline::Undo(RealIncident* incident) {
   say_(sim::SecondsText(*incident->ended - Instant{}) + " s: end of " + item.text);
   for (const RealVictim& victim : incident->victims) {
     const NodeIndex node{static_cast<uint32_t>(victim.node)};
-    if (item.fault == FaultKind::kPause) {
+    if (sim::IsFaultOf(item, sim::FaultCategory::kPause)) {
       access_.Resume(node, incident->number);
     } else if (access_.IsEndedBy(node, incident->number)) {
       NoteRefusal(node, access_.Restart(node, item.with_disk), &incident->refusals);

@@ -2,34 +2,9 @@
 
 #include <algorithm>
 
+#include "sim/scenario/schema/fault_table.h"
+
 namespace gossamer::sim {
-namespace {
-
-// Says whether a fault keeps live nodes from agreeing as long as it lasts.
-bool KeepsApart(FaultKind kind) {
-  switch (kind) {
-    case FaultKind::kPartition:
-    case FaultKind::kDelay:
-    case FaultKind::kLoss:
-    case FaultKind::kDuplicate:
-    case FaultKind::kCorrupt:
-    case FaultKind::kReorder:
-    case FaultKind::kSlice:
-    case FaultKind::kBandwidth:
-    case FaultKind::kBlackhole:
-    case FaultKind::kSlow:
-    case FaultKind::kDiskStall:
-    case FaultKind::kDiskFull:
-    case FaultKind::kStall:
-    case FaultKind::kDiskError:
-    case FaultKind::kSyscallError:
-      return true;
-    default:
-      return false;
-  }
-}
-
-}  // namespace
 
 bool ChangesViews(EventType type) {
   switch (type) {
@@ -61,7 +36,7 @@ Duration QuietPeriod(Duration node_timeout) { return std::max(node_timeout * 6, 
 bool Degrades(const Incident& incident) {
   // A fault that hits nobody does not end either.
   const TimelineItem& item = *incident.item;
-  return item.is_fault && (KeepsApart(item.fault) || SlowsTimers(item)) &&
+  return item.is_fault && (HasTrait(item, fault_trait::kPreventsAgreement) || SlowsTimers(item)) &&
          !incident.victims.empty();
 }
 

@@ -4,11 +4,12 @@
 #include <utility>
 
 #include "sim/check/common/node_conditions.h"
+#include "sim/scenario/schema/fault_table.h"
 
 namespace gossamer::sim {
 namespace {
 
-bool Cuts(const TimelineItem& item) { return item.is_fault && item.fault == FaultKind::kPartition; }
+bool Cuts(const TimelineItem& item) { return IsFaultOf(item, FaultCategory::kPartition); }
 
 // Returns what the incident cuts: its victims from all others when it does not say more.
 std::shared_ptr<const LinkFault> FaultOf(const Incident& incident, size_t nodes) {
@@ -104,11 +105,9 @@ void Reach::LookAtVoters(Instant at) {
 }
 
 void Reach::CountSilencing(const Incident& incident, int change) {
-  if (!incident.item->is_fault) return;
-  for (const NodeIndex node : incident.victims) {
-    if (incident.item->fault == FaultKind::kStall) stalls_[node.value] += change;
-    if (incident.item->fault == FaultKind::kSlow) slowdowns_[node.value] += change;
-  }
+  if (!IsFaultOf(*incident.item, FaultCategory::kSlowdown)) return;
+  auto& counts = HasTrait(*incident.item, fault_trait::kCostsCpu) ? slowdowns_ : stalls_;
+  for (const NodeIndex node : incident.victims) counts[node.value] += change;
 }
 
 std::vector<NodeIndex> Reach::OnIncident(Instant /*at*/, const Incident& incident) {

@@ -6,6 +6,7 @@
 #include "sim/check/common/node_conditions.h"
 #include "sim/judge/hazard_log.h"
 #include "sim/scenario/expect/run_length.h"
+#include "sim/scenario/schema/fault_table.h"
 #include "sim/scenario/types/added_nodes.h"
 
 namespace gossamer::sim {
@@ -29,10 +30,10 @@ void ServiceProgress::OnIncident(Instant at, const Incident& incident) {
   const bool hasty = moves && !scenario.workload;
   // The operator who creates a cluster does not assign the slots of a node that has failed.
   const bool forming = scenario.start == StartKind::kMeet && !world_.Assess().unowned.empty();
-  const bool gives_up_slots =
-      forming || item.Is(ActionKind::kReset) || item.Is(ActionKind::kReplicate) ||
-      IsScaling(item) || (item.is_fault && item.fault == FaultKind::kCorrupt) ||
-      (moves && !world_.all_have_leases()) || (hasty && world_.degraded()) || at < move_ends_at_;
+  const bool gives_up_slots = forming || item.Is(ActionKind::kReset) ||
+                              item.Is(ActionKind::kReplicate) || IsScaling(item) ||
+                              CorruptsMessages(item) || (moves && !world_.all_have_leases()) ||
+                              (hasty && world_.degraded()) || at < move_ends_at_;
   slots_may_be_unowned_ = slots_may_be_unowned_ || (gives_up_slots && !incident.victims.empty());
   if (hasty) move_ends_at_ = at + (scenario.fsync + LongestWay(scenario)) * 4;
   world_.OnIncident(at, incident);

@@ -6,6 +6,7 @@
 #include "absl/strings/str_cat.h"
 #include "sim/check/common/disturbance.h"
 #include "sim/judge/hazard_log.h"
+#include "sim/scenario/schema/fault_table.h"
 
 namespace gossamer::sim {
 namespace {
@@ -13,7 +14,7 @@ namespace {
 // Partitions and full disks do not count, since ShardProspects allows for them.
 bool Slows(const Incident& incident) {
   const TimelineItem& item = *incident.item;
-  const bool cuts = item.fault == FaultKind::kPartition && item.mode != "bus";
+  const bool cuts = IsFaultOf(item, FaultCategory::kPartition) && item.mode != "bus";
   return Degrades(incident) && !cuts && item.fault != FaultKind::kDiskFull;
 }
 

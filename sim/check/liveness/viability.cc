@@ -8,6 +8,7 @@
 #include "sim/check/common/node_conditions.h"
 #include "sim/model/common/node_info.h"
 #include "sim/model/network/link_faults.h"
+#include "sim/scenario/schema/fault_table.h"
 
 namespace gossamer::sim {
 namespace {
@@ -154,7 +155,7 @@ bool Viability::IsSound(NodeIndex node) const {
 bool Viability::IsLinked(NodeIndex a, NodeIndex b, bool reconnects) const {
   return std::ranges::all_of(faults_, [=](const Incident* fault) {
     if (fault->sides.empty()) return true;
-    if (reconnects && fault->item->fault == FaultKind::kBlackhole) return true;
+    if (reconnects && IsFaultOf(*fault->item, FaultCategory::kConnections)) return true;
     const uint16_t side = fault->sides[a.value];
     const uint16_t other = fault->sides[b.value];
     return side == other || side == 0 || other == 0;

@@ -4,14 +4,14 @@
 
 #include "absl/strings/str_cat.h"
 #include "sim/check/common/disturbance.h"
+#include "sim/scenario/schema/fault_table.h"
 
 namespace gossamer::sim {
 namespace {
 
 bool Slows(const Incident& incident) {
   const TimelineItem& item = *incident.item;
-  return item.is_fault &&
-         (item.fault == FaultKind::kSlow || item.fault == FaultKind::kStall || SlowsTimers(item));
+  return item.is_fault && (IsFaultOf(item, FaultCategory::kSlowdown) || SlowsTimers(item));
 }
 
 }  // namespace

@@ -5,6 +5,7 @@
 #include "core/base/check.h"
 #include "sim/model/common/kinds.h"
 #include "sim/model/cpu/cpu.h"
+#include "sim/scenario/schema/fault_table.h"
 
 namespace gossamer::sim {
 
@@ -12,7 +13,7 @@ LaneAssignment AssignLanes(const Scenario& scenario, const RunOptions& options,
                            const std::vector<NodeInfo>& nodes) {
   // A trigger would put an item into a window that lanes have already run.
   const auto needs_one_thread = [](const TimelineItem& item) {
-    return (item.is_fault && item.fault == FaultKind::kCorrupt) || !item.when.empty();
+    return CorruptsMessages(item) || !item.when.empty();
   };
   if (options.crew == nullptr || scenario.workload || options.programs != nullptr ||
       CpuModel::SharesCores(options.cpu.value_or(scenario.cpu)) ||

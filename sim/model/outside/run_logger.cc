@@ -14,6 +14,7 @@
 #include "sim/clients/key_values.h"
 #include "sim/model/common/known_crashes.h"
 #include "sim/scenario/expect/durable_promise.h"
+#include "sim/scenario/schema/fault_table.h"
 
 namespace gossamer::sim {
 namespace {
@@ -83,18 +84,30 @@ std::vector<judge::NodeStatus> FirstStatus(const Hosts& hosts) {
 
 // Returns nothing for a fault that stops a process, which OnProcess logs.
 std::optional<LoggedFault> LoggedFaultOf(const TimelineItem& item) {
-  using enum FaultKind;
-  const auto is = [&item](auto... kinds) { return ((item.fault == kinds) || ...); };
-  if (is(kKill, kHostLoss, kShutdown, kPause, kDiskCorrupt)) return std::nullopt;
-  if (is(kSlow, kStall, kClockSkew)) return LoggedFault::kSlowed;
-  if (is(kDiskStall, kDiskFull, kDiskError, kSyscallError)) return LoggedFault::kDisk;
-  if (is(kDelay)) return LoggedFault::kDelay;
   const bool two_sides = item.between.size() <= 2 && item.shape != PartitionShape::kIsolate;
-  const bool blocks_all = is(kPartition, kBlackhole) && item.mode != "bus" &&
+  const bool blocks_all = !HasTrait(item, fault_trait::kMomentary) && item.mode != "bus" &&
                           (two_sides || item.direction == Direction::kBoth) &&
                           item.shape != PartitionShape::kRing;
-  if (!blocks_all) return LoggedFault::kLossy;
-  return is(kPartition) ? LoggedFault::kPartition : LoggedFault::kBlackhole;
+  switch (FaultInfoOf(item.fault).category) {
+    case FaultCategory::kExit:
+    case FaultCategory::kPause:
+    case FaultCategory::kFiles:
+      return std::nullopt;
+    case FaultCategory::kSlowdown:
+    case FaultCategory::kClock:
+      return LoggedFault::kSlowed;
+    case FaultCategory::kStorage:
+      return LoggedFault::kDisk;
+    case FaultCategory::kLatency:
+      return LoggedFault::kDelay;
+    case FaultCategory::kPartition:
+      return blocks_all ? LoggedFault::kPartition : LoggedFault::kLossy;
+    case FaultCategory::kConnections:
+      return blocks_all ? LoggedFault::kBlackhole : LoggedFault::kLossy;
+    case FaultCategory::kPackets:
+      break;
+  }
+  return LoggedFault::kLossy;
 }
 
 std::vector<std::string> ArgumentsOf(const Incident& incident) {
@@ -271,9 +284,8 @@ void RunLogger::NoteEditedFiles(Instant at, const Incident& incident) {
 void RunLogger::OnIncident(Instant at, const Incident& incident) {
   const TimelineItem& item = *incident.item;
   if (!incident.victims.empty()) procedures_.insert(item.is_step() ? item.procedure : "");
-  has_damaged_state_ = has_damaged_state_ || !item.pod.with_sync_conf ||
-                       (item.is_fault && (item.fault == FaultKind::kCorrupt ||
-                                          item.fault == FaultKind::kDiskCorrupt));
+  has_damaged_state_ =
+      has_damaged_state_ || !item.pod.with_sync_conf || HasTrait(item, fault_trait::kCorrupts);
   if (item.Is(ActionKind::kCommand)) return OnCommandSent(at, incident);
   NoteEditedFiles(at, incident);
   std::set<uint32_t> shards;
@@ -282,7 +294,7 @@ void RunLogger::OnIncident(Instant at, const Incident& incident) {
   const std::optional<LoggedFault> kind = item.is_fault ? LoggedFaultOf(item) : std::nullopt;
   if (!kind || (incident.victims.empty() && incident.sides.empty())) return;
   judge::Fault fault{*kind, incident.sides, at,
-                     item.fault == FaultKind::kResetConnection ? at : kNever};
+                     HasTrait(item, fault_trait::kMomentary) ? at : kNever};
   fault.damages_files = item.fault == FaultKind::kDiskError && item.mode != "read";
   if (fault.sides.empty()) {
     fault.sides.resize(nodes_.size());

@@ -14,6 +14,7 @@
 #include "sim/model/timeline/polling.h"
 #include "sim/model/timeline/reconciliation.h"
 #include "sim/model/timeline/trigger_watch.h"
+#include "sim/scenario/schema/fault_table.h"
 #include "sim/scenario/types/added_nodes.h"
 
 namespace gossamer::sim {
@@ -30,23 +31,7 @@ void RaiseErrorRates(const TimelineItem& item, ErrorRates* rates) {
   if (all || item.mode == "fsync") rates->fsync_ppm = std::max(rates->fsync_ppm, ppm);
 }
 
-bool HitsLinks(FaultKind kind) {
-  switch (kind) {
-    case FaultKind::kPartition:
-    case FaultKind::kDelay:
-    case FaultKind::kLoss:
-    case FaultKind::kDuplicate:
-    case FaultKind::kCorrupt:
-    case FaultKind::kReorder:
-    case FaultKind::kSlice:
-    case FaultKind::kBandwidth:
-    case FaultKind::kResetConnection:
-    case FaultKind::kBlackhole:
-      return true;
-    default:
-      return false;
-  }
-}
+bool HitsLinks(FaultKind kind) { return FaultInfoOf(kind).syntax.link; }
 
 LinkFault::Kind LinkKind(FaultKind kind) {
   switch (kind) {

@@ -10,45 +10,13 @@
 #include "core/base/strings.h"
 #include "core/base/words.h"
 #include "sim/report/common/rounded_text.h"
+#include "sim/scenario/schema/fault_table.h"
 #include "sim/text/text_format.h"
 
 namespace gossamer::sim {
 namespace {
 
 constexpr size_t kMaxCommandName = 20;
-
-// In both, '@' stands for the nodes.
-struct StepWords {
-  std::string_view cause;
-  std::string_view label;
-};
-
-// In the order of FaultKind.
-constexpr StepWords kFaultWords[] = {
-    {"killing @", "@ killed"},
-    {"losing @", "@ lost"},
-    {"pausing @", "@ paused"},
-    {"slowing down @", "@ slowed down"},
-    {"shutting down @", "@ shut down"},
-    {"cutting off @", "@ cut off"},
-    {"network delay", "network delay at @"},
-    {"packet loss", "packet loss at @"},
-    {"packet duplication", "packet duplication at @"},
-    {"packet corruption", "packet corruption at @"},
-    {"packet reordering", "packet reordering at @"},
-    {"packet fragmentation", "packet fragmentation at @"},
-    {"a bandwidth limit", "bandwidth limit at @"},
-    {"resetting connections", "connections of @ reset"},
-    {"a network black hole", "network black hole at @"},
-    {"a disk stall on @", "disk stall on @"},
-    {"a full disk on @", "disk full on @"},
-    {"disk corruption on @", "disk corruption on @"},
-    {"clock skew on @", "clock skew on @"},
-    {"a stalled thread on @", "thread stalled on @"},
-    {"a failing disk on @", "disk errors on @"},
-    {"system call failure on @", "system call errors on @"},
-};
-static_assert(std::size(kFaultWords) == static_cast<size_t>(FaultKind::kSyscallError) + 1);
 
 // In the order of ActionKind.
 constexpr StepWords kActionWords[] = {
@@ -75,7 +43,7 @@ static_assert(std::size(kActionWords) == static_cast<size_t>(ActionKind::kReconc
 
 StepWords StepWordsOf(const TimelineItem& item) {
   if (!item.is_fault) return kActionWords[static_cast<size_t>(item.action)];
-  if (item.fault == FaultKind::kPartition) {
+  if (IsFaultOf(item, FaultCategory::kPartition)) {
     if (item.mode == "bus") return {"a partition of the cluster bus", "cluster bus partition"};
     if (item.direction != Direction::kBoth) {
       return {"a one-way network partition", "one-way network partition"};
@@ -84,7 +52,7 @@ StepWords StepWordsOf(const TimelineItem& item) {
       return {"a network partition", "network partition"};
     }
   }
-  return kFaultWords[static_cast<size_t>(item.fault)];
+  return FaultInfoOf(item.fault).words;
 }
 
 // Returns "zone a", "host w1", "shard 3", "a primary" or "60 of 200 nodes".

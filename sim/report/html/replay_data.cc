@@ -12,6 +12,7 @@
 #include "sim/report/common/rounded_text.h"
 #include "sim/report/common/step_text.h"
 #include "sim/report/html/slot_curve.h"
+#include "sim/scenario/schema/fault_table.h"
 
 namespace gossamer::sim::html {
 namespace {
@@ -190,7 +191,8 @@ Json LabelsData(const Outcome& outcome) {
 
 // Faults that take nodes down show in the nodes' states; the others need an outline.
 bool NeedsOutline(const TimelineItem& item) {
-  return item.is_fault && (item.fault == FaultKind::kPartition || !TakesNodesAway(item.fault));
+  return item.is_fault &&
+         (IsFaultOf(item, FaultCategory::kPartition) || !TakesNodesAway(item.fault));
 }
 
 std::string SidesData(const ClusterHistory::Step& step, size_t nodes) {
@@ -220,7 +222,7 @@ std::string SidesData(const ClusterHistory::Step& step, size_t nodes) {
 // Returns when the fault ended; for an action or a momentary fault, when it happened.
 std::optional<Instant> EndOfStep(const RunReport& run, const ClusterHistory::Step& step) {
   const TimelineItem& item = run.scenario.timeline[step.number];
-  if (!item.is_fault || item.fault == FaultKind::kResetConnection) return step.at;
+  if (!item.is_fault || HasTrait(item, fault_trait::kMomentary)) return step.at;
   if (step.undone_at || NeedsOutline(item)) return step.undone_at;
   std::vector<bool> away(run.history.nodes.size());
   for (const NodeIndex node : step.nodes) away[node.value] = true;

@@ -8,6 +8,7 @@
 #include "sim/scenario/load/load_directives.h"
 #include "sim/scenario/load/load_parts.h"
 #include "sim/scenario/schema/describe.h"
+#include "sim/scenario/schema/fault_table.h"
 #include "sim/scenario/types/triggers.h"
 #include "sim/scenario/types/units.h"
 
@@ -231,7 +232,7 @@ void CheckDataNodes(const MapReader& reader, const LoadContext& context, const T
   const bool atomic =
       item.Is(ActionKind::kMigrateSlots) && item.mode == "atomic" && !context.scenario->data;
   const bool needed = item.is_fault
-                          ? item.fault == FaultKind::kStall
+                          ? FaultInfoOf(item.fault).engines.model == ModelSupport::kWithWorkload
                           : item.Is(ActionKind::kCommand) || item.Is(ActionKind::kEditConfig) ||
                                 item.Is(ActionKind::kCopyDisk) || item.Is(ActionKind::kReconcile) ||
                                 atomic;
@@ -303,8 +304,7 @@ void CheckValues(const MapReader& reader, TimelineItem* item) {
     ErrorAt(reader.sink(), *reader.Value("offset"), "an offset of zero has no effect");
   }
   if (reader.Read("drift", &item->drift)) CheckDrift(reader, item->drift);
-  if (item->is_fault && item->fault == FaultKind::kClockSkew && !reader.Has("offset") &&
-      !reader.Has("drift")) {
+  if (IsFaultOf(*item, FaultCategory::kClock) && !reader.Has("offset") && !reader.Has("drift")) {
     ErrorAt(reader.sink(), reader.node(), "'clock-skew' needs 'offset' or 'drift'",
             "offset: 2s, or drift: 1ms (in each second)");
   }

@@ -1,4 +1,4 @@
-// This table says what each fault, action and expectation does and takes.
+// This table says what each action and expectation does and takes. Faults are in fault_table.cc.
 
 #include <span>
 #include <string_view>
@@ -10,111 +10,6 @@
 
 namespace gossamer::sim {
 namespace {
-
-constexpr KindInfo kFaults[] = {
-    {.word = "kill",
-     .about = "the process is killed; its host resets its connections and refuses new ones; it "
-              "restarts after `for`",
-     .required = "target",
-     .optional = "for with_disk with_data with_sync_conf restore copy_of address rules"},
-    {.word = "host-loss",
-     .about = "the machine disappears: packets get no reply and no reset; it returns after `for`",
-     .required = "target",
-     .optional = "for with_disk with_data with_sync_conf restore copy_of address rules"},
-    {.word = "pause",
-     .about = "the process stops (SIGSTOP); its kernel still answers",
-     .required = "target",
-     .optional = "for"},
-    {.word = "slow",
-     .about =
-         "the process runs `factor` times slower; with cpu none, relative to the redis-7 preset",
-     .required = "target factor",
-     .optional = "for"},
-    {.word = "shutdown",
-     .about = "a graceful shutdown: state is saved and connections are closed; the process "
-              "restarts after `for`",
-     .required = "target",
-     .optional = "for with_disk with_data with_sync_conf restore copy_of address rules "
-                 "shutdown_on_sigterm"},
-    {.word = "partition",
-     .about = "all packets are dropped, or only those of the cluster bus",
-     .link = true,
-     .optional = "direction shape mode for",
-     .modes = "default bus"},
-    {.word = "delay",
-     .about = "messages are delayed",
-     .link = true,
-     .required = "latency",
-     .optional = "jitter burst correlation direction shape for"},
-    {.word = "loss",
-     .about = "packets are lost, and TCP retransmits them later",
-     .link = true,
-     .required = "probability",
-     .optional = "burst correlation direction shape for"},
-    {.word = "duplicate",
-     .about = "messages arrive twice",
-     .link = true,
-     .required = "probability",
-     .optional = "burst correlation direction shape for"},
-    {.word = "corrupt",
-     .about = "messages arrive with a flipped bit",
-     .link = true,
-     .required = "probability",
-     .optional = "burst correlation direction shape for"},
-    {.word = "reorder",
-     .about = "some messages are delayed: those on other connections overtake them, those on the "
-              "same connection wait",
-     .link = true,
-     .required = "probability latency",
-     .optional = "burst correlation direction shape for"},
-    {.word = "slice",
-     .about = "messages arrive in pieces of `size` bytes, `latency` apart",
-     .link = true,
-     .required = "size latency",
-     .optional = "direction shape for"},
-    {.word = "bandwidth",
-     .about = "each link carries at most `rate`",
-     .link = true,
-     .required = "rate",
-     .optional = "direction shape for"},
-    {.word = "reset-connection", .about = "connections are reset, once", .link = true},
-    {.word = "blackhole",
-     .about =
-         "connections stay open but deliver nothing, as when a firewall has dropped their state",
-     .link = true,
-     .optional = "direction shape for"},
-    {.word = "disk-stall",
-     .about = "no fsync completes during the fault",
-     .required = "target",
-     .optional = "for"},
-    {.word = "disk-full", .about = "every save fails", .required = "target", .optional = "for"},
-    {.word = "disk-corrupt",
-     .about = "the stored state is corrupted, which the next start detects",
-     .required = "target"},
-    {.word = "clock-skew",
-     .about = "the wall clock jumps by `offset`, or drifts by `drift` per second; with `mode: "
-              "monotonic` the monotonic clock drifts instead, and stops at `drift: -1s`",
-     .required = "target",
-     .optional = "offset drift mode for",
-     .modes = "default monotonic"},
-    {.word = "stall",
-     .about = "one thread of the process stops while the other one runs; needs a workload",
-     .required = "target",
-     .optional = "mode for",
-     .modes = "data bus reply"},
-    {.word = "disk-error",
-     .about = "reads, writes and fsyncs, or only those of `mode`, fail with an I/O error; without "
-              "`probability`, all of them do",
-     .required = "target",
-     .optional = "probability mode for",
-     .modes = "default read write fsync"},
-    {.word = "syscall-error",
-     .about = "system calls fail or write only a part, in the ways that Linux documents for them; "
-              "needs --binary",
-     .required = "target probability",
-     .optional = "for"},
-};
-static_assert(std::size(kFaults) == static_cast<size_t>(FaultKind::kSyscallError) + 1);
 
 constexpr KindInfo kActions[] = {
     {.word = "restart",
@@ -211,7 +106,6 @@ static_assert(std::size(kExpects) == static_cast<size_t>(ExpectKind::kOutput) + 
 
 }  // namespace
 
-std::span<const KindInfo> FaultKinds() { return kFaults; }
 std::span<const KindInfo> ActionKinds() { return kActions; }
 std::span<const KindInfo> ExpectKinds() { return kExpects; }
 

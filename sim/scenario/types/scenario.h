@@ -6,6 +6,7 @@
 #ifndef GOSSAMER_SIM_SCENARIO_TYPES_SCENARIO_H_
 #define GOSSAMER_SIM_SCENARIO_TYPES_SCENARIO_H_
 
+#include <cstddef>
 #include <cstdint>
 #include <map>
 #include <memory>
@@ -94,6 +95,8 @@ enum class FaultKind : uint8_t {
   kDiskError,
   kSyscallError,
 };
+// Each kind has a row in the fault table (sim/scenario/schema/fault_table.h).
+inline constexpr size_t kFaultKinds = static_cast<size_t>(FaultKind::kSyscallError) + 1;
 enum class ActionKind : uint8_t {
   kRestart,
   kFailover,

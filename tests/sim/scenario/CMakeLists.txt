@@ -3,6 +3,7 @@ gossamer_test(scenario_test
     cluster_description_test.cc
     diagnostics_test.cc
     expectations_test.cc
+    fault_table_test.cc
     file_text_test.cc
     kubernetes_test.cc
     layout_test.cc

@@ -11,6 +11,7 @@
 #include "core/base/utf8.h"
 #include "sim/scenario/expect/expectations.h"
 #include "sim/scenario/load/loader.h"
+#include "sim/scenario/schema/fault_table.h"
 
 namespace gossamer::tool {
 namespace {
@@ -123,10 +124,12 @@ bool CheckPrograms(const Programs& programs, const ScenarioFile& file, sim::Scen
     }
   }
   for (const sim::TimelineItem& item : scenario.timeline) {
-    if (servers != nullptr || !item.is_fault || item.fault != sim::FaultKind::kSyscallError)
+    if (servers != nullptr || !item.is_fault ||
+        sim::FaultInfoOf(item.fault).engines.model != sim::ModelSupport::kNever)
       continue;
     sink.Add(sim::Severity::kError, item.place, 1,
-             "'syscall-error' needs --binary: simulated nodes make no system calls",
+             "'" + std::string(sim::WordOf(item)) +
+                 "' needs --binary: simulated nodes make no system calls",
              "add --binary gossamer-server, or use 'disk-error'");
   }
   std::vector<sim::Diagnostic> diagnostics;
