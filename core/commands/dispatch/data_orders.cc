@@ -55,7 +55,8 @@ bool KeepsRoleAndSlots(const Routing& old, const Routing& now) {
     const auto before = std::span(old.owner).subspan(first, kBlock);
     const auto after = std::span(now.owner).subspan(first, kBlock);
     if (same_nodes && std::equal(before.begin(), before.end(), after.begin())) continue;
-    for (auto slot = static_cast<Slot>(first); slot < first + kBlock; ++slot) {
+    for (size_t number = first; number < first + kBlock; ++number) {
+      const auto slot = static_cast<Slot>(number);
       if (IsOfMyShard(old, slot) != IsOfMyShard(now, slot) ||
           IsOfAnotherShard(old, slot) != IsOfAnotherShard(now, slot)) {
         return false;
