@@ -116,6 +116,14 @@ std::string FileChecks::Inspect(uint32_t node, Promise promise, const DataState&
   return tracker_.Compare(data, id, offset, time).value_or(wrong);
 }
 
+void FileChecks::OnChangedFiles(uint32_t node, const FileChanges& changes) {
+  DiskHistory& disk = tracker_.disk(node);
+  const auto conf = changes.files.find(kNodesConfName);
+  if (conf != changes.files.end() && conf->second.value_or("").empty()) disk.Erase();
+  if (changes.has_data) disk.Restore(tracker_.disk(changes.source.value_or(node)));
+  if (changes.mixes_data) with_mixed_data_.insert(node);
+}
+
 void FileChecks::OnLoaded(uint32_t node, const DataState& data) {
   Node& n = nodes_[node] = {};
   // The tracker adds a step for the loaded data.
@@ -123,7 +131,7 @@ void FileChecks::OnLoaded(uint32_t node, const DataState& data) {
   n.data_sets = data.data_sets;
   n.replacements = machines_.files(node).counts().replacements;
   n.rdb_version = machines_.files(node).VersionOf(DumpPath(machines_.process(node)->config()));
-  if (now() == Instant{}) return;
+  if (now() == Instant{} || with_mixed_data_.erase(node) != 0) return;
   const bool from_aof = machines_.process(node)->config().append_only;
   Judge(node,
         absl::StrCat("node ", node, " has loaded ", from_aof ? "an append-only" : "an RDB",

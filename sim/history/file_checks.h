@@ -15,6 +15,7 @@
 #include <map>
 #include <memory>
 #include <optional>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -34,6 +35,7 @@ class FileChecks {
   // The pointers outlive it.
   FileChecks(uint32_t tags, Machines* machines, DataTracker* tracker, Verdicts* verdicts);
 
+  void OnChangedFiles(uint32_t node, const FileChanges& changes);
   // To be called before the tracker's.
   void OnLoaded(uint32_t node, const DataState& data);
   // To be called after each Update of the tracker.
@@ -87,6 +89,7 @@ class FileChecks {
   std::vector<Node> nodes_;
   // By node: the version of an RDB file that a disk error may have kept a replica from loading.
   std::map<uint32_t, uint64_t> unloaded_rdb_;
+  std::set<uint32_t> with_mixed_data_;  // nodes whose next load may find anything
 };
 
 }  // namespace gossamer::sim::traffic

@@ -42,8 +42,8 @@ class HistoryChecks final : public NodeObserver {
   MixedResult Finish(const LossPolicy& policy);
 
   void OnNewDisk(uint32_t node) override { tracker_.disk(node).Erase(); }
-  void OnRestoredFiles(uint32_t node, uint32_t source, bool /*data_only*/) override {
-    tracker_.disk(node).Restore(tracker_.disk(source));
+  void OnChangedFiles(uint32_t node, const FileChanges& changes) override {
+    files_.OnChangedFiles(node, changes);
   }
   void OnLoaded(uint32_t node, server::DataNode* data) override;
   void BeforeUpdate(uint32_t node, const server::ClusterUpdate& update) override;

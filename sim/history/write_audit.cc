@@ -99,6 +99,7 @@ void WriteAudit::AfterCommand(uint32_t node, const Session& session, const Reque
 void WriteAudit::AfterCommands(uint32_t node) { processes_[node]->Resolve(); }
 
 void WriteAudit::OnLoaded(uint32_t node, server::DataNode* data) {
+  damaged_.erase(node);
   processes_[node] = std::make_unique<Process>(this, node, &data->data());
   data->Observe(processes_[node].get());
 }
@@ -108,7 +109,8 @@ void WriteAudit::OnLoadFailed(uint32_t node, std::string_view why) {
   const bool injected =
       servers.error_rates(node).of_disk() &&
       (why.find("Input/output error") != std::string_view::npos || why.starts_with("cannot save "));
-  if (!servers.disk_full(node) && !injected) unreadable_.emplace_back(node, why);
+  if (!servers.disk_full(node) && !injected && !damaged_.contains(node))
+    unreadable_.emplace_back(node, why);
 }
 
 void WriteAudit::OnStop(uint32_t node, bool /*orderly*/) { processes_[node] = nullptr; }

@@ -6,6 +6,7 @@
 
 #include <cstdint>
 #include <memory>
+#include <set>
 #include <string>
 #include <string_view>
 #include <utility>
@@ -29,6 +30,9 @@ class WriteAudit final : public NodeObserver {
   // Nodes that could not start from their own files, with the error.
   const std::vector<std::pair<uint32_t, std::string>>& unreadable() const { return unreadable_; }
 
+  void OnChangedFiles(uint32_t node, const FileChanges& /*changes*/) override {
+    damaged_.insert(node);
+  }
   void OnLoaded(uint32_t node, server::DataNode* data) override;
   void OnLoadFailed(uint32_t node, std::string_view why) override;
   void BeforeCommand(uint32_t node, const Session& session) override;
@@ -50,6 +54,7 @@ class WriteAudit final : public NodeObserver {
   std::vector<std::unique_ptr<Process>> processes_;  // null unless one runs and has loaded
   std::vector<uint32_t> before_operator_;            // by key: its version when that command began
   std::vector<std::pair<uint32_t, std::string>> unreadable_;
+  std::set<uint32_t> damaged_;  // nodes that have not started since their files were damaged
 };
 
 }  // namespace gossamer::sim

@@ -56,6 +56,7 @@ gossamer_layer(sim_model
     start/start.cc
     start/start_layout.cc
     start/start_parts.cc
+    timeline/damage_queue.cc
     timeline/host_access.cc
     timeline/joining.cc
     timeline/moments.cc
@@ -141,6 +142,7 @@ gossamer_layer(sim_model
     start/start_layout.h
     start/start_parts.h
     timeline/cluster_access.h
+    timeline/damage_queue.h
     timeline/host_access.h
     timeline/joining.h
     timeline/moments.h

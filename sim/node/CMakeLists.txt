@@ -19,4 +19,4 @@ gossamer_layer(sim_node
     sync_checks.cc sync_checks.h
     thread_clock.h
   HEADERS clock_drift.h data_verdict.h servers.h simulated_storage.h
-  DEPS gossamer::sim_engine gossamer::node)
+  DEPS gossamer::sim_engine gossamer::sim_scenario gossamer::node)

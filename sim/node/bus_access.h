@@ -25,6 +25,8 @@ class BusAccess {
     return {};
   }
 
+  // Says whether the process is killed during its next write to a file.
+  virtual bool tears_next_write(uint32_t /*node*/) const { return false; }
   virtual CommandReply Command(uint32_t node, const ClusterCommand& command,
                                const std::vector<SlotKeys>& keys) = 0;
   virtual void OnSyncRequest(uint32_t node, const SyncRequest& request) = 0;

@@ -34,8 +34,9 @@ class DataChecks final : public NodeObserver {
   const RecordHistory& records() const { return records_; }
 
   void OnNewDisk(uint32_t node) override { sync_.OnNewDisk(node); }
-  void OnRestoredFiles(uint32_t node, uint32_t /*source*/, bool data_only) override {
-    if (!data_only) sync_.OnNewDisk(node);
+  void OnChangedFiles(uint32_t node, const FileChanges& changes) override {
+    const auto record = changes.files.find(kSyncConfName);
+    if (record != changes.files.end() && record->second) sync_.OnNewDisk(node);
   }
   void OnLoaded(uint32_t node, server::DataNode* data) override;
   void AfterUpdate(uint32_t node, const server::ClusterUpdate& update) override;

@@ -35,6 +35,10 @@ Machines::~Machines() { StopAll(); }
 std::unique_ptr<SimulatedStorage> Machines::NewFiles(uint32_t node) {
   auto files = std::make_unique<SimulatedStorage>(rng_.Next64(), [this, node](auto operation) {
     const bool grows = operation == SimulatedStorage::Operation::kGrow;
+    if (grows && processes_[node] != nullptr && bus() != nullptr && bus()->tears_next_write(node)) {
+      processes_[node]->Halt();
+      return true;
+    }
     return grows && !context_.ideal_disks && servers().disk_full(node);
   });
   if (!context_.ideal_disks)
@@ -42,21 +46,26 @@ std::unique_ptr<SimulatedStorage> Machines::NewFiles(uint32_t node) {
   return files;
 }
 
-void Machines::Start(uint32_t node, server::ServerConfig config, bool with_disk) {
+void Machines::ChangeFiles(uint32_t node, const StorageOptions& options,
+                           const FileChanges& changes) {
+  for (const auto& [name, bytes] : changes.files) {
+    if (name == kNodesConfName) continue;  // the cluster member keeps it
+    const std::string path = StoredPath(options, name);
+    SimulatedStorage changed(0, [](auto /*operation*/) { return false; });
+    GOSSAMER_CHECK(!bytes || changed.WriteAtomically(path, *bytes).ok());
+    files_[node]->Restore(changed, [&path](const std::string& one) { return one == path; });
+  }
+  for (NodeObserver* observer : context_.observers) observer->OnChangedFiles(node, changes);
+}
+
+void Machines::Start(uint32_t node, server::ServerConfig config, bool with_disk,
+                     const FileChanges& changes) {
   GOSSAMER_CHECK(processes_[node] == nullptr);
   if (!with_disk) {
     files_[node] = NewFiles(node);
     for (NodeObserver* observer : context_.observers) observer->OnNewDisk(node);
   }
-  if (const auto pending = restores_.extract(node)) {
-    const Restore& restore = pending.mapped();
-    files_[node]->Restore(*copies_.at(restore.source), [&](const std::string& path) {
-      // These are sync.conf, and the files beside it and beside nodes.conf.
-      return !restore.data_only || path.find(".conf") == std::string::npos;
-    });
-    for (NodeObserver* observer : context_.observers)
-      observer->OnRestoredFiles(node, restore.source, restore.data_only);
-  }
+  if (!changes.files.empty()) ChangeFiles(node, config, changes);
   processes_[node] = std::make_unique<NodeProcess>(node, std::move(config), rng_.Next64(),
                                                    files_[node].get(), context_);
   processes_[node]->Start();

@@ -6,7 +6,6 @@
 #include <bitset>
 #include <cstddef>
 #include <cstdint>
-#include <map>
 #include <memory>
 #include <string>
 #include <vector>
@@ -54,19 +53,15 @@ class Machines {
   // Returns the rare paths that any process has taken so far.
   std::bitset<kRarePaths> rare_paths() const;
 
-  // Starts a process, with the files of the last one or on an empty disk. REQUIRES: none runs.
-  void Start(uint32_t node, server::ServerConfig config, bool with_disk);
+  // Starts a process, with the files of the last one or on an empty disk, and with `changes` in
+  // either case. REQUIRES: none runs.
+  void Start(uint32_t node, server::ServerConfig config, bool with_disk,
+             const FileChanges& changes = {});
   // Ends the process, if one runs. `orderly`: its shutdown has got as far as Process::Exit.
   void Stop(uint32_t node, bool orderly);
   // REQUIRES: no process runs, for both.
   void LosePower(uint32_t node);
   void DeleteFile(uint32_t node, const std::string& path) { files_[node]->Remove(path); }
-  // Keeps a copy of the node's files as they are now, in place of an earlier one.
-  void CopyFiles(uint32_t node) { copies_[node] = files_[node]->Copy(/*synced_only=*/false); }
-  // The next Start of `node` first restores the copy of `source`. REQUIRES: there is one.
-  void RestoreAtStart(uint32_t node, uint32_t source, bool data_only) {
-    restores_[node] = {source, data_only};
-  }
   // Ends all processes and notifies no observer. To be called before an observer is destroyed.
   void StopAll();
   // To be called every second.
@@ -78,12 +73,8 @@ class Machines {
                  absl::FunctionRef<void(const DataState&)> read);
 
  private:
-  struct Restore {
-    uint32_t source = 0;
-    bool data_only = false;
-  };
-
   std::unique_ptr<SimulatedStorage> NewFiles(uint32_t node);
+  void ChangeFiles(uint32_t node, const StorageOptions& options, const FileChanges& changes);
 
   Rng rng_;
   Scheduler scheduler_;
@@ -91,8 +82,6 @@ class Machines {
   ProcessContext context_;
   DataChecks checks_;
   std::vector<std::unique_ptr<SimulatedStorage>> files_;
-  std::map<uint32_t, std::unique_ptr<SimulatedStorage>> copies_;  // by node
-  std::map<uint32_t, Restore> restores_;                          // by node
   std::vector<std::unique_ptr<NodeProcess>> processes_;
   std::bitset<kRarePaths> ended_rare_paths_;  // of the processes that have ended
 };

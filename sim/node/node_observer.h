@@ -10,6 +10,7 @@
 #include "core/config/log_options.h"
 #include "core/node/data_node.h"
 #include "core/node/environment/cluster_update.h"
+#include "sim/scenario/types/file_damage.h"
 
 namespace gossamer::sim {
 
@@ -19,8 +20,8 @@ class NodeObserver {
 
   // The next process starts without the files of the last one.
   virtual void OnNewDisk(uint32_t /*node*/) {}
-  // It starts with earlier files of the node `source`: all of them, or only the data files.
-  virtual void OnRestoredFiles(uint32_t /*node*/, uint32_t /*source*/, bool /*data_only*/) {}
+  // It starts with files that a fault has changed.
+  virtual void OnChangedFiles(uint32_t /*node*/, const FileChanges& /*changes*/) {}
   // A process has loaded its files, and has not served a client yet.
   virtual void OnLoaded(uint32_t /*node*/, server::DataNode* /*data*/) {}
   // A process cannot start from the files that it finds.

@@ -65,6 +65,7 @@ class NodeProcess final : private DataThread,
   void RequestShutdown();
   // Ends an orderly shutdown.
   void Stop();
+  void Halt() override;
 
   // Has the data thread obey an update that does not come from the member.
   void Post(server::ClusterUpdate update);
@@ -125,7 +126,6 @@ class NodeProcess final : private DataThread,
 
   ThreadClock& thread_clock() override { return clock_; }
   void PostAt(Instant at, std::function<void()> task) override;
-  void Halt() override;
 
   void BeforeCommand(const Session& session) override;
   void AfterCommand(const Session& session, const Request& request, const Command* command,

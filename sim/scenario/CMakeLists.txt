@@ -6,6 +6,7 @@ gossamer_layer(sim_scenario
     types/client_library.cc
     types/decimal.cc
     types/diagnostics.cc
+    types/file_damage.cc
     types/file_text.cc
     types/moment_names.cc
     types/node_options.cc
@@ -48,6 +49,7 @@ gossamer_layer(sim_scenario
     load/load_cluster.cc
     load/load_data.cc
     load/load_expect.cc
+    load/load_files.cc
     load/load_layout.cc
     load/load_target.cc
     load/load_timeline.cc
@@ -102,6 +104,7 @@ gossamer_layer(sim_scenario
     types/client_library.h
     types/decimal.h
     types/diagnostics.h
+    types/file_damage.h
     types/file_text.h
     types/moment_names.h
     types/node_options.h

@@ -208,6 +208,7 @@ std::optional<int64_t> Machine::Execute(Thread* thread) {
     call.Fail({Failure::Kind::kUnsupported,
                "it starts a subprocess with fork; an application has to be a single process"});
   }
+  if (std::exchange(kernel_.has_torn_write, false)) call.Fail({Failure::Kind::kTornWrite, {}});
   if (call.failure() && !failure_) failure_ = call.failure();
   if (call.faulted()) result = -EFAULT;
   if (!result || thread->ended() || call.failure()) return std::nullopt;

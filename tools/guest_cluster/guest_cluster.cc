@@ -244,7 +244,9 @@ void GuestCluster::OnRestart(uint32_t node, bool with_disk) {
   if (!with_disk) disk.ClearHome({});
   if (!with_disk) h.remains = nullptr;
   if (std::exchange(h.saves_no_data, false)) disk.ClearHome({kNodesConfPath, kSyncConfPath});
-  if (std::exchange(h.loses_sync_conf, false)) disk.Remove(kSyncConfPath, /*is_directory=*/false);
+  const bool has_loaded = n.watch && !n.watch->starting();
+  n.has_damaged_files = !h.file_changes.files.empty() || (n.has_damaged_files && !has_loaded);
+  ChangeNodeFiles(std::exchange(h.file_changes, {}), &disk);
   if (n.found_corrupt_file) disk.Install(kNodesConfPath, "damaged\n");
   InstallConfig(*n.binary, (*world_.nodes)[node], config_, directives_[node], &disk);
   n.crash = {};
@@ -406,6 +408,8 @@ void GuestCluster::OnFileWrite(uint32_t node, const std::string& path, std::stri
   if (begun_) Notify([&](sim::Observer* o) { o->OnSave(now(), {node}); });
 }
 
+bool GuestCluster::TearsWrite(uint32_t node) const { return host(node).tears_next_write; }
+
 void GuestCluster::OnLog(uint32_t node, std::string_view line) {
   Node& n = nodes_[node];
   n.crash.OnLine(line);
@@ -456,7 +460,8 @@ void GuestCluster::OnExit(uint32_t node, int wait_status) {
   if (n.watch->starting() && !n.crash.has_crashed()) text += FileDamageOf(&nodes_[node].machine);
   const std::string excuse = WhyMayExit(node, text);
   const bool had_errors = n.machine.errors().last_error_at() >= n.started_at;
-  if (!had_errors && (n.crash.rejects_configuration() || (!begun_ && !n.crash.has_crashed()))) {
+  if (!had_errors && !n.has_damaged_files &&
+      (n.crash.rejects_configuration() || (!begun_ && !n.crash.has_crashed()))) {
     return EndRun(node, absl::InvalidArgumentError(n.binary->program.Text() + " " + text));
   }
   Report({now(),
@@ -470,6 +475,7 @@ void GuestCluster::OnExit(uint32_t node, int wait_status) {
 std::string GuestCluster::WhyMayExit(uint32_t node, const std::string& text) const {
   const Node& n = nodes_[node];
   if (n.found_corrupt_file) return "damaged nodes.conf";
+  if (n.has_damaged_files && n.watch->starting()) return "damaged files";
   // See replica-ignore-disk-write-errors.
   const bool cannot_append = text.find("unable to write command to disk") != std::string::npos;
   if (n.crash.has_crashed() && !cannot_append) return "";
@@ -483,6 +489,7 @@ std::string GuestCluster::WhyMayExit(uint32_t node, const std::string& text) con
 }
 
 void GuestCluster::OnFailure(uint32_t node, const Failure& failure) {
+  if (failure.kind == Failure::Kind::kTornWrite) return OnExit(node, /*wait_status=*/0);
   // A crash report may use calls that the program otherwise does not.
   if (nodes_[node].crash.has_crashed()) return OnExit(node, SIGABRT);
   WhileRunning(node, now(), [this, node] { world_.hosts->Pause(node, kPausedByHang); });

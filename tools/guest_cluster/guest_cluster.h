@@ -61,6 +61,9 @@ class GuestCluster final : public sim::Guests, private Environment {
   void OnPowerLoss(uint32_t node) override { nodes_[node].machine.LosePower(); }
   void OnRestart(uint32_t node, bool with_disk) override;
   void SetPaused(uint32_t node, bool paused) override { nodes_[node].machine.SetPaused(paused); }
+  sim::FileSet FilesOf(uint32_t node) override {
+    return ReadNodeFiles(nodes_[node].machine.disk());
+  }
 
  private:
   struct Node {
@@ -79,6 +82,7 @@ class GuestCluster final : public sim::Guests, private Environment {
     std::optional<Instant> blocked_since;
     sim::BlockedInterval last_blocked;  // before that
 
+    bool has_damaged_files = false;  // no process has loaded them yet
     Machine machine;
   };
 
@@ -94,6 +98,7 @@ class GuestCluster final : public sim::Guests, private Environment {
   void OnCall(uint32_t node, const CallRecord& call) override;
   std::unique_ptr<StreamTap> NewTap(uint32_t node, const sim::Socket& socket) override;
   void OnFileWrite(uint32_t node, const std::string& path, std::string_view bytes) override;
+  bool TearsWrite(uint32_t node) const override;
   void OnLog(uint32_t node, std::string_view line) override;
   void OnExit(uint32_t node, int wait_status) override;
   void OnFailure(uint32_t node, const Failure& failure) override;

@@ -17,6 +17,7 @@ namespace gossamer::guest {
 namespace {
 
 constexpr char kWrongPassword[] = "never-synced";
+constexpr char kAclPath[] = "/data/users.acl";
 
 }  // namespace
 
@@ -70,8 +71,35 @@ void InstallConfig(const Binary& binary, const sim::NodeInfo& node, const real::
   }
   // A server takes its users from only one of the two files.
   const std::string user = absl::StrCat("\nuser ", kSimulatorUser, " on nopass ~* &* +@all\n");
-  if (config.acl) disk->Install("/data/users.acl", *config.acl + user);
-  disk->Install(kConfigPath, text + (config.acl ? "aclfile /data/users.acl\n" : user));
+  if (config.acl) disk->Install(kAclPath, *config.acl + user);
+  disk->Install(kConfigPath, text + (config.acl ? absl::StrCat("aclfile ", kAclPath, "\n") : user));
+}
+
+sim::FileSet ReadNodeFiles(const FileSystem& disk) {
+  const std::string home = std::string(FileSystem::kHome) + "/";
+  sim::FileSet files;
+  for (std::vector<std::string> paths = disk.List(FileSystem::kHome); !paths.empty();) {
+    const std::string path = std::move(paths.back());
+    paths.pop_back();
+    const InodePtr inode = disk.Find(home + path);
+    if (inode->is_directory()) {
+      for (const std::string& name : disk.List(home + path))
+        paths.push_back(absl::StrCat(path, "/", name));
+    } else if (home + path != kConfigPath && home + path != kAclPath) {
+      files.emplace(path, inode->bytes());
+    }
+  }
+  return files;
+}
+
+void ChangeNodeFiles(const sim::FileChanges& changes, FileSystem* disk) {
+  for (const auto& [name, bytes] : changes.files) {
+    const std::string path = absl::StrCat(FileSystem::kHome, "/", name);
+    disk->Remove(path, /*is_directory=*/false);
+    if (bytes) disk->InstallDirectory(path.substr(0, path.rfind('/')));
+    if (bytes) disk->Install(path, *bytes);
+  }
+  if (!changes.files.empty()) disk->SyncNames();
 }
 
 Duration FirstSyncTime(const real::ConfigFile& config, const std::vector<Directives>& nodes) {

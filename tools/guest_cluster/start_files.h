@@ -32,6 +32,9 @@ bool NeverSyncs(const Directives& directives);
 // writes the ACL file, if there is one.
 void InstallConfig(const Binary& binary, const sim::NodeInfo& node, const real::ConfigFile& config,
                    Directives directives, FileSystem* disk);
+// These two concern the files that a server writes, and not its configuration.
+sim::FileSet ReadNodeFiles(const FileSystem& disk);
+void ChangeNodeFiles(const sim::FileChanges& changes, FileSystem* disk);
 // Returns how long the replicas of a new cluster need for a full sync and a first replication ping.
 Duration FirstSyncTime(const real::ConfigFile& config, const std::vector<Directives>& nodes);
 // Returns nothing if the node starts without a nodes.conf.

@@ -155,10 +155,8 @@ class Remover {
     RefuseIf(item->mode == "monotonic", "a skew of the monotonic clock",
              "the wall clock can be skewed");
     RefuseIf(!item->pod.with_data && !s_.workload, "'with_data'", kUseWorkload);
-    RefuseIf(item->Is(sim::ActionKind::kEditConfig) || item->Is(sim::ActionKind::kCopyDisk) ||
-                 item->Is(sim::ActionKind::kReconcile),
-             what, kOnlySimulated);
-    RefuseIf(item->pod.restore != sim::PodSpec::Restore::kNothing, "'restore'", kOnlySimulated);
+    RefuseIf(item->Is(sim::ActionKind::kEditConfig) || item->Is(sim::ActionKind::kReconcile), what,
+             kOnlySimulated);
     RefuseDeletionIf(deletes);
     if (waits_for_event) RefuseUnobserved(item->when);
     CheckDirectives(&item->config);

@@ -44,6 +44,7 @@ std::string_view SimulatedKey(const sim::TimelineItem& item) {
   if (!item.procedure.empty()) return item.concurrent ? "during" : "procedure";
   if (item.until) return "until";
   if (item.pod.restore != usual.restore) return "restore";
+  if (item.pod.torn_write) return "torn_write";
   if (item.pod.address != usual.address) return "address";
   if (item.pod.rules) return "rules";
   if (!item.pod.with_data) return "with_data";

@@ -134,9 +134,13 @@ void EpochsMonotonic::OnRestart(Instant at, NodeIndex node, bool with_disk) {
 
 void EpochsMonotonic::OnIntervention(Instant /*at*/, NodeIndex node, Intervention what) {
   // A node that is removed may be reset.
-  if (what == Intervention::kRestoreState || what == Intervention::kRemove)
-    floor_[node.value] = durable_[node.value] = {};
-  if (what == Intervention::kRemove) pending_resets_[node] = true;
+  if (what != Intervention::kRemove) return;
+  floor_[node.value] = durable_[node.value] = {};
+  pending_resets_[node] = true;
+}
+
+void EpochsMonotonic::OnFileDamage(Instant /*at*/, NodeIndex node, const DamagedFiles& files) {
+  if (files.nodes_conf) floor_[node.value] = durable_[node.value] = {};
 }
 
 }  // namespace gossamer::sim

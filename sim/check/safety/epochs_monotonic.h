@@ -34,6 +34,7 @@ class EpochsMonotonic : public Checker {
   void OnIncident(Instant at, const Incident& incident) override;
   void OnCommand(Instant at, NodeIndex node, std::span<const std::string> arguments) override;
   void OnIntervention(Instant at, NodeIndex node, Intervention what) override;
+  void OnFileDamage(Instant at, NodeIndex node, const DamagedFiles& files) override;
   void OnRestart(Instant at, NodeIndex node, bool with_disk) override;
   void OnSecond(Instant at) override;
 

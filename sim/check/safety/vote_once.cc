@@ -35,8 +35,8 @@ void VoteOnce::OnRestart(Instant /*at*/, NodeIndex node, bool with_disk) {
   if (!with_disk) votes_[node.value] = {};
 }
 
-void VoteOnce::OnIntervention(Instant /*at*/, NodeIndex node, Intervention what) {
-  if (what == Intervention::kRestoreState) votes_[node.value] = {};
+void VoteOnce::OnFileDamage(Instant /*at*/, NodeIndex node, const DamagedFiles& files) {
+  if (files.nodes_conf) votes_[node.value] = {};
 }
 
 }  // namespace gossamer::sim

@@ -24,7 +24,7 @@ class VoteOnce : public Checker {
   }
   void OnVoteSent(Instant at, NodeIndex from, NodeIndex to, const Message& message,
                   const DurableEpochs& durable) override;
-  void OnIntervention(Instant at, NodeIndex node, Intervention what) override;
+  void OnFileDamage(Instant at, NodeIndex node, const DamagedFiles& files) override;
   void OnRestart(Instant at, NodeIndex node, bool with_disk) override;
 
  private:

@@ -21,6 +21,7 @@
 #include "core/cluster/state/event.h"
 #include "sim/clients/client_result.h"
 #include "sim/node/servers.h"  // IWYU pragma: export (BlockedInterval)
+#include "sim/scenario/types/file_damage.h"
 #include "sim/scenario/types/scenario.h"
 
 namespace gossamer::sim {
@@ -114,9 +115,10 @@ enum class Intervention : uint8_t {
   kDeleteState,  // its nodes.conf or sync.conf, or the whole node
   kNewAddress,
   kReusedAddress,
-  kRestoreData,   // its data files are replaced by a copy
-  kRestoreState,  // so are its nodes.conf and sync.conf
-  kRemove,        // an operator begins to remove it from the cluster; it has no slots
+  kRestoreData,      // its data files are replaced by a copy
+  kRestoreState,     // so are its nodes.conf and sync.conf
+  kRemove,           // an operator begins to remove it from the cluster; it has no slots
+  kDeleteNodesConf,  // it follows a kDeleteState after which the node has no ID
 };
 
 // An operator's request to move slots with their keys.
@@ -184,6 +186,8 @@ class Observer {
   virtual void OnDataEvent(Instant, NodeIndex, const DataEvent&) {}
   // Reports a line that a copy of the application (RunOptions::application) has printed.
   virtual void OnApplicationOutput(Instant, uint32_t /*copy*/, std::string_view /*line*/) {}
+  // Reports that the node is about to start with damaged files.
+  virtual void OnFileDamage(Instant, NodeIndex, const DamagedFiles&) {}
 };
 
 }  // namespace gossamer::sim

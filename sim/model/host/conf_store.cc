@@ -219,6 +219,18 @@ void ConfStore::Stall(uint32_t node, Instant until) {
   Write(node, h.disk.Postpone(), now());
 }
 
+bool ConfStore::ApplyFileChange(uint32_t node) {
+  Host& h = hosts_[node];
+  const auto change = h.file_changes.files.find(kNodesConfName);
+  if (change == h.file_changes.files.end()) return true;
+  const std::string text = change->second.value_or("");
+  if (text.empty()) return false;
+  absl::StatusOr<NodesConf> conf = ParseNodesConf(text);
+  if (conf.ok()) h.restored_conf = std::make_shared<const NodesConf>(*std::move(conf));
+  if (!conf.ok()) h.disk.SetCorrupt();
+  return true;
+}
+
 std::optional<NodesConf> ConfStore::Reopen(uint32_t node, bool with_disk) {
   Host& h = hosts_[node];
   std::optional<NodesConf> conf;

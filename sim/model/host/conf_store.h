@@ -38,6 +38,9 @@ class ConfStore {
   bool SaveImportNow(uint32_t node, Slot slot);
   // No fsync ends before `until`, nor before the time of an earlier call.
   void Stall(uint32_t node, Instant until);
+  // Gives the file the contents that Host::file_changes has for it, if any. Returns false if it is
+  // deleted or empty then. REQUIRES: no process runs.
+  bool ApplyFileChange(uint32_t node);
   // Prepares the disk for a new process. Returns the file, if `with_disk` and there is one.
   std::optional<NodesConf> Reopen(uint32_t node, bool with_disk);
 

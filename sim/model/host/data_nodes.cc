@@ -89,11 +89,11 @@ WriteAudit& DataNodes::audit() { return impl_->audit; }
 
 // ---- Processes ----
 
-void DataNodes::Start(uint32_t node, bool with_disk) {
+void DataNodes::Start(uint32_t node, bool with_disk, const FileChanges& changes) {
   impl_->maps[node] = {};
   if (machines().scheduler().now() > Instant{})
     impl_->losses.push_back({node, GroupOf(node), {kLongAgo}});
-  machines().Start(node, impl_->ConfigOf(node), with_disk);
+  machines().Start(node, impl_->ConfigOf(node), with_disk, changes);
 }
 
 void DataNodes::Stop(uint32_t node, bool orderly) { machines().Stop(node, orderly); }
@@ -102,6 +102,15 @@ void DataNodes::LosePower(uint32_t node) { machines().LosePower(node); }
 
 void DataNodes::DeleteSyncConf(uint32_t node) {
   machines().DeleteFile(node, server::SyncConfPath(impl_->ConfigOf(node)));
+}
+
+FileSet DataNodes::FilesOf(uint32_t node) const {
+  const SimulatedStorage& storage = impl_->machines.files(node);
+  const std::string directory = StoredPath(impl_->ConfigOf(node), "");
+  FileSet files;
+  for (const std::string& path : storage.PathsWith(directory))
+    files.emplace(path.substr(directory.size()), storage.BytesOf(path, /*synced_only=*/false));
+  return files;
 }
 
 void DataNodes::Resume(uint32_t node) {

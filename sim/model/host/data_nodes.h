@@ -21,6 +21,7 @@
 #include "sim/clients/write_history.h"
 #include "sim/engine/event_queue.h"
 #include "sim/node/servers.h"
+#include "sim/scenario/types/file_damage.h"
 #include "sim/scenario/types/scenario.h"
 
 namespace gossamer::sim {
@@ -45,13 +46,15 @@ class DataNodes {
   // ---- Processes ----
 
   // A process runs from now on, with what its disk has or without.
-  void Start(uint32_t node, bool with_disk);
+  void Start(uint32_t node, bool with_disk, const FileChanges& changes = {});
   // The process has ended. `orderly`: it saves first, as at the end of a shutdown.
   void Stop(uint32_t node, bool orderly);
   // The machine went down, after its process.
   void LosePower(uint32_t node);
   // REQUIRES: no process runs.
   void DeleteSyncConf(uint32_t node);
+  // Returns all files but nodes.conf.
+  FileSet FilesOf(uint32_t node) const;
   // The process goes on after it was paused.
   void Resume(uint32_t node);
 

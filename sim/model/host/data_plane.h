@@ -80,6 +80,8 @@ class DataPlane {
   virtual std::string WriteRefusal(uint32_t /*node*/) { return {}; }
   // See World::Refusals. REQUIRES: the process runs, and is the primary of the slots `own`.
   virtual SlotRefusals Refusals(uint32_t /*node*/, const SlotSet& /*own*/) { return {}; }
+  // Returns the node's files as a new process would read them, without Host::file_changes.
+  virtual FileSet FilesOf(uint32_t /*node*/) { return {}; }
 
  protected:
   static constexpr char kClientPause[] = "CLIENT PAUSE is in effect";

@@ -48,6 +48,7 @@ void ProcessControl::Die(uint32_t node, bool with_host) {
   registry_->SetLive(node, false);
   h.paused = false;
   h.paused_by.clear();
+  h.tears_next_write = false;
   h.held.clear();
   h.disk.Abort();
   loop_->Stop(node);
@@ -110,13 +111,15 @@ void ProcessControl::Exit(uint32_t node) {
 bool ProcessControl::Restart(uint32_t node, bool with_disk) {
   Host& h = hosts_[node];
   GOSSAMER_CHECK(h.node == nullptr);
+  if (std::exchange(h.loses_sync_conf, false)) h.file_changes.files[kSyncConfName] = std::nullopt;
   if (h.is_guest) {
     data_->OnRestart(node, with_disk);
     return true;
   }
-  if (with_disk && h.restored_conf == nullptr && !h.disk.TryRead()) return false;
-  const std::optional<NodesConf> conf = conf_->Reopen(node, with_disk);
-  data_->OnRestart(node, conf.has_value());
+  const bool has_conf = with_disk && conf_->ApplyFileChange(node);
+  if (has_conf && h.restored_conf == nullptr && !h.disk.TryRead()) return false;
+  const std::optional<NodesConf> conf = conf_->Reopen(node, has_conf);
+  data_->OnRestart(node, has_conf ? conf.has_value() : with_disk);
   Boot(node, conf, false);
   // Releases with shard IDs write a new file at their start, which matters only if it fails.
   if (ExitsOnSave(h) && h.rules.extension_shard) conf_->Save(node, Persist());

@@ -8,6 +8,7 @@
 #include "core/commands/dispatch/dispatch.h"
 #include "core/node/clients/slot_gate.h"
 #include "sim/clients/operator_client.h"
+#include "sim/model/host/conf_store.h"
 
 namespace gossamer::sim {
 namespace {
@@ -229,8 +230,14 @@ void RealData::OnExit(uint32_t node) {
 }
 
 void RealData::OnRestart(uint32_t node, bool with_data) {
-  if (std::exchange(hosts_[node].loses_sync_conf, false)) data_.DeleteSyncConf(node);
-  data_.Start(node, with_data);
+  data_.Start(node, with_data, std::exchange(hosts_[node].file_changes, {}));
+}
+
+FileSet RealData::FilesOf(uint32_t node) {
+  FileSet files = data_.FilesOf(node);
+  if (const std::optional<NodesConf> conf = StoredConf(hosts_[node], run_.queue->now()))
+    files.emplace(kNodesConfName, WriteNodesConf(*conf, {}));
+  return files;
 }
 
 void RealData::SetPaused(uint32_t node, bool paused) {

@@ -70,6 +70,7 @@ class RealData final : public DataPlane, private BusAccess, private NodeObserver
   void OnPowerLoss(uint32_t node) override { data_.LosePower(node); }
   void OnRestart(uint32_t node, bool with_data) override;
   void SetPaused(uint32_t node, bool paused) override;
+  FileSet FilesOf(uint32_t node) override;
 
  private:
   // What the bus thread of a process keeps.
@@ -90,6 +91,7 @@ class RealData final : public DataPlane, private BusAccess, private NodeObserver
   std::map<std::string, std::string> edited_directives(uint32_t node) const override {
     return hosts_[node].edited_directives;
   }
+  bool tears_next_write(uint32_t node) const override { return hosts_[node].tears_next_write; }
   CommandReply Command(uint32_t node, const ClusterCommand& command,
                        const std::vector<SlotKeys>& keys) override;
   void OnSyncRequest(uint32_t node, const SyncRequest& request) override;

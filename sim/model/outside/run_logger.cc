@@ -321,6 +321,7 @@ void RunLogger::OnIntervention(Instant at, NodeIndex node, Intervention what) {
     case Intervention::kRestoreData:
       return log_.Add(EntryKind::kDataRestored, at, node.value);
     case Intervention::kRestoreState:
+    case Intervention::kDeleteNodesConf:
       return;
     case Intervention::kRemove:
       log_.Add(EntryKind::kRemoval, at, node.value);

@@ -19,6 +19,7 @@ namespace {
 
 constexpr Duration kShutdownTimeout = Seconds(10);  // the default of shutdown-timeout
 constexpr Duration kSuccessorPoll = Millis(5);
+constexpr Duration kLongestWaitForWrite = Seconds(1);
 
 Duration TimeToCron(const Host& host, Instant now) {
   if (host.due == kNever) return {};
@@ -38,7 +39,8 @@ HostAccess::HostAccess(const RunContext& run, Hosts* hosts, Network* network,
       bugs_(std::move(bugs)),
       moves_(hosts->size()),
       ended_by_(hosts->size(), kNoFault),
-      work_(hosts->size()) {
+      work_(hosts->size()),
+      damage_(hosts, run.seed) {
   view_.nodes = nodes;
   view_.is_primary = [this](uint32_t i) {
     const Host& host = hosts_->host(i);
@@ -182,6 +184,14 @@ void HostAccess::Move(NodeIndex node, bool reuse) {
 }
 
 void HostAccess::Kill(NodeIndex node, const PodSpec& pod) {
+  if (!pod.torn_write || !Answers(node)) return KillNow(node, pod);
+  PrepareToLeave(node, pod);
+  Announce(node, Intervention::kKill);
+  hosts_->host(node.value).tears_next_write = true;
+  BeginWork(node, Work::kAwaitingWrite, kLongestWaitForWrite);
+}
+
+void HostAccess::KillNow(NodeIndex node, const PodSpec& pod) {
   PrepareToLeave(node, pod);
   work_[node.value].kind = Work::kNone;
   Announce(node, Intervention::kKill);
@@ -237,25 +247,19 @@ void HostAccess::AwaitSuccessor(NodeIndex node, Instant deadline) {
 
 std::string HostAccess::StartPod(NodeIndex node, bool with_disk, const PodSpec& pod) {
   if (!(*nodes_)[node.value].present) return "has been removed";
-  const bool restores = pod.restore != PodSpec::Restore::kNothing;
-  if (restores && !copied_confs_.contains(pod.copy_of.value_or(node.value)))
+  const auto source = static_cast<uint32_t>(pod.copy_of.value_or(node.value));
+  if (pod.restore != PodSpec::Restore::kNothing && !damage_.HasCopy(source))
     return "has no copy to restore";
   ended_by_[node.value] = kNoFault;
-  Kill(node, pod);
+  KillNow(node, pod);
   if (!network_->topology().has_address(node.value)) {
     Move(node, /*reuse=*/pod.address == PodSpec::Address::kReused);
   }
   Host& host = hosts_->host(node.value);
   if (pod.rules) host.rules = RulesOf(*pod.rules, pod.bugs, bugs_);
   host.named_rules = pod.rules.value_or(host.named_rules);
-  if (restores) with_disk = RestoreFiles(node, with_disk, pod);
-  if (host.incarnation > 0) {
-    if (!with_disk || !pod.with_data) Announce(node, Intervention::kDeleteData);
-    if (!with_disk || !pod.with_sync_conf || host.disk.corrupt())
-      Announce(node, Intervention::kDeleteState);
-  }
+  with_disk = PrepareFiles(node, with_disk, pod);
   host.saves_no_data = !pod.with_data;
-  host.loses_sync_conf = !pod.with_sync_conf;
   const bool has_files =
       with_disk && HasData(node, pod) && host.remains != nullptr && !host.disk.corrupt();
   const Duration loading =
@@ -272,23 +276,41 @@ void HostAccess::EditConfig(NodeIndex node, const std::map<std::string, std::str
     hosts_->host(node.value).edited_directives[name] = value;
 }
 
-void HostAccess::CopyDisk(NodeIndex node) {
-  const std::optional<NodesConf> conf = StoredConf(HostOf(node), now());
-  if (!conf) return;
-  copied_confs_[node.value] = std::make_shared<const NodesConf>(*conf);
-  hosts_->data_nodes()->machines().CopyFiles(node.value);
+void HostAccess::DamageAtStart(NodeIndex node, const TimelineItem& item,
+                               std::vector<std::string>* refusals) {
+  const auto source = static_cast<uint32_t>(item.pod.copy_of.value_or(node.value));
+  damage_.Add(node.value, item.damage, source, refusals);
 }
 
-bool HostAccess::RestoreFiles(NodeIndex node, bool with_disk, const PodSpec& pod) {
-  const auto source = static_cast<uint32_t>(pod.copy_of.value_or(node.value));
-  const bool data_only = pod.restore == PodSpec::Restore::kData;
-  hosts_->data_nodes()->machines().RestoreAtStart(node.value, source, data_only);
-  if (!with_disk || (!data_only && source != node.value)) return false;
-  Announce(node, Intervention::kRestoreData);
-  if (data_only) return true;
-  Announce(node, Intervention::kRestoreState);
-  hosts_->host(node.value).restored_conf = copied_confs_.at(source);
-  return true;
+bool HostAccess::PrepareFiles(NodeIndex node, bool with_disk, const PodSpec& pod) {
+  using enum FileDamage::Kind;
+  using enum FileDamage::Files;
+  if (pod.restore != PodSpec::Restore::kNothing) {
+    const auto source = static_cast<uint32_t>(pod.copy_of.value_or(node.value));
+    const bool whole = pod.restore == PodSpec::Restore::kDisk;
+    with_disk = with_disk && (!whole || source == node.value);
+    // A swap leaves nodes.conf out, so a node without its disk gets a new ID.
+    const FileDamage damage{with_disk && source == node.value ? kRollback : kSwap,
+                            whole ? kAll : kData};
+    damage_.Add(node.value, damage, source, nullptr);
+  }
+  if (!pod.with_sync_conf) damage_.Add(node.value, {kDelete, kSyncConf}, node.value, nullptr);
+  for (const DamagedFiles& files : damage_.Apply(node.value, with_disk)) {
+    if (with_disk) AnnounceDamage(node, files);
+  }
+  if (HostOf(node).incarnation == 0) return with_disk;
+  if (!with_disk || !pod.with_data) Announce(node, Intervention::kDeleteData);
+  const bool loses_id = !with_disk || HostOf(node).disk.corrupt();
+  if (loses_id || !pod.with_sync_conf) Announce(node, Intervention::kDeleteState);
+  if (loses_id) Announce(node, Intervention::kDeleteNodesConf);
+  return with_disk;
+}
+
+void HostAccess::AnnounceDamage(NodeIndex node, const DamagedFiles& files) const {
+  for (Observer* o : *run_.observers) o->OnFileDamage(now(), node, files);
+  if (files.kind != FileDamage::Kind::kRollback && files.kind != FileDamage::Kind::kSwap) return;
+  if (files.data) Announce(node, Intervention::kRestoreData);
+  if (files.nodes_conf || files.sync_conf) Announce(node, Intervention::kRestoreState);
 }
 
 void HostAccess::BeginWork(NodeIndex node, Work::Kind what, Duration length) {
@@ -310,6 +332,7 @@ void HostAccess::FinishWork(const TimedEvent& event) {
     AwaitSuccessor(node, now() + kShutdownTimeout);
   }
   if (done == Work::kHandingOver) AwaitSuccessor(node, work.deadline);
+  if (done == Work::kAwaitingWrite) hosts_->Kill(node.value);
   if (done == Work::kLoading) Boot(node, /*with_disk=*/true);
 }
 

@@ -10,6 +10,7 @@
 
 #include "sim/model/host/hosts.h"
 #include "sim/model/timeline/cluster_access.h"
+#include "sim/model/timeline/damage_queue.h"
 
 namespace gossamer::sim {
 
@@ -28,7 +29,10 @@ class HostAccess : public ClusterAccess {
   bool IsServing(NodeIndex node) override;
   bool SeesClusterOk(NodeIndex node) override;
   bool HasSynced(NodeIndex node) override;
-  bool IsBusyWithData(NodeIndex node) override { return work_[node.value].kind != Work::kNone; }
+  bool IsBusyWithData(NodeIndex node) override {
+    const Work::Kind kind = work_[node.value].kind;
+    return kind != Work::kNone && kind != Work::kAwaitingWrite;
+  }
   std::optional<NodeIndex> LiveReplicaOf(NodeIndex primary) override;
   std::string Command(NodeIndex node, std::vector<std::string> words) override;
   std::string Replicate(NodeIndex node, NodeIndex primary) override;
@@ -48,16 +52,17 @@ class HostAccess : public ClusterAccess {
   std::string RestartElsewhere(NodeIndex node) override;
   std::string StopPod(NodeIndex node, const PodSpec& pod) override;
   std::string StartPod(NodeIndex node, bool with_disk, const PodSpec& pod) override;
-  // These end the process at once, and the second its machine too.
+  // These end the process, and the second its machine too. Only `torn_write` delays that.
   void Kill(NodeIndex node, const PodSpec& pod);
   void LoseHost(NodeIndex node, const PodSpec& pod);
   // Handles an event of kind::kDataFile.
   void FinishWork(const TimedEvent& event);
   // Starts a node that is not present, with an empty disk or what `pod` restores.
   std::string Add(NodeIndex node, const PodSpec& pod = {});
-  // These two also work while the node is down. REQUIRES: it is simulated, with a workload.
+  // These three also work while the node is down. REQUIRES: there is a workload.
   void EditConfig(NodeIndex node, const std::map<std::string, std::string>& directives);
-  void CopyDisk(NodeIndex node);
+  void CopyDisk(NodeIndex node) { damage_.CopyDisk(node.value); }
+  void DamageAtStart(NodeIndex node, const TimelineItem& item, std::vector<std::string>* refusals);
   // Notifies the observers of what is about to happen.
   void Announce(NodeIndex node, Intervention what) const;
   // Ends a node for good, and frees its address.
@@ -82,15 +87,17 @@ class HostAccess : public ClusterAccess {
 
   // A phase of a shutdown or a start. While a process loads, its member does not exist yet.
   struct Work {
-    enum Kind : uint8_t { kNone, kSignalled, kSaving, kLoading, kHandingOver };
+    enum Kind : uint8_t { kNone, kSignalled, kSaving, kLoading, kHandingOver, kAwaitingWrite };
     Kind kind = kNone;
     uint32_t number = 0;    // tells the event of this work from those of earlier ones
     Duration saving;        // follows kSignalled
     Instant deadline = {};  // of kHandingOver
   };
 
-  // Returns whether the node then has a nodes.conf.
-  bool RestoreFiles(NodeIndex node, bool with_disk, const PodSpec& pod);
+  void KillNow(NodeIndex node, const PodSpec& pod);
+  // Applies the pending damage and that of `pod`. Returns whether the node keeps its disk.
+  bool PrepareFiles(NodeIndex node, bool with_disk, const PodSpec& pod);
+  void AnnounceDamage(NodeIndex node, const DamagedFiles& files) const;
   bool loads(uint32_t node) const { return work_[node].kind == Work::kLoading; }
   // Says whether there is a data set to save or to load.
   bool HasData(NodeIndex node, const PodSpec& pod) const {
@@ -112,10 +119,10 @@ class HostAccess : public ClusterAccess {
   std::vector<NodeInfo>* nodes_;
   std::vector<Bug> bugs_;
   SelectView view_;
-  std::vector<uint32_t> moves_;                                       // address changes, by node
-  std::vector<uint32_t> ended_by_;                                    // by node
-  std::vector<Work> work_;                                            // by node
-  std::map<int64_t, std::shared_ptr<const NodesConf>> copied_confs_;  // by node
+  std::vector<uint32_t> moves_;     // address changes, by node
+  std::vector<uint32_t> ended_by_;  // by node
+  std::vector<Work> work_;          // by node
+  DamageQueue damage_;
 };
 
 }  // namespace gossamer::sim

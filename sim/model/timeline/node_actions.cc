@@ -5,6 +5,7 @@
 
 #include "absl/strings/ascii.h"
 #include "core/base/quoted_words.h"
+#include "sim/scenario/schema/fault_table.h"
 
 namespace gossamer::sim {
 namespace {
@@ -140,9 +141,7 @@ bool NoteRefusal(NodeIndex node, const std::string& why, RefusalTexts* refusals)
 
 std::vector<NodeIndex> ChooseVictims(const TimelineItem& item, ClusterAccess* cluster, Rng* rng,
                                      RefusalTexts* refusals) {
-  // Errors also affect the next start of a node that is down.
-  const bool down_too =
-      item.fault == FaultKind::kDiskError || item.fault == FaultKind::kSyscallError;
+  const bool down_too = HasTrait(item, fault_trait::kHitsStoppedNodes);
   std::vector<NodeIndex> nodes =
       Select(item.target, cluster->view(), down_too ? Selectable::kAny : Selectable::kUp, rng);
   NoteMissed(item.target, down_too, nodes, cluster->view(), refusals);

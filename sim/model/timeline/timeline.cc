@@ -314,6 +314,8 @@ void Timeline::ApplyNodeFault(const TimelineItem& item, NodeIndex node, Entry* e
       return hosts_->StallDisk(node.value, StallEnd(item));
     case FaultKind::kDiskCorrupt:
       return hosts_->host(node.value).disk.SetCorrupt();
+    case FaultKind::kFileDamage:
+      return access_.DamageAtStart(node, item, &entry->incident.refusals);
     case FaultKind::kClockSkew:
       if (item.mode == "monotonic") return hosts_->DriftMonotonicClock(node.value, item.drift);
       return hosts_->SkewClock(node.value, item.offset, item.drift);
@@ -358,7 +360,7 @@ void Timeline::UndoNodeFault(const TimelineItem& item, NodeIndex node, Entry* en
     case FaultKind::kHostLoss:
     case FaultKind::kShutdown:
       if (!access_.IsEndedBy(node, entry->incident.number)) return;
-      if (access_.has_keys() && hosts_->running(node.value))
+      if (access_.has_keys() && hosts_->running(node.value) && !item.pod.torn_write)
         NoteRefusal(node, "had not shut down at the end of `for`, and was killed",
                     &entry->incident.refusals);
       NoteRefusal(node, access_.StartPod(node, item.with_disk, item.pod),

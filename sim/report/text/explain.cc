@@ -448,6 +448,10 @@ void Explainer::OnRestart(Instant at, NodeIndex node, bool with_disk) {
   Say(at, with_disk ? "it starts again" : "it starts again, without its disk");
 }
 
+void Explainer::OnFileDamage(Instant at, NodeIndex node, const DamagedFiles& files) {
+  if (node == node_ && Listens(at)) Say(at, files.text);
+}
+
 void Explainer::OnProcess(Instant at, NodeIndex node, ProcessChange change) {
   if (!viewed_) missed_->OnProcess(at, node, change);
 }

@@ -47,6 +47,7 @@ class Explainer : public Observer {
   void OnIncident(Instant at, const Incident& incident) override;
   void OnIncidentEnd(Instant at, const Incident& incident) override;
   void OnRestart(Instant at, NodeIndex node, bool with_disk) override;
+  void OnFileDamage(Instant at, NodeIndex node, const DamagedFiles& files) override;
   void OnProcess(Instant at, NodeIndex node, ProcessChange change) override;
   void OnSecond(Instant at) override;
   void OnEnd(Instant at) override;

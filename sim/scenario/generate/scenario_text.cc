@@ -164,6 +164,7 @@ void AddPod(const PodSpec& pod, Map* map) {
   word("address", &PodSpec::address);
   map->AddIf(!pod.with_data, "with_data", "false");
   map->AddIf(!pod.with_sync_conf, "with_sync_conf", "false");
+  map->AddIf(pod.torn_write, "torn_write", "true");
   word("restore", &PodSpec::restore);
   if (pod.copy_of) map->Add("copy_of", std::to_string(*pod.copy_of));
   if (pod.rules) map->Add("rules", RulesText(*pod.rules, pod.bugs));
@@ -205,6 +206,10 @@ std::string ItemText(const TimelineItem& item) {
   map.AddIf(item.factor > 1, "factor", std::to_string(item.factor));
   map.AddIf(item.offset.us != 0, "offset", FormatDuration(item.offset));
   map.AddIf(item.drift.us != 0, "drift", FormatDuration(item.drift));
+  if (item.Is(FaultKind::kFileDamage)) {
+    map.Add("file", WordAt(Section::kTimelineItem, "file", item.damage.files));
+    map.Add("damage", WordAt(Section::kTimelineItem, "damage", item.damage.kind));
+  }
   AddPod(item.pod, &map);
   map.AddIf(!item.with_disk, "with_disk", "false");
   const std::string_view usual = kind.modes.substr(0, kind.modes.find(' '));

@@ -51,6 +51,11 @@ bool ReadEnum(const MapReader& reader, Section section, std::string_view key, En
   return true;
 }
 
+// Reads what a timeline item does to files. REQUIRES: its kind and its `with_` keys are read.
+void LoadItemFiles(const MapReader& reader, const LoadContext& context, TimelineItem* item);
+// Warns of file damage after which no node starts.
+void WarnUnusedDamage(const std::vector<TimelineItem>& items, DiagnosticSink* sink);
+
 // Reads the key "rules" of an override or a timeline item, if `parent` has it.
 void LoadOwnRules(const MapReader& parent, std::optional<std::string>* rules,
                   std::vector<Bug>* bugs);

@@ -202,31 +202,6 @@ void ReadPod(const MapReader& reader, TimelineItem* item) {
   }
 }
 
-void CheckWithData(const MapReader& reader, const LoadContext& context, const TimelineItem& item) {
-  if (!reader.Has("with_data")) return;
-  if (context.scenario->workload) {
-    ErrorAt(reader.sink(), reader.KeyNode("with_data"),
-            "with a workload, its persistence decides which data a node has after a restart",
-            "remove with_data, and write workload: {persistence: none}");
-  } else if (item.pod.with_data && !item.with_disk) {
-    ErrorAt(reader.sink(), reader.KeyNode("with_data"), "a node without its disk has no data",
-            "remove with_data");
-  }
-}
-
-void CheckWithSyncConf(const MapReader& reader, const LoadContext& context,
-                       const TimelineItem& item) {
-  if (!reader.Has("with_sync_conf")) return;
-  if (!context.scenario->workload) {
-    ErrorAt(reader.sink(), reader.KeyNode("with_sync_conf"),
-            "with_sync_conf needs a workload, since only then do nodes have that file",
-            "workload: {server: {sync-replication: yes}}");
-  } else if (item.pod.with_sync_conf && !item.with_disk) {
-    ErrorAt(reader.sink(), reader.KeyNode("with_sync_conf"),
-            "a node without its disk has no sync.conf", "remove with_sync_conf");
-  }
-}
-
 // Reports items that need the server's data plane, which only runs with a workload.
 void CheckDataNodes(const MapReader& reader, const LoadContext& context, const TimelineItem& item) {
   const bool atomic =
@@ -374,30 +349,6 @@ void ReadUntil(const MapReader& reader, const LoadContext& context, TimelineItem
   }
 }
 
-void ReadRestore(const MapReader& reader, const LoadContext& context, TimelineItem* item) {
-  PodSpec& pod = item->pod;
-  ReadEnum(reader, Section::kTimelineItem, "restore", &pod.restore);
-  reader.Read("copy_of", &pod.copy_of);
-  if (pod.restore == PodSpec::Restore::kNothing) {
-    if (pod.copy_of)
-      ErrorAt(reader.sink(), reader.KeyNode("copy_of"), "'copy_of' needs 'restore'",
-              "restore: data");
-    return;
-  }
-  const TreeNode& key = reader.KeyNode("restore");
-  if (!context.scenario->workload) {
-    ErrorAt(reader.sink(), key, "'restore' needs a workload", "add workload: {rate: 100}");
-  } else if (pod.restore == PodSpec::Restore::kDisk && !pod.with_sync_conf) {
-    ErrorAt(reader.sink(), key, "a restored disk includes sync.conf", "restore: data");
-  } else if (item->Is(ActionKind::kAddNode) && !pod.copy_of) {
-    ErrorAt(reader.sink(), key, "a new node has no copy of its own", "add copy_of: 0");
-  } else if (context.cluster_known &&
-             pod.copy_of >= context.scenario->node_count() + context.added_nodes) {
-    ErrorAt(reader.sink(), reader.KeyNode("copy_of"),
-            "node " + std::to_string(*pod.copy_of) + " does not exist");
-  }
-}
-
 // Reads `every` and `times`: how often the item happens, and how far apart. Returns false, and
 // reports it, if one is missing or the last time may come after the end.
 bool ReadRepeat(const MapReader& reader, const LoadContext& context, Duration latest,
@@ -460,15 +411,13 @@ bool LoadItem(const TreeNode& node, LoadContext* context, std::vector<TimelineIt
   reader.Read("rate", &item->rate_bytes_per_s);
   reader.Read("factor", &item->factor);
   ReadPod(reader, item);
-  CheckWithData(reader, *context, *item);
-  CheckWithSyncConf(reader, *context, *item);
+  LoadItemFiles(reader, *context, item);
   reader.Read("slots", &item->slots);
   CheckValues(reader, item);
   ReadTo(reader, context, item);
   ReadCommand(reader, item);
   ReadProcedure(reader, item);
   ReadUntil(reader, *context, item);
-  ReadRestore(reader, *context, item);
   reader.Read("reset_first", &item->reset_first);
   if (const TreeNode* server = reader.Value("server"))
     LoadDirectives(*server, context->sink, &item->server, context->settings);
@@ -521,6 +470,7 @@ void LoadTimeline(const MapReader& root, LoadContext* context) {
   context->timeline_known = list != nullptr && loaded == list->items.size();
   std::stable_sort(items.begin(), items.end(),
                    [](const TimelineItem& a, const TimelineItem& b) { return a.at < b.at; });
+  if (context->timeline_known) WarnUnusedDamage(items, context->sink);
 }
 
 }  // namespace gossamer::sim

@@ -58,11 +58,18 @@ std::vector<std::string> PodParameters(const PodSpec& pod) {
   if (pod.address == PodSpec::Address::kReused) words.emplace_back("reused address");
   if (!pod.with_data) words.emplace_back("without its data");
   if (!pod.with_sync_conf) words.emplace_back("without its sync.conf");
+  if (pod.torn_write) words.emplace_back("during a write");
   if (pod.restore == PodSpec::Restore::kData) words.emplace_back("restored data files");
   if (pod.restore == PodSpec::Restore::kDisk) words.emplace_back("restored disk");
   if (pod.copy_of) words.push_back("copy of node " + std::to_string(*pod.copy_of));
   if (pod.rules) words.push_back("rules " + *pod.rules);
   return words;
+}
+
+std::string DamageText(const FileDamage& damage) {
+  const SectionInfo& section = SchemaSection(Section::kTimelineItem);
+  return std::string(section.Find("damage")->words()[static_cast<size_t>(damage.kind)]) + " " +
+         std::string(section.Find("file")->words()[static_cast<size_t>(damage.files)]);
 }
 
 std::string Parameters(const TimelineItem& item) {
@@ -78,6 +85,7 @@ std::string Parameters(const TimelineItem& item) {
   if (item.factor > 1) add("factor " + std::to_string(item.factor));
   if (item.offset.us != 0) add(FormatDuration(item.offset));
   if (item.drift.us != 0) add(FormatDuration(item.drift) + " each second");
+  if (item.Is(FaultKind::kFileDamage)) add(DamageText(item.damage));
   for (const std::string& text : PodParameters(item.pod)) add(text);
   if (!item.with_disk) add("without its disk");
   if (!item.mode.empty() && item.mode != "default") add(item.mode);

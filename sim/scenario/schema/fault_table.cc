@@ -11,6 +11,7 @@ namespace {
 using fault_trait::kCorrupts;
 using fault_trait::kCostsCpu;
 using fault_trait::kHidden;
+using fault_trait::kHitsStoppedNodes;
 using fault_trait::kMomentary;
 using fault_trait::kNone;
 using fault_trait::kPreventsAgreement;
@@ -30,7 +31,8 @@ constexpr FaultInfo kFaults[] = {
               "the process is killed; its host resets its connections and refuses new ones; it "
               "restarts after `for`",
           .required = "target",
-          .optional = "for with_disk with_data with_sync_conf restore copy_of address rules"},
+          .optional =
+              "for with_disk with_data with_sync_conf restore copy_of address rules torn_write"},
      .category = FaultCategory::kExit,
      .traits = kNone,
      .words = {"killing @", "@ killed"},
@@ -237,7 +239,7 @@ constexpr FaultInfo kFaults[] = {
           .optional = "probability mode for",
           .modes = "default read write fsync"},
      .category = FaultCategory::kStorage,
-     .traits = kPreventsAgreement | kHidden,
+     .traits = kPreventsAgreement | kHidden | kHitsStoppedNodes,
      .words = {"a failing disk on @", "disk errors on @"},
      .engines = {ModelSupport::kAlways, "", kDisk}},
     {.kind = FaultKind::kSyscallError,
@@ -249,9 +251,20 @@ constexpr FaultInfo kFaults[] = {
           .required = "target probability",
           .optional = "for"},
      .category = FaultCategory::kStorage,
-     .traits = kPreventsAgreement | kHidden,
+     .traits = kPreventsAgreement | kHidden | kHitsStoppedNodes,
      .words = {"system call failure on @", "system call errors on @"},
      .engines = {ModelSupport::kNever, "", "the simulated kernel of --binary"}},
+    {.kind = FaultKind::kFileDamage,
+     .syntax =
+         {.word = "file-damage",
+          .about = "at its next start, the node finds `file` deleted, truncated, rolled back, with "
+                   "a flipped bit, or swapped for that of the node `copy_of`; needs a workload",
+          .required = "target file damage",
+          .optional = "copy_of"},
+     .category = FaultCategory::kFiles,
+     .traits = kHitsStoppedNodes,
+     .words = {"file damage on @", "files of @ damaged"},
+     .engines = {ModelSupport::kWithWorkload, "", kDisk}},
 };
 #pragma GCC diagnostic pop
 

@@ -38,6 +38,8 @@ inline constexpr uint32_t kMomentary = 1 << 2;
 inline constexpr uint32_t kCorrupts = 1 << 3;
 // It makes work take CPU time, even with `cpu: none`.
 inline constexpr uint32_t kCostsCpu = 1 << 4;
+// It also selects nodes that are down, since it affects their next start.
+inline constexpr uint32_t kHitsStoppedNodes = 1 << 5;
 }  // namespace fault_trait
 
 // How reports name an item of the timeline. In both, '@' stands for the nodes.

@@ -76,7 +76,8 @@ constexpr KindInfo kActions[] = {
          "directives are written to the configuration file, for the next start; needs a workload",
      .required = "target server"},
     {.word = "copy-disk",
-     .about = "a snapshot of the node's disk is taken, for a later `restore`; needs a workload",
+     .about = "a snapshot of the node's disk is taken, for a later `restore` or `file-damage`; "
+              "needs a workload",
      .required = "target"},
     {.word = "reconcile",
      .about = "the Helm chart's logic runs until it has nothing left to do; needs a workload",

@@ -34,6 +34,12 @@ inline Words StopWords() { return {"shutdown", "kill"}; }
 inline Words SigtermWords() { return {"default", "failover"}; }
 inline Words OrderWords() { return {"index", "replicas-first", "ordinal"}; }
 inline Words RestoreWords() { return {"nothing", "data", "disk"}; }
+// These stand in the order of FileDamage's enums.
+inline Words DamageWords() { return {"delete", "truncate", "rollback", "flip-bit", "swap"}; }
+inline Words FileWords() {
+  return {"all", "data",       "aof",       "aof-base",       "aof-manifest",
+          "rdb", "nodes.conf", "sync.conf", "sync.conf.term", "nodes.conf.mode"};
+}
 inline Words ConditionWords() {
   return {"accepted", "running",    "stopped",  "cluster-ok", "primary",
           "link-up",  "sync-ready", "sync-off", "seats-moved"};
@@ -232,12 +238,19 @@ inline constexpr KeyInfo kKeys[] = {
      .words = RestoreWords},
     {.key = "copy_of",
      .type = kInteger,
-     .about = "restores the copy of this other node, which does not include its nodes.conf",
+     .about = "the other node whose files `restore` or a swap takes, except for its nodes.conf",
      .max = kMaxScenarioNodes - 1},
     {.key = "reset_first",
      .type = kBoolean,
      .about =
          "as with del-node, the node is forgotten and reset while it runs, and stops 2 s later",
+     .default_text = "false"},
+    {.key = "file", .type = kWord, .about = "the files that are damaged", .words = FileWords},
+    {.key = "damage", .type = kWord, .about = "what happens to them", .words = DamageWords},
+    {.key = "torn_write",
+     .type = kBoolean,
+     .about =
+         "the process dies in the middle of its next write to a file, or after 1 s without one",
      .default_text = "false"},
 };
 

@@ -94,9 +94,10 @@ enum class FaultKind : uint8_t {
   kStall,
   kDiskError,
   kSyscallError,
+  kFileDamage,
 };
 // Each kind has a row in the fault table (sim/scenario/schema/fault_table.h).
-inline constexpr size_t kFaultKinds = static_cast<size_t>(FaultKind::kSyscallError) + 1;
+inline constexpr size_t kFaultKinds = static_cast<size_t>(FaultKind::kFileDamage) + 1;
 enum class ActionKind : uint8_t {
   kRestart,
   kFailover,
@@ -170,8 +171,32 @@ struct PodSpec {
 
   Restore restore = Restore::kNothing;            // which files come from the last copy-disk
   std::optional<int64_t> copy_of = std::nullopt;  // the node that was copied; none: this one
+  bool torn_write = false;  // a kill waits for the next write to a file, and ends it in the middle
 
   friend bool operator==(const PodSpec&, const PodSpec&) = default;
+};
+
+// A FileDamage says what happens to some files of a node before its next start.
+struct FileDamage {
+  enum class Kind : uint8_t { kDelete, kTruncate, kRollback, kFlipBit, kSwap };
+  // kAof is the incremental part of the append-only file.
+  enum class Files : uint8_t {
+    kAll,
+    kData,
+    kAof,
+    kAofBase,
+    kAofManifest,
+    kRdb,
+    kNodesConf,
+    kSyncConf,
+    kSyncConfTerm,
+    kNodesConfMode,
+  };
+
+  Kind kind = Kind::kDelete;
+  Files files = Files::kData;
+
+  friend bool operator==(const FileDamage&, const FileDamage&) = default;
 };
 
 // A TimelineItem is one line of the timeline: a fault or an action. Fields that its kind does not
@@ -222,10 +247,12 @@ struct TimelineItem {
   Duration timeout = Seconds(60);                  // of `until`
   std::map<std::string, std::string> server = {};  // edit-config: directives
   bool reset_first = false;                        // remove-node
+  FileDamage damage = {};  // file-damage; a swap takes the files of `pod.copy_of`
 
   Duration latest() const { return at + spread; }
   bool is_step() const { return !procedure.empty() && !concurrent; }
   bool Is(ActionKind kind) const { return !is_fault && action == kind; }
+  bool Is(FaultKind kind) const { return is_fault && fault == kind; }
 
   friend bool operator==(const TimelineItem&, const TimelineItem&) = default;
 };

@@ -66,6 +66,10 @@ class DiskFile final : public File {
       if (!writes_part || bytes.size() < 2) return -error;
       bytes = bytes.substr(0, 1 + kernel_.errors.rng().Below(bytes.size() - 1));
     }
+    if (!bytes.empty() && kernel_.environment.TearsWrite(kernel_.node)) {
+      bytes = bytes.substr(0, kernel_.errors.rng().Below(bytes.size()));
+      kernel_.has_torn_write = true;
+    }
     inode_->Write(at, bytes);
     return std::ssize(bytes);
   }

@@ -23,6 +23,7 @@ struct Failure {
     kUnsupported,  // the guest has asked for something that is not simulated
     kHost,         // the real machine lacks resources
     kCrash,        // of the copy in a probe
+    kTornWrite,    // see Environment::TearsWrite
   };
 
   Kind kind = Kind::kUnsupported;
@@ -96,6 +97,8 @@ class Environment {
   // The guest tries to write to a file.
   virtual void OnFileWrite(uint32_t /*node*/, const std::string& /*path*/,
                            std::string_view /*bytes*/) {}
+  // Says whether the guest is killed after a part of that write. OnFailure then follows.
+  virtual bool TearsWrite(uint32_t /*node*/) const { return false; }
   // A line of standard output or standard error.
   virtual void OnLog(uint32_t node, std::string_view line) = 0;
   // The program has ended by itself or by Machine::Signal. `wait_status` is as from waitpid.

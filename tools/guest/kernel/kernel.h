@@ -153,6 +153,7 @@ class Kernel {
   uint64_t last_activity = 0;  // a ticket from the last call other than kIdlePoll
   uint64_t reboots = 0;
   bool last_write_fit = false;  // so a disk that is full now has become so within this write
+  bool has_torn_write = false;  // the current call must not return
 
  private:
   int last_pid_ = 99;
