@@ -87,6 +87,7 @@ class DataNode {
   int connections_per_turn() const;
 
   ClientTable& clients() { return clients_; }
+  const ClientTable& clients() const { return clients_; }
   const DataState& data() const { return data_; }
   // Notifies `observer` of every change of a key, for as long as the node lives.
   void Observe(Keyspace::Observer* observer) { data_.keys.Observe(observer, true); }

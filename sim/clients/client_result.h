@@ -91,6 +91,36 @@ inline constexpr std::array<std::string_view, kHistoryRules> kHistoryRuleNames =
 // The numbers of cases that are exempt from an invariant, by reason.
 using Exemptions = std::map<std::string, uint64_t, std::less<>>;
 
+// The recorded event that exempts a case, and the node and the period that it affects.
+struct ExemptionCause {
+  static constexpr uint32_t kAllNodes = UINT32_MAX;
+
+  uint32_t node = kAllNodes;
+  Instant from;
+  Instant until = kNever;
+  std::string event;  // "sync.conf is deleted"
+};
+// Returns "node 3, 8.000 to 9.000 s: kill node 3".
+std::string CauseText(const ExemptionCause& cause);
+// By reason, the cause of its first case.
+using ExemptionCauses = std::map<std::string, ExemptionCause, std::less<>>;
+
+// Why a case is exempt from an invariant. Without a reason, it is not.
+struct Exemption {
+  explicit operator bool() const { return reason != nullptr; }
+
+  const char* reason = nullptr;  // a literal
+  ExemptionCause cause = {};
+};
+
+// What the judge would have said if each acknowledged write had been missing at the end.
+struct WriteCoverage {
+  uint64_t judged = 0;        // a violation
+  uint64_t may_lose = 0;      // a loss that the fault model permits, or a deletion
+  uint64_t outside = 0;       // nothing, since its shard has left the model or could not be read
+  bool run_is_inside = true;  // no event has taken any shard out of the model
+};
+
 struct HistoryVerdict {
   struct Violation {
     Instant at;
@@ -104,11 +134,14 @@ struct HistoryVerdict {
   void Add(const HistoryVerdict& other);
   // Counts a case as exempt for that reason, or as judged if it is empty.
   void Count(std::string_view exemption);
+  // The same with its evidence. REQUIRES: an exemption has an event.
+  void CountCase(const Exemption& exemption);
 
   uint64_t judged = 0;                // cases to which the rule was applied
   uint64_t excused = 0;               // cases for which nothing is promised
   std::vector<Violation> violations;  // the first ClientResult::kNamed
   Exemptions exemptions = {};         // they add up to `excused`
+  ExemptionCauses causes = {};
 };
 
 // What the mixed clients did, and what the checks of their history have found.
@@ -221,6 +254,8 @@ struct ClientResult {
   uint64_t possibly_lost = 0;
   // The longest window with those, and with the lost initial keys.
   LossWindow widest_loss_window = {};
+  // It takes a final read, and is too costly for a cluster of more than 100 nodes.
+  std::optional<WriteCoverage> coverage = std::nullopt;
 
   uint64_t failed() const {
     uint64_t all = 0;

@@ -4,8 +4,10 @@ gossamer_layer(sim_judge
     data_judge.cc data_judge.h
     emptied_shards.cc emptied_shards.h
     evictions.cc evictions.h
+    fault_model.cc fault_model.h
     guarantees.cc guarantees.h
     hazard_log.cc hazard_log.h
+    in_sync_copies.cc in_sync_copies.h
     list_versions.cc list_versions.h
     loss_policy.h
     loss_rules.cc loss_rules.h
@@ -13,9 +15,12 @@ gossamer_layer(sim_judge
     operation_checks.cc operation_checks.h
     outage_rules.cc outage_rules.h
     passwords.cc passwords.h
+    reached_limits.cc reached_limits.h
     readings.h
     replica_checks.cc replica_checks.h
     run_log.cc run_log.h
+    sample.h
+    settings_log.cc settings_log.h
     strict_order.cc strict_order.h
     wait_counts.cc wait_counts.h
   DEPS gossamer::sim_clients gossamer::sim_scenario

@@ -2,6 +2,8 @@
 
 #include <algorithm>
 
+#include "core/base/check.h"
+
 namespace gossamer::sim::judge {
 namespace {
 
@@ -34,7 +36,6 @@ CopyTracker::CopyTracker(const RunLog& log, const Guarantees& guarantees,
   for (; next_ < log.entries().size() && log.entries()[next_].at < write.run_at; ++next_) {
     nodes_[log.entries()[next_].node] = log.entries()[next_].status;
   }
-  synchronous_ = nodes_[write.node].synchronous;
   BeginShard(write.node, {Duty::kMustHave, "its acknowledgement", write.acknowledged_at,
                           nodes_[write.node].files_current ? write.run_at : kNever});
   ApplyWait();
@@ -45,7 +46,7 @@ void CopyTracker::BeginShard(uint32_t node, const Copy& copy) {
   for (uint32_t other = 0; other < nodes_.size(); ++other) {
     if (nodes_[other].shard != nodes_[node].shard) continue;
     copies_[other] = nodes_[other].is_primary
-                         ? Copy{Duty::kMayLack, kTwoPrimaries}
+                         ? Copy{.duty = Duty::kMayLack, .event = kTwoPrimaries, .rival = other}
                          : Copy{Duty::kCatchingUp, "a failover without a fault"};
   }
   // A primary that has handed over must not acknowledge anything that its successor lacks.
@@ -59,9 +60,14 @@ void CopyTracker::BeginShard(uint32_t node, const Copy& copy) {
   for (uint32_t other = 0; other < nodes_.size(); ++other) InheritFromPrimary(other);
 }
 
+bool CopyTracker::FlushesBeforeLoad(uint32_t node) const {
+  return !log_.settings().Always(node, write_.run_at, kNever,
+                                 [](const NodeSettings& s) { return !s.flushes_before_load; });
+}
+
 void CopyTracker::Require(uint32_t node, Instant since, const char* event) {
   // Such a replica can be empty at any time.
-  if (guarantees_.flushes_before_load && !nodes_[node].is_primary) return;
+  if (!nodes_[node].is_primary && FlushesBeforeLoad(node)) return;
   if (copies_[node].duty != Duty::kMustHave) copies_[node] = {Duty::kMustHave, event, since};
   copies_[node].event = event;
 }
@@ -77,19 +83,25 @@ void CopyTracker::ApplyWait() {
   }
 }
 
-const char* CopyTracker::WhyMayLack(uint32_t node, Instant at) {
+Exemption CopyTracker::WhyMayLack(uint32_t node, Instant at) {
   for (; next_ < log_.entries().size() && log_.entries()[next_].at <= at; ++next_) {
     const LogEntry& entry = log_.entries()[next_];
     nodes_[entry.node] = entry.status;
     Apply(entry);
   }
-  if (copies_[node].duty == Duty::kMayLack) return copies_[node].event;
+  if (const Copy& copy = copies_[node]; copy.duty == Duty::kMayLack) {
+    GOSSAMER_CHECK((copy.cause == nullptr) == (copy.rival != kNoNode));
+    return {copy.event, copy.cause != nullptr ? copy.cause->AsCause(copy.cause->at)
+                                              : ExemptionCause{copy.rival, write_.run_at,
+                                                               write_.run_at, "was a primary too"}};
+  }
   // A client can see the effect of a command before the operator has its reply.
-  const bool is_being_deleted = std::ranges::any_of(log_.changes(), [&](const LogEntry& entry) {
+  const auto deletion = std::ranges::find_if(log_.changes(), [&](const LogEntry& entry) {
     return entry.node == node && Deletes(entry, write_.key) && at < entry.at &&
            entry.at <= at + guarantees_.step;
   });
-  return is_being_deleted ? WriteHistory::kDeleted : nullptr;
+  if (deletion == log_.changes().end()) return {};
+  return {WriteHistory::kDeleted, deletion->AsCause(deletion->at)};
 }
 
 void CopyTracker::Apply(const LogEntry& entry) {
@@ -97,11 +109,11 @@ void CopyTracker::Apply(const LogEntry& entry) {
   if (entry.kind == kTransfer) return OnTransfer(entry);
   for (uint32_t node = 0; entry.kind == kReusedAddress && node < nodes_.size(); ++node) {
     if (!nodes_[node].is_primary && copies_[node].duty != Duty::kOtherShard)
-      copies_[node] = {Duty::kMayLack, kWrongPrimary};
+      copies_[node] = MayLack(kWrongPrimary, entry);
   }
   Copy& copy = copies_[entry.node];
-  if (entry.kind == kFollow && entry.at == copy.checks_until) copy = {Duty::kMayLack, kUnsaved};
-  if (entry.kind == kFollow && guarantees_.flushes_before_load) copy = {Duty::kCatchingUp};
+  if (entry.kind == kFollow && entry.at == copy.checks_until) copy = MayLack(kUnsaved, entry);
+  if (entry.kind == kFollow && FlushesBeforeLoad(entry.node)) copy = {Duty::kCatchingUp};
   InheritFromPrimary(entry.node);
   if (copy.duty == Duty::kOtherShard) return;
   if (entry.kind == kSample) return OnSample(entry);
@@ -109,10 +121,10 @@ void CopyTracker::Apply(const LogEntry& entry) {
   if (entry.IsOneOf({kPromotion, kPromotionAfterFail})) OnPromotion(entry);
   if (entry.kind == kStart) OnStart(entry);
   if (entry.kind == kPowerLoss && copy.stored == Stored::kWritten) copy.stored = Stored::kNo;
-  if (entry.kind == kDataRestored) copy.stored = Stored::kNo;
-  if (entry.kind == kDataDeleted) copy = {Duty::kMayLack, kFilesDeleted};
+  if (entry.kind == kFilesDamaged && entry.damage->data) copy.stored = Stored::kNo;
+  if (entry.kind == kDataDeleted) copy = MayLack(kFilesDeleted, entry);
   if (Deletes(entry, write_.key)) {
-    copy = {Duty::kMayLack, WriteHistory::kDeleted};
+    copy = MayLack(WriteHistory::kDeleted, entry);
     offsets_.clear();
   }
   if (entry.kind == kSave && copy.since + guarantees_.step < entry.at &&
@@ -133,19 +145,18 @@ void CopyTracker::InheritFromPrimary(uint32_t node) {
     return;
   }
   if (copy.duty == Duty::kOtherShard) copy.duty = Duty::kCatchingUp;
-  if (nodes_[status.primary].running && primary.duty > copy.duty)
-    copy = {primary.duty, primary.event};
+  if (nodes_[status.primary].running && primary.duty > copy.duty) copy = Like(primary);
 }
 
 // ---- Replication ----
 
 bool CopyTracker::FollowsCalmly(uint32_t replica, Instant at) const {
   const NodeStatus& status = nodes_[replica];
-  if (!guarantees_.reliable || !status.running || status.is_primary || status.primary == kNoNode)
-    return false;
+  if (!status.running || status.is_primary || status.primary == kNoNode) return false;
   const Instant from = at - kResyncTime;
   return copies_[status.primary].duty == Duty::kMustHave && status.changed_at < from &&
-         !log_.Disturbed(replica, status.primary, from, at - Micros(1));
+         !log_.Disturbed(replica, status.primary, from, at - Micros(1)) &&
+         !guarantees_.WhyMayStarve(log_, replica, status.primary, from, at);
 }
 
 void CopyTracker::OnSample(const LogEntry& entry) {
@@ -171,15 +182,16 @@ void CopyTracker::OnTransfer(const LogEntry& entry) {
   if (write_.slot < entry.slots.first || write_.slot > entry.slots.last) return;
   const Copy source = copies_[entry.other];
   if (source.duty == Duty::kOtherShard && copies_[entry.node].duty != Duty::kOtherShard) return;
-  BeginShard(entry.node, source.duty == Duty::kMayLack
-                             ? Copy{source.duty, source.event, entry.at}
-                             : Copy{Duty::kMustHave, "a slot migration", entry.at});
+  Copy target =
+      source.duty == Duty::kMayLack ? Like(source) : Copy{Duty::kMustHave, "a slot migration"};
+  target.since = entry.at;
+  BeginShard(entry.node, target);
 }
 
 // ---- Restarts ----
 
 CopyTracker::Stored CopyTracker::StoredAtStop(const LogEntry& stop) const {
-  using Aof = Persistence::Aof;
+  using Aof = AofMode;
   if (stop.kind == LogEntry::Kind::kExit) return Stored::kSynced;
   const auto disk_works = [&](Instant from, Instant to) {
     return !log_.Disturbed(stop.node, stop.node, from - kEverySecondDelay, to,
@@ -204,9 +216,7 @@ CopyTracker::Stored CopyTracker::StoredAtStop(const LogEntry& stop) const {
       !log_.Disturbed(stop.node, stop.node, appended, synced, {kStopped, kSlowed}))
     return persistence.aof == Aof::kNoFsync ? Stored::kWritten : Stored::kSynced;
   // Valkey postpones the write to the file while an fsync is running.
-  const bool postpones =
-      !stop.status.is_gossamer &&
-      (guarantees_.persistence.aof != Aof::kNoFsync || !log_.config_changes().empty());
+  const bool postpones = !stop.status.is_gossamer && persistence.may_fsync;
   return acknowledged && !postpones ? Stored::kWritten : Stored::kNo;
 }
 
@@ -215,7 +225,12 @@ void CopyTracker::OnStop(const LogEntry& entry) {
   if (copy.duty != Duty::kMustHave) return;
   copy.stored = std::max(copy.stored, StoredAtStop(entry));
   copy.in_aof_since = kNever;
-  if (entry.kind != LogEntry::Kind::kShutdown || !guarantees_.shutdown_waits) return;
+  if (entry.kind != LogEntry::Kind::kShutdown) return;
+  const LogEntry* const command =
+      log_.FindChange({LogEntry::Kind::kShutdownCommand}, entry.node, {}, entry.at);
+  if (command == nullptr || command->other != 0 ||
+      !log_.settings().Always(entry.node, command->at, entry.at, &NodeSettings::shutdown_waits))
+    return;
   for (uint32_t node = 0; node < nodes_.size(); ++node) {
     if (nodes_[node].primary == entry.node && FollowsCalmly(node, entry.at))
       Require(node, entry.at, "a shutdown");
@@ -248,7 +263,9 @@ bool CopyTracker::CanRecoverFrom(uint32_t replica, size_t end) const {
 }
 
 Instant CopyTracker::DataCheckEnd(const LogEntry& start) const {
-  if (!guarantees_.checks_data || !start.status.is_gossamer || !start.status.is_primary)
+  if (!start.status.is_gossamer || !start.status.is_primary ||
+      !log_.settings().Always(start.node, start.at, start.at + guarantees_.RepairTime(),
+                              &NodeSettings::checks_data))
     return kNever;
   for (size_t i = next_; i < log_.entries().size(); ++i) {
     const LogEntry& later = log_.entries()[i];
@@ -271,7 +288,7 @@ void CopyTracker::OnStart(const LogEntry& entry) {
   copy.event = "a restart";
   if (copy.stored != Stored::kNo) return;
   copy.since = copy.checks_until = DataCheckEnd(entry);
-  if (copy.since == kNever) copy = {Duty::kMayLack, kUnsaved};
+  if (copy.since == kNever) copy = MayLack(kUnsaved, entry);
 }
 
 // ---- Failovers ----
@@ -301,11 +318,15 @@ bool CopyTracker::HasCause(const LogEntry& promotion) const {
   using enum LogEntry::Kind;
   const uint32_t primary = promotion.status.primary;
   const Instant until = promotion.at + guarantees_.step * 2;
+  const Instant from = promotion.at - guarantees_.RepairTime() - guarantees_.failover_timeout;
   // Faults of the voters can also make them suspect a primary.
-  const bool after_fault = !log_.faults().empty() && log_.faults().front().from <= until;
-  return !guarantees_.reliable || after_fault || primary == kNoNode ||
-         log_.Count({kFailoverCommand, kForcedFailoverCommand, kShutdownCommand}, primary, {},
-                    until) > 0;
+  const bool after_fault = std::ranges::any_of(log_.faults(), [&](const Fault& fault) {
+    return fault.from <= until && from <= fault.EffectEnd();
+  });
+  return after_fault || primary == kNoNode ||
+         guarantees_.WhyMayStarve(log_, kNoNode, kNoNode, from, until) ||
+         log_.Count({kFailoverCommand, kForcedFailoverCommand, kShutdownCommand, kStateDeleted},
+                    primary, from, until) > 0;
 }
 
 int64_t CopyTracker::LastOffsetOf(uint32_t node) const {
@@ -340,7 +361,7 @@ void CopyTracker::OnPromotion(const LogEntry& entry) {
   } else if (copy.duty == Duty::kMustHave) {
     copy.event = "a failover to a replica that had caught up";
   } else if (copy.duty == Duty::kCatchingUp && HasCause(entry)) {
-    copy = {Duty::kMayLack, kUnreplicated};
+    copy = MayLack(kUnreplicated, entry);
   }
 }
 

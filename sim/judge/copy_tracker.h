@@ -27,10 +27,8 @@ class CopyTracker {
   CopyTracker(const RunLog& log, const Guarantees& guarantees, const WriteHistory& history,
               const WriteHistory::Write& write);
 
-  // Says whether the node served with synchronous replication when it ran the write.
-  bool synchronous() const { return synchronous_; }
-  // Returns why the node may lack the write at that time, or null. REQUIRES: `at` never falls.
-  const char* WhyMayLack(uint32_t node, Instant at);
+  // Returns why the node may lack the write at that time. REQUIRES: `at` never falls.
+  Exemption WhyMayLack(uint32_t node, Instant at);
   // Returns the last event that the node's copy had to survive, such as "a restart".
   const char* LastEventOf(uint32_t node) const { return copies_[node].event; }
   // Returns the bug of Valkey and Redis that can have lost the write so far, or null.
@@ -49,7 +47,19 @@ class CopyTracker {
     Instant in_aof_since = kNever;
     Stored stored = Stored::kNo;
     Instant checks_until = kNever;  // see DataCheckEnd
+    // For kMayLack, what has permitted that. Null: the node `rival` was a primary too.
+    const LogEntry* cause = nullptr;
+    uint32_t rival = kNoNode;
   };
+
+  static Copy MayLack(const char* reason, const LogEntry& cause) {
+    return {.duty = Duty::kMayLack, .event = reason, .cause = &cause};
+  }
+  // Returns a copy with the same duty, for the same reason.
+  static Copy Like(const Copy& copy) {
+    return {.duty = copy.duty, .event = copy.event, .cause = copy.cause, .rival = copy.rival};
+  }
+  bool FlushesBeforeLoad(uint32_t node) const;
 
   // The node gets the write, and the rest of its shard does not have it yet.
   void BeginShard(uint32_t node, const Copy& copy);
@@ -90,7 +100,6 @@ class CopyTracker {
   std::vector<NodeStatus> nodes_;
   std::vector<Copy> copies_;
   std::map<uint64_t, int64_t> offsets_;  // by stream: one from which on it includes the write
-  bool synchronous_ = false;
   const char* known_bug_ = nullptr;
 };
 

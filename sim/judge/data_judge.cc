@@ -6,8 +6,10 @@
 #include <utility>
 
 #include "absl/strings/str_cat.h"
+#include "core/base/check.h"
 #include "sim/clients/key_values.h"
 #include "sim/judge/emptied_shards.h"
+#include "sim/judge/fault_model.h"
 #include "sim/judge/list_versions.h"
 #include "sim/judge/loss_rules.h"
 #include "sim/judge/loss_windows.h"
@@ -54,16 +56,19 @@ class WriteJudge {
         history_.Survive(version);
       }
     }
+    if (readings_.conclusive && knows_faults() &&
+        evidence_.log.status().size() <= kMostNodesForCoverage)
+      result_.coverage = Coverage();
+    GOSSAMER_CHECK(result_.lost + result_.evicted + result_.unknown + result_.out_of_reach <=
+                   result_.acknowledged);
     result_.loss_window = windows_.Longest();
     result_.widest_loss_window = widest_windows_.Longest();
   }
 
   // Returns why a write to an unreadable key is exempt from `no_lost_write`, or an empty string.
   std::string_view StrictExemption(const WriteHistory::Write& write) const {
-    if (IsUndecided(write)) return kUndecided;
-    return evidence_.guarantees.synchronous && rules_.OnUnreadable(write) != nullptr
-               ? kCopiesDestroyed
-               : "";
+    if (WhyUndecided(write)) return kUndecided;
+    return evidence_.guarantees.synchronous && rules_.OnUnreadable(write) ? kCopiesDestroyed : "";
   }
 
   DataFindings Findings() const {
@@ -76,10 +81,37 @@ class WriteJudge {
 
   // Replication and `appendfsync everysec` have secured a write after this time.
   static constexpr Duration kSettlingTime = Seconds(3);
+  static constexpr size_t kMostNodesForCoverage = 100;
 
   bool knows_faults() const { return !evidence_.log.status().empty(); }
-  bool IsUndecided(const WriteHistory::Write& write) const {
-    return !readings_.conclusive || rules_.IsLockedAway(write, readings_.calm_needed_at);
+  Exemption WhyUndecided(const WriteHistory::Write& write) const {
+    if (!readings_.conclusive)
+      return {kUndecided, {.from = evidence_.end, .event = "the cluster was not healed"}};
+    const std::optional<ExemptionCause> lock = rules_.FindLock(write, readings_.calm_needed_at);
+    return lock ? Exemption{kUndecided, *lock} : Exemption();
+  }
+
+  WriteCoverage Coverage() {
+    WriteCoverage coverage{.run_is_inside =
+                               IsInsideFaultModel(evidence_.hazards, evidence_.guarantees)};
+    std::vector<std::pair<const WriteHistory::Write*, Observation>> readable;
+    for (uint32_t version = 1; version < history_.size(); ++version) {
+      const WriteHistory::Write& write = history_.at(version);
+      if (write.acknowledged_at == kNever || write.initial) continue;
+      const auto reading = readings_.healed.find(write.key);
+      if (write.deleted_at != kNever || write.evicted) {
+        ++coverage.may_lose;
+      } else if (reading != readings_.healed.end()) {
+        readable.emplace_back(&write, Observation{reading->second.node, reading->second.at});
+      } else {
+        ++(WhyUndecided(write)          ? coverage.outside
+           : rules_.OnUnreadable(write) ? coverage.may_lose
+                                        : coverage.judged);
+      }
+    }
+    rules_.CountCoverage(readable, &coverage);
+    GOSSAMER_CHECK(coverage.judged + coverage.may_lose + coverage.outside == result_.acknowledged);
+    return coverage;
   }
 
   void MarkReadVersions() {
@@ -107,11 +139,20 @@ class WriteJudge {
 
   Ruling RuleOn(uint32_t version) {
     const WriteHistory::Write& write = history_.at(version);
-    if (write.excused) return {write.exemption};
+    if (write.excused) {
+      const Instant at = std::min(write.deleted_at, evidence_.end);
+      return {
+          {write.exemption,
+           {write.node, at, at,
+            write.evicted ? "evicted the key" : "deleted or replaced the key for an operator"}}};
+    }
     const auto reading = readings_.healed.find(write.key);
-    if (reading == readings_.healed.end())
-      return {IsUndecided(write) ? kUndecided : rules_.OnUnreadable(write)};
-    if (!knows_faults()) return {"faults not known"};
+    if (reading == readings_.healed.end()) {
+      Exemption undecided = WhyUndecided(write);
+      return {undecided ? std::move(undecided) : rules_.OnUnreadable(write)};
+    }
+    if (!knows_faults())
+      return {{"faults not known", {.from = {}, .event = "no faults were recorded"}}};
     const Observation last = {reading->second.node, reading->second.at};
     const WriteHistory::Write& later = history_.at(first_without_[version]);
     const Observation first =
@@ -124,12 +165,12 @@ class WriteJudge {
     if (!kept.empty() && kept.front() < history_.size() &&
         history_.at(kept.front()).acknowledged_at < write.run_at)
       return ruling;
-    const bool unexplained = ruling.permitted == nullptr;
-    const char* const eviction = rules_.OnKeyGone(write, first.at, unexplained);
-    if (unexplained && eviction == WriteHistory::kDeleted) history_.NoteEvicted(version);
-    if (evidence_.lists && !unexplained && eviction == WriteHistory::kDeleted)
-      lost_or_evicted_.insert(version);
-    if (unexplained || eviction == WriteHistory::kDeleted) ruling.permitted = eviction;
+    const bool unexplained = !ruling.permitted;
+    Exemption eviction = rules_.OnKeyGone(write, first.at, unexplained);
+    const bool evicted = eviction.reason == WriteHistory::kDeleted;
+    if (unexplained && evicted) history_.NoteEvicted(version);
+    if (evidence_.lists && !unexplained && evicted) lost_or_evicted_.insert(version);
+    if (unexplained || evicted) ruling.permitted = std::move(eviction);
     return ruling;
   }
 
@@ -153,16 +194,16 @@ class WriteJudge {
 
   void Judge(uint32_t version) {
     const WriteHistory::Write& write = history_.at(version);
-    const char* permitted = nullptr;
+    Ruling ruling;
     if (!history_.survived(version)) {
-      const Ruling ruling = RuleOn(version);
-      permitted = ruling.permitted;
-      if (permitted == nullptr) Report(write, ruling);
+      ruling = RuleOn(version);
+      if (!ruling.permitted) Report(write, ruling);
       // What only the healing has lost, and was allowed to, is not a loss of the measured run.
-      if (permitted != nullptr && read_earlier_[version]) history_.Survive(version);
+      if (ruling.permitted && read_earlier_[version]) history_.Survive(version);
     }
+    const char* const permitted = ruling.permitted.reason;
     const bool kept = history_.survived(version);
-    result_.kept_writes.Count(kept || permitted == nullptr ? "" : permitted);
+    result_.kept_writes.CountCase(kept ? Exemption() : ruling.permitted);
     if (write.initial && !kept && WasHitAtOnce(write)) {
       if (permitted != nullptr) history_.Excuse(version, permitted);
       return;
@@ -267,6 +308,14 @@ DataFindings JudgeData(const Evidence& evidence, WriteHistory* history, ClientRe
         *history, evidence.readings, LossPolicy(&evidence.hazards, /*strict=*/true),
         [&judge](const auto& write) { return judge.StrictExemption(write); }, evidence.end,
         &*result->durability);
+    for (HistoryVerdict* verdict :
+         {&result->durability->no_lost_write, &result->durability->linearizable}) {
+      // A reason that both invariants have has the same cause in both.
+      for (const auto& [reason, cause] : result->kept_writes.causes) {
+        if (verdict->exemptions.contains(reason)) verdict->causes.try_emplace(reason, cause);
+      }
+      AddCauses(evidence.hazards, verdict->exemptions, &verdict->causes);
+    }
   }
   return judge.Findings();
 }

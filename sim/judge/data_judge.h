@@ -24,7 +24,7 @@ inline constexpr char kUndecided[] = "final read not possible";  // an exemption
 struct Evidence {
   const Guarantees& guarantees;
   const RunLog& log;  // without nodes if the faults are not known; losses are then only counted
-  const HazardLog& hazards;
+  const HazardLog& hazards;  // as ApplyFaultModel returns them
   const Readings& readings;
   const traffic::History& commands;
   bool lists = false;  // each key is a list of its versions

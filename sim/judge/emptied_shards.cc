@@ -106,7 +106,7 @@ std::vector<uint32_t> EmptiedShards::FindUnverified(const Guarantees& guarantees
                                        .run_at = long_before,
                                        .acknowledged_at = long_before};
     const uint32_t primary = takeover->second->node;
-    if (CopyTracker(log_, guarantees, history_, older).WhyMayLack(primary, end) != nullptr)
+    if (CopyTracker(log_, guarantees, history_, older).WhyMayLack(primary, end))
       nodes.push_back(primary);
   }
   return nodes;

@@ -1,55 +1,53 @@
-// Guarantees are what the configuration of a scenario promises about its data.
-// SOURCE: tools/manual/simulator/data_loss.md. Thread safety: values and pure functions.
+// Guarantees are what the configuration of a run promises about its data, and how fast its nodes
+// can be expected to work. SOURCE: tools/manual/simulator/data_loss.md.
+// Thread safety: values and pure functions.
 #ifndef GOSSAMER_SIM_JUDGE_GUARANTEES_H_
 #define GOSSAMER_SIM_JUDGE_GUARANTEES_H_
 
 #include <cstdint>
 
 #include "core/base/time.h"
+#include "sim/clients/client_result.h"
 #include "sim/judge/run_log.h"
+#include "sim/scenario/types/node_settings.h"
 #include "sim/scenario/types/scenario.h"
 
 namespace gossamer::sim::judge {
 
-// The exemption from a time limit without Guarantees::reliable.
+// The reason of an exemption from a time limit; see Guarantees::WhyMayStarve.
 inline constexpr char kUnreliable[] = "limited by the scenario's resources or settings";
 
+// What a node's next start is sure to load.
 struct Persistence {
-  enum class Aof : uint8_t { kOff, kNoFsync, kEverySecond, kAlways };
-
-  Aof aof = Aof::kOff;
-  bool skips_fsync = false;        // during a rewrite
-  bool loads_snapshot = false;     // at a start, and not the append-only file
+  AofMode aof = AofMode::kOff;
+  bool may_fsync = false;          // in the background, at any time so far
+  bool loads_snapshot = false;     // and not the append-only file
   bool saves_at_shutdown = false;  // a snapshot
 };
 
 struct Guarantees {
   Guarantees() = default;
-  // REQUIRES: the scenario has a workload.
-  explicit Guarantees(const Scenario& scenario);
+  // `settings` adds the timeouts that commands have set. REQUIRES: the scenario has a workload.
+  explicit Guarantees(const Scenario& scenario, const SettingsLog& settings = {});
 
-  // Returns the weakest settings that the node has had until then. An appendfsync that its
-  // process was given before `since` replaces the earlier one.
+  // Returns the weakest settings that the node has had until `at`, and has at its next start. Of
+  // appendfsync, only the values from `since` on count.
   Persistence PersistenceOf(const RunLog& log, uint32_t node, Instant at, Instant since = {}) const;
+  // Returns what may keep the two nodes, or any for kNoNode, from working in time in that period:
+  // the scenario's machines, or a limit that one of them has reached.
+  Exemption WhyMayStarve(const RunLog& log, uint32_t a, uint32_t b, Instant from, Instant to) const;
+  // Returns how long a calm cluster may take to notice a change and to repair it. Votes and FAIL
+  // flags last for up to 4 T, and a full sync takes seconds.
+  Duration RepairTime() const { return node_timeout * 4 + step * 20 + Seconds(10); }
 
-  Persistence persistence;
   bool synchronous = false;  // from the start
   bool may_be_synchronous = false;
-  bool needs_replicas = false;  // min-sync-replicas may be set
-  bool has_witnesses = false;   // sync-witnesses has its default
-  bool strict = false;          // no_lost_write applies
+  bool strict = false;  // no_lost_write applies
   int64_t wait_replicas = 0;
-  bool evicts = false;  // keys without an expiry
-  bool flushes_before_load = false;
-  bool checks_data = false;  // Gossamer's data check has at least its default timeout
-  bool shutdown_waits = false;
-  // Neither the network, the processors nor a setting can keep nodes from working in time.
-  bool reliable = false;
-  // A real program gets in sync eventually, in spite of a slow disk, latency or small socket
-  // buffers.
+  // What may keep all nodes from working in time, such as packet loss; null if nothing does.
+  const char* slow_machines = "nothing is known of the machines";
+  // A real program gets in sync eventually, even with a slow disk, latency or small socket buffers.
   bool replicates = false;
-  // A real replica at least connects to its primary, even if a limit then ends each sync.
-  bool connects = false;
   Duration node_timeout;      // the longest
   Duration failover_timeout;  // the longest
   Duration step;              // an upper bound for a round trip with an fsync at both ends

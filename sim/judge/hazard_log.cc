@@ -25,12 +25,26 @@ constexpr std::string_view kHazardReasons[] = {
     "node with other rules",
     "primary replaced by FORCE still votes",
     "restart from a restored disk",
-    "files restored without an intact replica",
+    "the only in-sync copy was damaged",
+    "two copies were damaged",
+    "a witness's sync.conf was rolled back",
+    "no file or directive had the synchronous mode",
+    "data files were altered",
 };
-static_assert(std::size(kHazardReasons) == static_cast<size_t>(Hazard::kRestoredAlone) + 1);
+static_assert(std::size(kHazardReasons) == static_cast<size_t>(Hazard::kAlteredData) + 1);
 
-bool Overlaps(const HazardLog::Entry& entry, HazardLog::Kinds kinds, Instant from, Instant to) {
+bool Overlaps(const HazardLog::Entry& entry, std::span<const Hazard> kinds, Instant from,
+              Instant to) {
   return entry.from <= to && from <= entry.until && std::ranges::count(kinds, entry.kind) > 0;
+}
+
+// The reasons are literals.
+Exemption ExemptionOf(const HazardLog::Entry& entry) {
+  static_assert(HazardLog::kAnyNode == ExemptionCause::kAllNodes);
+  const std::string_view reason = ReasonOf(entry.kind);
+  return {reason.data(),
+          {entry.node, entry.from, entry.until,
+           entry.event.empty() ? std::string(reason) : entry.event}};
 }
 
 }  // namespace
@@ -40,7 +54,9 @@ std::string_view ReasonOf(Hazard hazard) { return kHazardReasons[static_cast<siz
 void HazardLog::Add(const Entry& entry) {
   if (entry.kind == Hazard::kCorruptMessage) ++corrupt_messages_;
   for (Entry& open : entries_) {
-    if (open.kind != entry.kind || open.node != entry.node || open.until < entry.from) continue;
+    if (open.kind != entry.kind || open.node != entry.node || open.until < entry.from ||
+        entry.from < open.from)
+      continue;
     open.until = std::max(open.until, entry.until);
     open.slots |= entry.slots;
     return;
@@ -48,19 +64,44 @@ void HazardLog::Add(const Entry& entry) {
   entries_.push_back(entry);
 }
 
-std::string_view HazardLog::ForSlot(Kinds kinds, Slot slot, Instant from, Instant to) const {
+Exemption HazardLog::FindForSlot(std::span<const Hazard> kinds, Slot slot, Instant from,
+                                 Instant to) const {
   for (const Entry& entry : entries_) {
-    if (entry.slots.test(slot) && Overlaps(entry, kinds, from, to)) return ReasonOf(entry.kind);
+    if (entry.slots.test(slot) && Overlaps(entry, kinds, from, to)) return ExemptionOf(entry);
   }
   return {};
 }
 
-std::string_view HazardLog::ForNode(Kinds kinds, uint32_t node, Instant from, Instant to) const {
+Exemption HazardLog::FindForNode(Kinds kinds, uint32_t node, Instant from, Instant to) const {
   for (const Entry& entry : entries_) {
     const bool affects = node == kAnyNode || entry.node == kAnyNode || entry.node == node;
-    if (affects && Overlaps(entry, kinds, from, to)) return ReasonOf(entry.kind);
+    if (affects && Overlaps(entry, kinds, from, to)) return ExemptionOf(entry);
   }
   return {};
+}
+
+std::string_view HazardLog::ForSlot(Kinds kinds, Slot slot, Instant from, Instant to) const {
+  const Exemption found = FindForSlot(kinds, slot, from, to);
+  return found ? found.reason : std::string_view();
+}
+
+std::string_view HazardLog::ForNode(Kinds kinds, uint32_t node, Instant from, Instant to) const {
+  const Exemption found = FindForNode(kinds, node, from, to);
+  return found ? found.reason : std::string_view();
+}
+
+Exemption HazardLog::LastWithReason(std::string_view reason) const {
+  const auto found = std::find_if(entries_.rbegin(), entries_.rend(), [reason](const Entry& one) {
+    return ReasonOf(one.kind) == reason;
+  });
+  return found == entries_.rend() ? Exemption() : ExemptionOf(*found);
+}
+
+void AddCauses(const HazardLog& hazards, const Exemptions& exemptions, ExemptionCauses* causes) {
+  for (const auto& [reason, count] : exemptions) {
+    if (const Exemption hazard = hazards.LastWithReason(reason))
+      causes->try_emplace(reason, hazard.cause);
+  }
 }
 
 }  // namespace gossamer::sim

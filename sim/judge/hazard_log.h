@@ -8,11 +8,14 @@
 
 #include <cstdint>
 #include <initializer_list>
+#include <span>
+#include <string>
 #include <string_view>
 #include <vector>
 
 #include "core/base/time.h"
 #include "core/slots/slot_set.h"
+#include "sim/clients/client_result.h"
 
 namespace gossamer::sim {
 
@@ -32,8 +35,13 @@ enum class Hazard : uint8_t {
   kAcceptedLoss,        // CLUSTER FAILOVER ACCEPT-LOSS
   kOtherRules,          // the node has other rules than those under test; never logged
   kOldVoter,            // a primary that FORCE has replaced still takes itself for a voter
-  kRestoredState,       // the node has started from an earlier nodes.conf and sync.conf
-  kRestoredAlone,       // it has restored data files, and no other member may show what they lack
+  kRestoredState,       // the node has started from an earlier or damaged nodes.conf or sync.conf
+  // ApplyFaultModel derives the following ones from file damage.
+  kOnlyCopyDamaged,    // no other member has to be in the in-sync set
+  kTwoCopiesDamaged,   // before the first one was repaired
+  kWitnessRolledBack,  // it may have forgotten a change of the shard's record
+  kModeForgotten,      // neither its files nor a directive say that the shard is synchronous
+  kAlteredData,        // its data files have bytes that it never wrote
 };
 
 // Returns the reason that reports show for an exemption.
@@ -50,20 +58,26 @@ class HazardLog {
     Instant from;
     Instant until;  // equal to `from` if only data from before the event are affected
     SlotSet slots = {};
+    std::string event = {};  // what was observed, if the reason does not say it
   };
 
-  // Merges it into an overlapping entry of the same kind and node. REQUIRES: `from` never falls.
+  // Merges it into an overlapping entry of the same kind and node.
   void Add(const Entry& entry);
   // The periods of entries may be extended.
   std::vector<Entry>& entries() { return entries_; }
+  const std::vector<Entry>& entries() const { return entries_; }
 
-  // These return the reason of an entry of one of `kinds` that affects the slot or node at some
-  // time from `from` to `to`, or an empty string.
+  // These return an entry of one of `kinds` that affects the slot or node at some time from `from`
+  // to `to`, if there is one.
+  Exemption FindForSlot(std::span<const Hazard> kinds, Slot slot, Instant from, Instant to) const;
+  Exemption FindForNode(Kinds kinds, uint32_t node, Instant from, Instant to) const;
+  // These return only its reason, or an empty string.
   std::string_view ForSlot(Kinds kinds, Slot slot, Instant from, Instant to) const;
   std::string_view ForNode(Kinds kinds, uint32_t node, Instant from, Instant to) const;
   std::string_view ForNode(Kinds kinds, uint32_t node, Instant at) const {
     return ForNode(kinds, node, at, at);
   }
+  Exemption LastWithReason(std::string_view reason) const;
 
   uint64_t corrupt_messages() const { return corrupt_messages_; }
 
@@ -71,6 +85,9 @@ class HazardLog {
   std::vector<Entry> entries_;
   uint64_t corrupt_messages_ = 0;
 };
+
+// Gives each exemption that has no cause yet the last hazard with its reason, if there is one.
+void AddCauses(const HazardLog& hazards, const Exemptions& exemptions, ExemptionCauses* causes);
 
 }  // namespace gossamer::sim
 

@@ -8,6 +8,7 @@
 
 #include "core/base/time.h"
 #include "core/slots/slot_set.h"
+#include "sim/judge/fault_model.h"
 #include "sim/judge/hazard_log.h"
 
 namespace gossamer::sim {
@@ -20,19 +21,12 @@ class LossPolicy {
   // Says whether `no_lost_write` and the strict form of `linearizable` are in force.
   bool strict() const { return strict_; }
 
-  // For `kept_writes` in a synchronous shard.
-  std::string_view MayLoseCommitted(Slot slot, Instant seen_at, Instant missed_at) const {
-    using enum Hazard;
-    return hazards_.ForSlot(
-        {kAcceptedLoss, kSyncDisabled, kManualSlots, kCorruptMessage, kRestoredAlone}, slot,
-        seen_at, missed_at);
-  }
-
   // For `no_lost_write` and the strict form, which can also be expected of asynchronous shards: a
   // value that a client had seen by `seen_at` is missing at `missed_at`.
   std::string_view MayLose(Slot slot, Instant seen_at, Instant missed_at) const {
-    const std::string_view reason = MayLoseCommitted(slot, seen_at, missed_at);
-    return reason.empty() ? hazards_.ForSlot({Hazard::kReset}, slot, seen_at, missed_at) : reason;
+    const Exemption outside =
+        hazards_.FindForSlot(judge::kOutsideSynchronousModel, slot, seen_at, missed_at);
+    return outside ? outside.reason : hazards_.ForSlot({Hazard::kReset}, slot, seen_at, missed_at);
   }
 
   // For the weak form: the slot may have changed its shard without its keys.

@@ -1,20 +1,13 @@
 #include "sim/judge/loss_rules.h"
 
 #include <algorithm>
-#include <string_view>
+#include <iterator>
 
+#include "core/base/check.h"
 #include "sim/judge/copy_tracker.h"
-#include "sim/judge/loss_policy.h"
+#include "sim/judge/fault_model.h"
 
 namespace gossamer::sim::judge {
-namespace {
-
-// The reasons of hazards are literals.
-const char* ReasonOrNull(std::string_view reason) {
-  return reason.empty() ? nullptr : reason.data();
-}
-
-}  // namespace
 
 LossRules::LossRules(const RunLog& log, const HazardLog& hazards, const Guarantees& guarantees,
                      const WriteHistory& history)
@@ -33,7 +26,7 @@ void LossRules::AddExposure(const Migration& m) {
   for (uint32_t node = 0; node < log_.status().size(); ++node) {
     if (std::ranges::count(shards, log_.ShardAt(node, m.began)) > 0) members.push_back(node);
   }
-  Instant caused_at = kNever;
+  ExemptionCause cause{.from = kNever, .event = {}};
   for (const Fault& fault : log_.faults()) {
     const auto affected = [&fault](uint32_t node) { return fault.Affects(node, node); };
     const Instant end =
@@ -41,7 +34,8 @@ void LossRules::AddExposure(const Migration& m) {
     if (fault.from > finished || end < m.began || std::ranges::none_of(members, affected)) continue;
     finished = std::max(finished, end);
     // A replica that has missed the migration matters only if it is promoted.
-    if (affected(m.from) || affected(m.to)) caused_at = std::min(caused_at, fault.from);
+    if ((affected(m.from) || affected(m.to)) && fault.from < cause.from)
+      cause = fault.CauseAt(affected(m.from) ? m.from : m.to);
   }
   const Instant from = m.began - spread;
   const auto interruption = std::ranges::find_if(log_.changes(), [&](const LogEntry& entry) {
@@ -52,27 +46,36 @@ void LossRules::AddExposure(const Migration& m) {
   });
   SlotSet slots = m.slots;
   if (m.atomic) slots -= m.pending;
-  if (caused_at != kNever)
-    exposures_.push_back({slots, stays_open ? Instant{} : from, finished, caused_at});
+  if (cause.from != kNever)
+    exposures_.push_back({slots, stays_open ? Instant{} : from, finished, cause});
   if (interruption == log_.changes().end()) return;
   // Keys that move one by one can stay at the wrong end for good.
   const bool strands =
-      !m.atomic && std::min(caused_at, interruption->at) <= m.claimed_at + guarantees_.step * 4;
-  exposures_.push_back({slots, {}, strands ? kNever : finished, interruption->at});
+      !m.atomic && std::min(cause.from, interruption->at) <= m.claimed_at + guarantees_.step * 4;
+  exposures_.push_back({slots, {}, strands ? kNever : finished, interruption->AsCause(finished)});
 }
 
-const char* LossRules::WhyUnprotected(const WriteHistory::Write& write, Instant missed_at) const {
-  using enum Hazard;
-  for (const Exposure& one : exposures_) {
-    if (one.slots.test(write.slot) && one.from <= write.acknowledged_at &&
-        write.run_at <= one.until && one.caused_at <= missed_at)
-      return "slot migration interrupted";
-  }
+bool LossRules::IsSynchronous(const WriteHistory::Write& write, uint32_t server) const {
+  return guarantees_.synchronous ||
+         (log_.WasSynchronous(write.node, write.run_at) && log_.status()[server].is_gossamer);
+}
+
+Exemption LossRules::WhyOutsideModel(const WriteHistory::Write& write, bool synchronous,
+                                     Instant missed_at) const {
+  if (synchronous)
+    return hazards_.FindForSlot(kOutsideSynchronousModel, write.slot, write.run_at, missed_at);
   // A command takes effect before its reply.
   const Instant until = missed_at == kNever ? kNever : missed_at + guarantees_.step;
-  return ReasonOrNull(hazards_.ForSlot(
-      {kPrimaryForgotten, kAcceptedLoss, kManualSlots, kManualEpoch, kCorruptMessage}, write.slot,
-      write.run_at, until));
+  return hazards_.FindForSlot(kOutsideAsynchronousModel, write.slot, write.run_at, until);
+}
+
+Exemption LossRules::WhyUnprotected(const WriteHistory::Write& write, Instant missed_at) const {
+  for (const Exposure& one : exposures_) {
+    if (one.slots.test(write.slot) && one.from <= write.acknowledged_at &&
+        write.run_at <= one.until && one.cause.from <= missed_at)
+      return {"slot migration interrupted", one.cause};
+  }
+  return WhyOutsideModel(write, /*synchronous=*/false, missed_at);
 }
 
 std::vector<size_t> LossRules::Situation(const WriteHistory::Write& write, Observation first,
@@ -91,95 +94,131 @@ std::vector<size_t> LossRules::Situation(const WriteHistory::Write& write, Obser
 }
 
 Ruling LossRules::OnMissingSynchronous(const WriteHistory::Write& write, Observation first) const {
-  return {ReasonOrNull(LossPolicy(&hazards_, /*strict=*/true)
-                           .MayLoseCommitted(write.slot, write.run_at, first.at)),
-          first, "with synchronous replication"};
+  return {WhyOutsideModel(write, /*synchronous=*/true, first.at), first,
+          "with synchronous replication"};
 }
 
 Ruling LossRules::OnMissing(const WriteHistory::Write& write, Observation first, Observation last) {
+  GOSSAMER_CHECK(write.acknowledged_at != kNever && first.node != kNoNode && last.node != kNoNode);
   if (guarantees_.synchronous) return OnMissingSynchronous(write, first);
-  if (const char* reason = WhyUnprotected(write, first.at)) return {reason};
-  // A later write has had less time to be replicated and saved.
-  Precedent& precedent = precedents_[Situation(write, first, last)];
-  if (precedent.permitted != nullptr && precedent.run_at <= write.run_at)
-    return {precedent.permitted};
-  CopyTracker copies(log_, guarantees_, history_, write);
-  const char* reason = nullptr;
-  for (const Observation seen : {first, last}) {
-    reason = copies.WhyMayLack(seen.node, seen.at);
-    // The slot may have been given away after the write was lost.
-    if (const char* later = reason == nullptr ? WhyUnprotected(write, seen.at) : nullptr)
-      return {later};
-    if (reason == nullptr)
-      return {nullptr, seen, std::string("after ") + copies.LastEventOf(seen.node),
-              copies.known_bug()};
-  }
-  // Without the directive, a node that loses its record turns the mode off.
-  if (copies.synchronous() && reason != WriteHistory::kDeleted &&
-      !log_.LostMember(log_.ShardAt(write.node, write.run_at), first.at) &&
-      log_.status()[first.node].is_gossamer) {
-    return OnMissingSynchronous(write, first);
-  }
-  if (!guarantees_.may_be_synchronous) precedent = {write.run_at, reason};
-  return {reason};
+  Ruling ruling = OnMissingAsynchronous(write, first, last);
+  const bool is_committed = ruling.permitted && ruling.permitted.reason != WriteHistory::kDeleted &&
+                            IsSynchronous(write, first.node);
+  return is_committed ? OnMissingSynchronous(write, first) : ruling;
 }
 
-const char* LossRules::OnKeyGone(const WriteHistory::Write& write, Instant missed_at, bool charge) {
-  if (!guarantees_.evicts) return nullptr;
+Ruling LossRules::OnMissingAsynchronous(const WriteHistory::Write& write, Observation first,
+                                        Observation last) {
+  if (Exemption unprotected = WhyUnprotected(write, first.at)) return {std::move(unprotected)};
+  // A later write has had less time to be replicated and saved.
+  Precedent& precedent = precedents_[Situation(write, first, last)];
+  if (precedent.permitted && precedent.run_at <= write.run_at) return {precedent.permitted};
+  CopyTracker copies(log_, guarantees_, history_, write);
+  Exemption permitted;
+  for (const Observation seen : {first, last}) {
+    permitted = copies.WhyMayLack(seen.node, seen.at);
+    if (permitted) continue;
+    // The slot may have been given away after the write was lost.
+    return {WhyUnprotected(write, seen.at), seen,
+            std::string("after ") + copies.LastEventOf(seen.node), copies.known_bug()};
+  }
+  precedent = {write.run_at, permitted};
+  return {std::move(permitted)};
+}
+
+void LossRules::CountCoverage(
+    const std::vector<std::pair<const WriteHistory::Write*, Observation>>& writes,
+    WriteCoverage* coverage) {
+  std::map<std::vector<size_t>, std::vector<size_t>> situations;  // with indexes in `writes`
+  for (size_t i = 0; i < writes.size(); ++i) {
+    const auto& [write, seen] = writes[i];
+    const bool synchronous = IsSynchronous(*write, seen.node);
+    if (WhyOutsideModel(*write, synchronous, seen.at)) {
+      ++coverage->outside;
+    } else if (synchronous) {
+      ++coverage->judged;
+    } else if (WhyUnprotected(*write, seen.at)) {
+      ++coverage->may_lose;
+    } else {
+      situations[Situation(*write, seen, seen)].push_back(i);
+    }
+  }
+  for (auto& [situation, indexes] : situations) {
+    std::ranges::sort(indexes, {}, [&writes](size_t i) { return writes[i].first->run_at; });
+    const auto exposed = std::ranges::partition_point(indexes, [&](size_t i) {
+      return !OnMissingAsynchronous(*writes[i].first, writes[i].second, writes[i].second).permitted;
+    });
+    coverage->judged += static_cast<uint64_t>(exposed - indexes.begin());
+    coverage->may_lose += static_cast<uint64_t>(indexes.end() - exposed);
+  }
+}
+
+Exemption LossRules::OnKeyGone(const WriteHistory::Write& write, Instant missed_at, bool charge) {
   const std::vector<uint32_t> shards = log_.ShardsOf(write.slot, write.node, write.run_at);
   int64_t evicted = 0;
-  bool uncounted = false;
+  Exemption counted;
+  Exemption uncounted;
   std::vector<uint32_t> periods;
   for (uint32_t i = 0; i < evictions_.size(); ++i) {
     const Evictions::Period& period = evictions_[i];
     const auto in_shard = [&](Instant at) {
       return std::ranges::count(shards, log_.ShardAt(period.node, at)) > 0;
     };
+    const auto keeps_keys = [](const NodeSettings& s) { return !s.evicts_any_key; };
     if (period.from >= missed_at || period.until < write.run_at ||
-        !(in_shard(period.from) || in_shard(period.until)))
+        !(in_shard(period.from) || in_shard(period.until)) ||
+        log_.settings().Always(period.node, period.from, period.until, keeps_keys))
       continue;
     periods.push_back(i);
     evicted += period.keys;
-    uncounted = uncounted || period.keys == 0;
+    if (period.keys > 0) {
+      counted = {WriteHistory::kDeleted, {period.node, period.from, period.until, "evicted keys"}};
+    } else {
+      uncounted = {
+          kMaybeEvicted,
+          {period.node, period.from, period.until, "was near maxmemory, and could not be asked"}};
+    }
   }
-  if (evicted > 0 && !charge) return WriteHistory::kDeleted;
+  if (evicted > 0 && !charge) return counted;
   std::set<uint32_t>& keys = evicted_keys_[periods];
   if (std::ssize(keys) < evicted) keys.insert(write.key);
-  if (keys.contains(write.key)) return WriteHistory::kDeleted;
-  return uncounted ? kMaybeEvicted : nullptr;
+  return keys.contains(write.key) ? counted : uncounted;
 }
 
-bool LossRules::IsLockedAway(const WriteHistory::Write& write, Instant at) const {
+std::optional<ExemptionCause> LossRules::FindLock(const WriteHistory::Write& write,
+                                                  Instant at) const {
   using enum Fault::Kind;
   const std::vector<uint32_t> shards = log_.ShardsOf(write.slot, write.node, write.run_at);
   for (uint32_t node = 0; node < log_.status().size(); ++node) {
-    const bool needed =
-        guarantees_.may_be_synchronous || std::ranges::count(shards, log_.status()[node].shard) > 0;
-    if (needed && log_.Disturbed(node, node, at, kNever, {kLocked, kDisk})) return true;
+    if (!guarantees_.may_be_synchronous &&
+        std::ranges::count(shards, log_.status()[node].shard) == 0)
+      continue;
+    if (const Fault* fault = log_.FindFault(node, node, at, kNever, {kLocked, kDisk}))
+      return fault->CauseAt(node);
+    const ExemptionCause* const limit = log_.limits().Find(node, at, kNever);
+    if (limit != nullptr && limit->event == kReachedMaxClients) return *limit;
   }
-  return false;
+  return std::nullopt;
 }
 
-const char* LossRules::OnUnreadable(const WriteHistory::Write& write) const {
-  using enum LogEntry::Kind;
+Exemption LossRules::OnUnreadable(const WriteHistory::Write& write) const {
   using enum Hazard;
-  const bool synchronous = guarantees_.may_be_synchronous;
-  if (const char* reason = guarantees_.synchronous ? nullptr : WhyUnprotected(write, kNever))
-    return reason;
-  std::string_view hazard =
-      hazards_.ForSlot({kPrimaryForgotten, kCorruptMessage}, write.slot, {}, kNever);
-  if (hazard.empty()) hazard = hazards_.ForSlot({kManualSlots}, write.slot, write.run_at, kNever);
+  constexpr Hazard kLasting[] = {kPrimaryForgotten, kCorruptMessage};
+  constexpr Hazard kReassigned[] = {kManualSlots};
+  Exemption found = guarantees_.synchronous ? Exemption() : WhyUnprotected(write, kNever);
+  if (!found) found = hazards_.FindForSlot(kLasting, write.slot, {}, kNever);
+  if (!found) found = hazards_.FindForSlot(kReassigned, write.slot, write.run_at, kNever);
   // Any node may be a witness of a synchronous shard.
-  if (hazard.empty() && synchronous)
-    hazard = hazards_.ForNode({kCorruptMessage}, HazardLog::kAnyNode, {}, kNever);
-  if (!hazard.empty()) return hazard.data();
+  if (!found && guarantees_.may_be_synchronous)
+    found = hazards_.FindForNode({kCorruptMessage}, HazardLog::kAnyNode, {}, kNever);
   const bool asynchronous = !guarantees_.synchronous ||
                             !hazards_.ForSlot({kSyncDisabled}, write.slot, {}, kNever).empty();
   for (const uint32_t shard : log_.ShardsOf(write.slot, write.node, write.run_at)) {
-    if (const char* reason = outages_.WhyMayStayDown(shard)) return reason;
-    if (asynchronous && log_.LostMember(shard)) return kCopiesDestroyed;
+    if (!found) found = outages_.WhyMayStayDown(shard);
+    const LogEntry* const lost = asynchronous ? log_.LostMember(shard) : nullptr;
+    if (!found && lost != nullptr) found = {kCopiesDestroyed, lost->AsCause(kNever)};
   }
-  return nullptr;
+  return found;
 }
 
 }  // namespace gossamer::sim::judge

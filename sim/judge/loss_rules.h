@@ -6,8 +6,10 @@
 #include <cstddef>
 #include <cstdint>
 #include <map>
+#include <optional>
 #include <set>
 #include <string>
+#include <utility>
 #include <vector>
 
 #include "sim/clients/write_history.h"
@@ -28,7 +30,7 @@ struct Observation {
 };
 
 struct Ruling {
-  const char* permitted = nullptr;  // the reason, or null for a violation
+  Exemption permitted = {};  // none: a violation
   // For a violation.
   Observation seen = {};
   std::string circumstance = {};  // "after a restart"
@@ -37,20 +39,23 @@ struct Ruling {
 
 class LossRules {
  public:
-  // The arguments outlive it.
+  // The arguments outlive it. `hazards` are those of ApplyFaultModel.
   LossRules(const RunLog& log, const HazardLog& hazards, const Guarantees& guarantees,
             const WriteHistory& history);
 
   // `first` and `last` served the key without the write. Calls are fast in the order of time.
   Ruling OnMissing(const WriteHistory::Write& write, Observation first, Observation last);
-  // A binary lacked the write and all earlier ones of its key at `missed_at`. Returns kDeleted or
-  // kMaybeEvicted if eviction explains that, or null. With `charge`, the key counts against the
+  // A binary lacked the write and all earlier ones of its key at `missed_at`. The reason is
+  // kDeleted or kMaybeEvicted if eviction explains that. With `charge`, the key counts against the
   // number that the shard has evicted.
-  const char* OnKeyGone(const WriteHistory::Write& write, Instant missed_at, bool charge);
-  // No node serves the key although all faults have ended. Returns why that is permitted, or null.
-  const char* OnUnreadable(const WriteHistory::Write& write) const;
-  // Says whether a command or a stalled disk may keep clients from the key at that time.
-  bool IsLockedAway(const WriteHistory::Write& write, Instant at) const;
+  Exemption OnKeyGone(const WriteHistory::Write& write, Instant missed_at, bool charge);
+  // No node serves the key although all faults have ended. Returns why that is permitted.
+  Exemption OnUnreadable(const WriteHistory::Write& write) const;
+  // Returns a command or a stalled disk that may keep clients from the key at that time.
+  std::optional<ExemptionCause> FindLock(const WriteHistory::Write& write, Instant at) const;
+  // Counts what OnMissing would say of each write that was found with that observation.
+  void CountCoverage(const std::vector<std::pair<const WriteHistory::Write*, Observation>>& writes,
+                     WriteCoverage* coverage);
 
  private:
   // The writes to a migration's slots that ran in this period may be lost.
@@ -58,20 +63,26 @@ class LossRules {
     SlotSet slots;
     Instant from;
     Instant until;
-    Instant caused_at;  // it does not explain a write that was missing before
+    ExemptionCause cause;  // it does not explain a write that was missing before
   };
   struct Precedent {
     Instant run_at;
-    const char* permitted = nullptr;
+    Exemption permitted;
   };
 
   void AddExposure(const Migration& migration);
-  // Returns what permits the loss whichever node serves the key, or null.
-  const char* WhyUnprotected(const WriteHistory::Write& write, Instant missed_at) const;
+  bool IsSynchronous(const WriteHistory::Write& write, uint32_t server) const;
+  // Returns the event that has taken the write's slot out of the fault model by `missed_at`.
+  Exemption WhyOutsideModel(const WriteHistory::Write& write, bool synchronous,
+                            Instant missed_at) const;
+  // Returns what permits an asynchronous loss whichever node serves the key.
+  Exemption WhyUnprotected(const WriteHistory::Write& write, Instant missed_at) const;
   // Writes with the same result have met the same events.
   std::vector<size_t> Situation(const WriteHistory::Write& write, Observation first,
                                 Observation last) const;
   Ruling OnMissingSynchronous(const WriteHistory::Write& write, Observation first) const;
+  Ruling OnMissingAsynchronous(const WriteHistory::Write& write, Observation first,
+                               Observation last);
 
   const RunLog& log_;
   const HazardLog& hazards_;

@@ -1,8 +1,8 @@
 #include "sim/judge/operation_checks.h"
 
 #include <algorithm>
+#include <optional>
 #include <string>
-#include <string_view>
 #include <vector>
 
 #include "absl/strings/str_cat.h"
@@ -11,7 +11,13 @@
 namespace gossamer::sim::judge {
 namespace {
 
+constexpr char kNotCalm[] = "cluster not calm";
+
 struct PlannedOperation {
+  ExemptionCause AsCause() const {
+    return {node, began, began + limit, std::string("began a ") + name};
+  }
+
   const char* name = "";
   uint32_t node = 0;
   Instant began;
@@ -43,22 +49,34 @@ std::vector<PlannedOperation> OperationsOf(const RunLog& log, const Guarantees& 
   return all;
 }
 
-bool HasFault(const RunLog& log, Instant from, Instant to) {
-  return std::ranges::any_of(log.faults(), [&](const Fault& fault) {
-    return fault.from <= to && from <= fault.EffectEnd();
-  });
+std::optional<ExemptionCause> FindFault(const RunLog& log, Instant from, Instant to) {
+  for (uint32_t node = 0; node < log.status().size(); ++node) {
+    for (const Fault& fault : log.faults()) {
+      if (fault.sides[node] == 1 && fault.from <= to && from <= fault.EffectEnd())
+        return fault.CauseAt(node);
+    }
+  }
+  return std::nullopt;
 }
 
-bool IsCalm(const RunLog& log, const HazardLog& hazards, Instant from, Instant to) {
+std::optional<ExemptionCause> FindUnrest(const RunLog& log, const HazardLog& hazards, Instant from,
+                                         Instant to) {
   using enum LogEntry::Kind;
   using enum Hazard;
-  const HazardLog::Kinds lasting = {kReset,       kPrimaryForgotten, kManualSlots,
-                                    kManualEpoch, kCorruptMessage,   kSyncDisabled};
-  return !HasFault(log, from, to) &&
-         log.Count({kStart, kFollow, kForcedFailoverCommand}, kNoNode, from, to) == 0 &&
-         log.Count({kStateDeleted, kNewAddress, kReusedAddress}, kNoNode, {}, to) == 0 &&
-         hazards.ForNode({kMembership}, HazardLog::kAnyNode, from, to).empty() &&
-         hazards.ForNode(lasting, HazardLog::kAnyNode, {}, to).empty();
+  if (auto fault = FindFault(log, from, to)) return fault;
+  if (const LogEntry* recent =
+          log.FindChange({kStart, kFollow, kForcedFailoverCommand}, kNoNode, from, to))
+    return recent->AsCause(recent->at);
+  if (const LogEntry* lasting =
+          log.FindChange({kStateDeleted, kNewAddress, kReusedAddress}, kNoNode, {}, to))
+    return lasting->AsCause(kNever);
+  Exemption hazard = hazards.FindForNode({kMembership}, HazardLog::kAnyNode, from, to);
+  if (!hazard) {
+    hazard = hazards.FindForNode(
+        {kReset, kPrimaryForgotten, kManualSlots, kManualEpoch, kCorruptMessage, kSyncDisabled},
+        HazardLog::kAnyNode, {}, to);
+  }
+  return hazard ? std::optional(hazard.cause) : std::nullopt;
 }
 
 // MIGRATE blocks its node until its timeout if the target stops answering.
@@ -69,19 +87,26 @@ bool MayBlockInMigrate(const RunLog& log, Instant at) {
   });
 }
 
+Exemption WhyMayFail(const ProcedureStep& step, const RunLog& log, const Guarantees& guarantees) {
+  const Duration enough = guarantees.node_timeout * 4 + Seconds(10);
+  const bool has_calmed_down = step.outlasts_faults &&
+                               !FindFault(log, step.ended - enough, step.ended) &&
+                               !MayBlockInMigrate(log, step.ended - enough);
+  if (step.disturbance && !has_calmed_down) return {kNotCalm, *step.disturbance};
+  if (Exemption starved =
+          guarantees.WhyMayStarve(log, kNoNode, kNoNode, step.began - enough, step.ended))
+    return starved;
+  if (step.ended - step.began >= enough) return {};
+  return {"the operator has given up early", {step.node, step.began, step.ended, step.failure}};
+}
+
 HistoryVerdict JudgeSteps(const RunLog& log, const Guarantees& guarantees) {
   HistoryVerdict verdict;
   for (const ProcedureStep& step : log.steps()) {
-    std::string_view exemption;
-    const Duration enough = guarantees.node_timeout * 4 + Seconds(10);
-    if (step.ended - step.began < enough) exemption = "the operator has given up early";
-    if (!guarantees.reliable) exemption = kUnreliable;
-    const bool has_calmed_down = step.outlasts_faults &&
-                                 !HasFault(log, step.ended - enough, step.ended) &&
-                                 !MayBlockInMigrate(log, step.ended - enough);
-    if (step.disturbed && !has_calmed_down) exemption = "cluster not calm";
-    verdict.Count(step.failure.empty() ? "" : exemption);
-    if (step.failure.empty() || !exemption.empty()) continue;
+    const Exemption exemption =
+        step.failure.empty() ? Exemption() : WhyMayFail(step, log, guarantees);
+    verdict.CountCase(exemption);
+    if (step.failure.empty() || exemption) continue;
     verdict.Report(step.ended, step.node,
                    "a procedure does not finish in a calm cluster: " + step.failure);
   }
@@ -94,7 +119,7 @@ HistoryVerdict JudgeOperations(const RunLog& log, const HazardLog& hazards,
                                const Guarantees& guarantees, int64_t keys, Instant now) {
   HistoryVerdict verdict = JudgeSteps(log, guarantees);
   const std::vector<PlannedOperation> all = OperationsOf(log, guarantees, keys);
-  const auto exemption_of = [&](const PlannedOperation& operation) -> std::string_view {
+  const auto exemption_of = [&](const PlannedOperation& operation) -> Exemption {
     // Votes and FAIL flags last for up to 4 T, and a full sync takes seconds.
     const Instant from = operation.began - guarantees.node_timeout * 4 - Seconds(10);
     const Instant deadline = operation.began + operation.limit;
@@ -102,16 +127,18 @@ HistoryVerdict JudgeOperations(const RunLog& log, const HazardLog& hazards,
       return &other != &operation && other.began <= deadline &&
              (!other.finished || from <= other.began + other.limit);
     };
-    if (!operation.valid) return "not possible in that state";
-    if (!guarantees.reliable) return kUnreliable;
-    if (!IsCalm(log, hazards, from, deadline) || std::ranges::any_of(all, interferes))
-      return "cluster not calm";
-    return now < deadline ? kStillRunning : "";
+    if (!operation.valid) return {"not possible in that state", operation.AsCause()};
+    if (Exemption starved = guarantees.WhyMayStarve(log, kNoNode, kNoNode, from, deadline))
+      return starved;
+    if (const auto unrest = FindUnrest(log, hazards, from, deadline)) return {kNotCalm, *unrest};
+    if (const auto other = std::ranges::find_if(all, interferes); other != all.end())
+      return {kNotCalm, other->AsCause()};
+    return now < deadline ? Exemption{kStillRunning, operation.AsCause()} : Exemption();
   };
   for (const PlannedOperation& operation : all) {
-    const std::string_view exemption = operation.finished ? "" : exemption_of(operation);
-    verdict.Count(exemption);
-    if (operation.finished || !exemption.empty()) continue;
+    const Exemption exemption = operation.finished ? Exemption() : exemption_of(operation);
+    verdict.CountCase(exemption);
+    if (operation.finished || exemption) continue;
     verdict.Report(
         operation.began, operation.node,
         absl::StrCat("a ", operation.name, " does not finish in a calm cluster; it began on node ",

@@ -5,10 +5,11 @@
 #define GOSSAMER_SIM_JUDGE_OUTAGE_RULES_H_
 
 #include <cstdint>
-#include <set>
+#include <map>
 
 #include "sim/clients/write_history.h"
 #include "sim/judge/guarantees.h"
+#include "sim/judge/in_sync_copies.h"
 #include "sim/judge/run_log.h"
 
 namespace gossamer::sim::judge {
@@ -20,26 +21,24 @@ class OutageRules {
   // `log` and `guarantees` outlive it.
   OutageRules(const RunLog& log, const Guarantees& guarantees, const WriteHistory& history);
 
-  // Returns the reason, or null if the shard has to serve once all faults have ended.
-  const char* WhyMayStayDown(uint32_t shard) const;
+  // Returns no exemption if the shard has to serve once all faults have ended.
+  Exemption WhyMayStayDown(uint32_t shard) const;
 
  private:
-  // Returns how long a calm cluster may take to notice a change and to replace a seat.
-  Duration RepairTime() const;
-  bool DestroysCopy(const LogEntry& entry) const;
-  // Says whether there was no fault in the period, apart from the absence of removed nodes.
-  bool IsCalm(Instant from, Instant to) const;
-  // Says whether two nodes had such an event without time for a repair in between.
-  bool Overlap(LogEntry::Kinds kinds) const;
-  bool MayLackMajority() const;
-  // Says whether a replica must have been in the in-sync set at that time, and has kept its copy.
+  // Returns the second of two such events of different nodes without time for a repair in between,
+  // or null.
+  const LogEntry* FindOverlap(absl::FunctionRef<bool(const LogEntry&)> counts) const;
+  // Returns the loss of seats after which a committee may have no majority, or null.
+  const LogEntry* FindLostMajority() const;
+  // Says whether a replica must have been able to take over then, and has kept its copy.
   bool HasInSyncSurvivor(uint32_t primary, Instant at) const;
   void FindShardsWithoutCopy(const WriteHistory& history);
 
   const RunLog& log_;
   const Guarantees& guarantees_;
-  const char* cluster_reason_ = nullptr;  // applies to all shards
-  std::set<uint32_t> without_copy_;
+  const InSyncCopies copies_{log_, guarantees_};
+  Exemption of_cluster_;                              // applies to all shards
+  std::map<uint32_t, const LogEntry*> without_copy_;  // by shard
 };
 
 }  // namespace gossamer::sim::judge

@@ -9,6 +9,8 @@
 namespace gossamer::sim::judge {
 namespace {
 
+constexpr char kPrimaryDown[] = "primary is down";
+
 // Nodes that have moved find each other through those that have not.
 bool MayHaveLostAddresses(const RunLog& log) {
   using enum LogEntry::Kind;
@@ -40,8 +42,11 @@ void ReplicaChecks::Compare(Instant at, std::span<const Sample> samples) {
     if (!replica.link_up || primary.offset != replica.offset) continue;
     synced_.insert(replica.node);
     if (primary.digests.size() != keys_.size() || replica.digests.size() != keys_.size()) continue;
-    if (log_.Disturbed(primary.node, replica.node, at, at, {Fault::Kind::kDiverging})) {
-      data_.Count("unreplicated changes by an operator");
+    if (const Fault* fault =
+            log_.FindFault(primary.node, replica.node, at, at, {Fault::Kind::kDiverging})) {
+      data_.CountCase(
+          {kUnreplicatedChanges,
+           fault->CauseAt(fault->sides[primary.node] != 0 ? primary.node : replica.node)});
       continue;
     }
     ++data_.judged;
@@ -84,42 +89,60 @@ bool ReplicaChecks::IsIdle(uint32_t replica) const {
          !connections_.contains({replica, log_.status()[replica].primary});
 }
 
-std::string_view ReplicaChecks::WhyMayLag(uint32_t replica, Progress expected) const {
+Exemption ReplicaChecks::WhyMayLag(uint32_t replica, Progress expected) const {
   using enum Hazard;
-  const uint32_t primary = log_.status()[replica].primary;
-  if (primary == kNoNode || !log_.status()[primary].running || waiting_.contains(primary))
-    return "primary is down";
   using enum Fault::Kind;
+  using enum LogEntry::Kind;
+  const uint32_t primary = log_.status()[replica].primary;
+  if (primary == kNoNode) return {kPrimaryDown, {replica, calm_at_, kNever, "knew no primary"}};
+  if (!log_.status()[primary].running || waiting_.contains(primary)) {
+    return {kPrimaryDown,
+            {primary, log_.status()[primary].changed_at, kNever,
+             waiting_.contains(primary) ? "had no term" : "was not running"}};
+  }
   const Instant healed_by = calm_at_ + kLongestAftereffect;
-  if (log_.Disturbed(replica, primary, healed_by, kNever, {kStopped, kSlowed, kDisk, kLocked}))
-    return "fault cannot be healed";
-  if (log_.LostMember(log_.status()[primary].shard) || log_.LostMember(log_.ShardAt(primary, {})))
-    return "node replaced";
-  if (MayHaveLostAddresses(log_)) return "nodes may have lost each other's addresses";
-  const std::string_view hazard = hazards_.ForNode({kReset, kPrimaryForgotten, kCorruptMessage},
-                                                   HazardLog::kAnyNode, {}, kNever);
-  if (!hazard.empty() || expected == Progress::kSync) return hazard;
-  return expected == Progress::kConnection && IsIdle(replica) ? "" : kUnreliable;
+  if (const Fault* fault =
+          log_.FindFault(replica, primary, healed_by, kNever, {kStopped, kSlowed, kDisk, kLocked}))
+    return {"fault cannot be healed",
+            fault->CauseAt(fault->sides[primary] != 0 ? primary : replica)};
+  for (const uint32_t shard : {log_.status()[primary].shard, log_.ShardAt(primary, {})}) {
+    if (const LogEntry* lost = log_.LostMember(shard))
+      return {"node replaced", lost->AsCause(kNever)};
+  }
+  if (MayHaveLostAddresses(log_)) {
+    return {"nodes may have lost each other's addresses",
+            log_.FindChange({kNewAddress, kReusedAddress}, kNoNode, {}, kNever)->AsCause(kNever)};
+  }
+  if (Exemption hazard = hazards_.FindForNode({kReset, kPrimaryForgotten, kCorruptMessage},
+                                              HazardLog::kAnyNode, {}, kNever))
+    return hazard;
+  if (expected.slow_machines != nullptr)
+    return {kUnreliable, {.from = {}, .event = expected.slow_machines}};
+  for (const uint32_t node : {replica, primary}) {
+    const ExemptionCause* const limit = log_.limits().Find(node, calm_at_, kNever);
+    if (limit != nullptr && !(expected.connects && IsIdle(replica))) return {kUnreliable, *limit};
+  }
+  return {};
 }
 
 std::set<uint32_t> ReplicaChecks::LaggingShards(Progress expected) const {
   std::set<uint32_t> shards;
   for (uint32_t node = 0; node < log_.status().size(); ++node) {
-    if (Lags(node) && WhyMayLag(node, expected).empty()) shards.insert(log_.status()[node].shard);
+    if (Lags(node) && !WhyMayLag(node, expected)) shards.insert(log_.status()[node].shard);
   }
   return shards;
 }
 
 HistoryVerdict ReplicaChecks::JudgeProgress(Instant at, Progress expected,
-                                            std::string_view exemption) const {
+                                            const Exemption& exemption) const {
   HistoryVerdict verdict;
   verdict.judged = synced_.size();
   for (uint32_t node = 0; node < log_.status().size(); ++node) {
     if (!Lags(node)) continue;
-    std::string_view reason = WhyMayLag(node, expected);
-    if (reason.empty()) reason = exemption;
-    verdict.Count(reason);
-    if (!reason.empty()) continue;
+    Exemption reason = WhyMayLag(node, expected);
+    if (!reason) reason = exemption;
+    verdict.CountCase(reason);
+    if (reason) continue;
     verdict.Report(
         at, node,
         absl::StrCat("a replica does not get in sync after all faults have ended; node ", node,

@@ -18,8 +18,14 @@
 
 namespace gossamer::sim::judge {
 
-// What a scenario's resources and settings let one expect of a replica.
-enum class Progress : uint8_t { kNone, kConnection, kSync };
+// The reason of an exemption from `replica_data` and `restored_data`.
+inline constexpr char kUnreplicatedChanges[] = "unreplicated changes by an operator";
+
+// What a scenario's machines let one expect of a replica.
+struct Progress {
+  const char* slow_machines = nullptr;  // if set, it need not get in sync; see Guarantees
+  bool connects = false;  // it connects to its primary even while a limit ends each sync
+};
 
 class ReplicaChecks {
  public:
@@ -41,15 +47,15 @@ class ReplicaChecks {
   void OnConnection(uint32_t from, uint32_t to) { connections_.emplace(from, to); }
   // Returns the shards with a replica that could have made that progress since then, but has not.
   std::set<uint32_t> LaggingShards(Progress expected) const;
-  // If `exemption` is not empty, replicas that are not in sync are exempt for that reason.
-  HistoryVerdict JudgeProgress(Instant at, Progress expected, std::string_view exemption) const;
+  // `exemption`, if it is one, applies to all replicas that are not in sync.
+  HistoryVerdict JudgeProgress(Instant at, Progress expected, const Exemption& exemption) const;
 
  private:
   void CompareForks(Instant at, const Sample& primary, const Sample& replica);
   bool Lags(uint32_t node) const;
   // Says whether it has loaded its data, but not connected to its primary.
   bool IsIdle(uint32_t replica) const;
-  std::string_view WhyMayLag(uint32_t replica, Progress expected) const;
+  Exemption WhyMayLag(uint32_t replica, Progress expected) const;
 
   const std::vector<std::string> keys_;
   const RunLog& log_;

@@ -1,10 +1,42 @@
 #include "sim/judge/run_log.h"
 
 #include <algorithm>
+#include <iterator>
 
+#include "core/base/check.h"
 #include "core/base/hash.h"
 
 namespace gossamer::sim::judge {
+
+namespace {
+
+// In the order of LogEntry::Kind.
+constexpr const char* kEntryTexts[] = {"reported its state",
+                                       "imported slots",
+                                       "was killed",
+                                       "shut down",
+                                       "exited by itself",
+                                       "lost power",
+                                       "lost its data files",
+                                       "lost its ID or its membership",
+                                       "got a new address",
+                                       "got the address of another node",
+                                       "started",
+                                       "was promoted",
+                                       "was promoted after a failure",
+                                       "became a replica",
+                                       "accepted CLUSTER FAILOVER",
+                                       "accepted a forced failover",
+                                       "was told to shut down",
+                                       "ran SAVE",
+                                       "ran a command that deletes keys",
+                                       "had damaged files",
+                                       "was moved to another shard",
+                                       "was removed",
+                                       "had no seats left"};
+static_assert(std::size(kEntryTexts) == static_cast<size_t>(LogEntry::Kind::kSeatsMoved) + 1);
+
+}  // namespace
 
 bool Fault::Affects(uint32_t a, uint32_t b) const {
   if (!of_links() || a == b) return sides[a] != 0 || sides[b] != 0;
@@ -27,7 +59,18 @@ bool Fault::Silences(uint32_t replica, uint32_t primary, Instant begin, Instant 
 
 bool LogEntry::IsOneOf(Kinds kinds) const { return std::ranges::count(kinds, kind) > 0; }
 
+ExemptionCause LogEntry::AsCause(Instant until) const {
+  return {node, at, std::max(at, until),
+          damage ? damage->text : kEntryTexts[static_cast<size_t>(kind)]};
+}
+
+RunLog::RunLog(std::vector<NodeStatus> first, const std::vector<Directives>& files)
+    : first_(first), nodes_(std::move(first)), settings_(files), mode_changes_(nodes_.size()) {
+  GOSSAMER_CHECK(files.size() == nodes_.size());
+}
+
 size_t RunLog::AddFault(Fault fault) {
+  GOSSAMER_CHECK(fault.sides.size() == nodes_.size() && !fault.event.empty());
   faults_.push_back(std::move(fault));
   return faults_.size() - 1;
 }
@@ -55,6 +98,8 @@ void RunLog::Add(LogEntry::Kind kind, Instant at, uint32_t node, uint32_t other)
   if (kind == kStart) {
     status.is_gossamer = other != 0;
     status.files_current = status.is_primary;
+    settings_.Start(at, node);
+    limits_.OnStart(at, node);
   } else if (kind == kPromotion || kind == kPromotionAfterFail) {
     status.is_primary = true;
   } else if (kind == kFollow) {
@@ -64,26 +109,49 @@ void RunLog::Add(LogEntry::Kind kind, Instant at, uint32_t node, uint32_t other)
   }
   if (kind == kRemoval) status.removed = true;
   entry.status = status;
+  Append(entry);
+}
+
+void RunLog::AddDamage(Instant at, uint32_t node, const DamagedFiles& files) {
+  GOSSAMER_CHECK(!nodes_[node].running);
+  Append({.kind = LogEntry::Kind::kFilesDamaged,
+          .at = at,
+          .node = node,
+          .status = nodes_[node],
+          .damage = std::make_shared<const DamagedFiles>(files)});
+}
+
+void RunLog::Append(const LogEntry& entry) {
+  GOSSAMER_CHECK(entries_.empty() || entries_.back().at <= entry.at);
   entries_.push_back(entry);
-  changes_.push_back(entry);
+  if (entry.kind != LogEntry::Kind::kSample) changes_.push_back(entry);
+  std::vector<Instant>& flips = mode_changes_[entry.node];
+  if (entry.status.synchronous != (flips.size() % 2 == 1)) flips.push_back(entry.at);
 }
 
 void RunLog::AddSample(Instant at, const Sample& sample) {
   NodeStatus& status = nodes_[sample.node];
   const int64_t evicted_keys = evictions_.OnSample(at, sample.node, sample.eviction);
+  const NodeSettings& settings = settings_.At(sample.node, at);
+  const auto replicates = [&](const NodeStatus& other) {
+    return other.running && !other.is_primary && other.shard == status.shard;
+  };
+  const int64_t replicas =
+      settings.min_sync_replicas > 0 ? std::ranges::count_if(nodes_, replicates) : 0;
+  limits_.OnSample(at, sample, settings, replicas);
   // A server may announce a role before its data plane has taken it.
   if (sample.is_primary != status.is_primary) return;
   status.link_up = sample.link_up;
   status.synchronous = sample.synchronous;
   status.files_current = sample.is_primary ? status.files_current || !sample.rewrites_aof
                                            : sample.link_up && !sample.rewrites_aof;
-  entries_.push_back({.at = at,
-                      .node = sample.node,
-                      .stream = HashText(sample.replication_id),
-                      .offset = sample.offset,
-                      .status = status,
-                      .keys = sample.eviction.keys,
-                      .evicted_keys = evicted_keys});
+  Append({.at = at,
+          .node = sample.node,
+          .stream = HashText(sample.replication_id),
+          .offset = sample.offset,
+          .status = status,
+          .keys = sample.eviction.keys,
+          .evicted_keys = evicted_keys});
 }
 
 void RunLog::AddTransfers(Instant at, uint32_t from, uint32_t to, const SlotSet& slots) {
@@ -99,6 +167,7 @@ void RunLog::AddMigration(const Migration& migration) {
 }
 
 void RunLog::AddClaim(Instant at, uint32_t node, const SlotSet& slots) {
+  slots_[nodes_[node].shard] |= slots;
   for (Migration& migration : migrations_) {
     if (nodes_[migration.to].shard != nodes_[node].shard) continue;
     SlotSet claimed = migration.pending;
@@ -110,18 +179,31 @@ void RunLog::AddClaim(Instant at, uint32_t node, const SlotSet& slots) {
   }
 }
 
-bool RunLog::Disturbed(uint32_t a, uint32_t b, Instant from, Instant to, Fault::Kinds kinds) const {
-  return std::ranges::any_of(faults_, [&](const Fault& fault) {
+const Fault* RunLog::FindFault(uint32_t a, uint32_t b, Instant from, Instant to,
+                               Fault::Kinds kinds) const {
+  const auto found = std::ranges::find_if(faults_, [&](const Fault& fault) {
     return fault.from <= to && from <= fault.EffectEnd() && fault.Affects(a, b) &&
            (kinds.size() == 0 || std::ranges::count(kinds, fault.kind) > 0);
   });
+  return found == faults_.end() ? nullptr : &*found;
 }
 
-bool RunLog::LostMember(uint32_t shard, Instant by) const {
-  return std::ranges::any_of(changes_, [&](const LogEntry& entry) {
+const LogEntry* RunLog::LostMember(uint32_t shard) const {
+  const auto found = std::ranges::find_if(changes_, [shard](const LogEntry& entry) {
     return entry.kind == LogEntry::Kind::kStateDeleted && entry.status.shard == shard &&
-           !entry.status.removed && entry.at <= by;
+           !entry.status.removed;
   });
+  return found == changes_.end() ? nullptr : &*found;
+}
+
+bool RunLog::WasSynchronous(uint32_t node, Instant at) const {
+  const std::vector<Instant>& flips = mode_changes_[node];
+  return (std::ranges::lower_bound(flips, at) - flips.begin()) % 2 == 1;
+}
+
+SlotSet RunLog::SlotsOf(uint32_t shard) const {
+  const auto found = slots_.find(shard);
+  return found == slots_.end() ? SlotSet() : found->second;
 }
 
 uint32_t RunLog::LoadedVersion(size_t entry, uint32_t key) const {
@@ -151,12 +233,23 @@ uint32_t RunLog::ShardAt(uint32_t node, Instant at) const {
   return joined->first.first == node ? joined->second : first_[node].shard;
 }
 
-size_t RunLog::Count(LogEntry::Kinds kinds, uint32_t node, Instant from, Instant to) const {
+auto RunLog::ChangeFilter(LogEntry::Kinds kinds, uint32_t node, Instant from, Instant to) const {
   const uint32_t shard = node == kNoNode ? 0 : ShardAt(node, from);
-  return static_cast<size_t>(std::ranges::count_if(changes_, [&](const LogEntry& entry) {
+  return [=](const LogEntry& entry) {
     return from <= entry.at && entry.at <= to && entry.IsOneOf(kinds) &&
            (node == kNoNode || entry.node == node || entry.status.shard == shard);
-  }));
+  };
+}
+
+const LogEntry* RunLog::FindChange(LogEntry::Kinds kinds, uint32_t node, Instant from,
+                                   Instant to) const {
+  const auto found =
+      std::find_if(changes_.rbegin(), changes_.rend(), ChangeFilter(kinds, node, from, to));
+  return found == changes_.rend() ? nullptr : &*found;
+}
+
+size_t RunLog::Count(LogEntry::Kinds kinds, uint32_t node, Instant from, Instant to) const {
+  return static_cast<size_t>(std::ranges::count_if(changes_, ChangeFilter(kinds, node, from, to)));
 }
 
 }  // namespace gossamer::sim::judge

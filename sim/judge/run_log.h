@@ -10,13 +10,20 @@
 #include <cstdint>
 #include <initializer_list>
 #include <map>
+#include <memory>
+#include <optional>
 #include <string>
 #include <utility>
 #include <vector>
 
 #include "core/base/time.h"
 #include "core/slots/slot_set.h"
+#include "sim/clients/client_result.h"
 #include "sim/judge/evictions.h"
+#include "sim/judge/reached_limits.h"
+#include "sim/judge/sample.h"
+#include "sim/judge/settings_log.h"
+#include "sim/scenario/types/file_damage.h"
 
 namespace gossamer::sim::judge {
 
@@ -37,6 +44,7 @@ struct Fault {
   };
   using Kinds = std::initializer_list<Kind>;
 
+  ExemptionCause CauseAt(uint32_t node) const { return {node, from, EffectEnd(), event}; }
   bool of_links() const { return kind >= Kind::kDelay; }
   // Says whether it affects either node or the link between them. For one node, pass it twice.
   bool Affects(uint32_t a, uint32_t b) const;
@@ -52,23 +60,7 @@ struct Fault {
   // Of a black hole: when one node first opened a new connection to the client port of another.
   std::map<std::pair<uint32_t, uint32_t>, Instant> reconnected = {};
   bool damages_files = false;  // it can fail an fsync, or the removal of a partial write
-};
-
-// A node's replication state, as INFO shows it.
-struct Sample {
-  uint32_t node = 0;
-  bool is_primary = false;
-  bool link_up = false;
-  bool rewrites_aof = false;
-  bool synchronous = false;  // it serves with synchronous replication
-  bool awaits_term = false;  // that mode keeps it from serving
-  EvictionState eviction = {};
-  std::string replication_id = {};
-  int64_t offset = 0;
-  // The stream that this one continues, if that is known, and where the node has left it.
-  std::string previous_id = {};
-  int64_t fork_offset = 0;
-  std::vector<std::string> digests = {};  // of the values of the same keys on every node
+  std::string event = {};      // the item or the command
 };
 
 struct NodeStatus {
@@ -94,7 +86,7 @@ struct LogEntry {
     kExit,  // for no reason in the timeline
     kPowerLoss,
     kDataDeleted,   // its data files
-    kStateDeleted,  // its nodes.conf or sync.conf, or its membership of the shard
+    kStateDeleted,  // its nodes.conf, or its membership of the shard
     kNewAddress,
     kReusedAddress,  // it starts with one that another node may have had
     kStart,
@@ -103,10 +95,10 @@ struct LogEntry {
     kFollow,
     kFailoverCommand,
     kForcedFailoverCommand,
-    kShutdownCommand,  // or signal
+    kShutdownCommand,  // or signal; `other` is 1 if it does not wait for replicas
     kSave,
     kKeysDeleted,       // the key `other`, or kAllKeys
-    kDataRestored,      // its data files are replaced by a copy
+    kFilesDamaged,      // see `damage`
     kReplicateCommand,  // that has taken the node out of the shard `other`
     kRemoval,           // kStateDeleted follows
     kSeatsMoved,        // an operator has seen that no committee names a removed node
@@ -114,6 +106,10 @@ struct LogEntry {
   using Kinds = std::initializer_list<Kind>;
 
   bool IsOneOf(Kinds kinds) const;
+  // Returns it as the cause of an exemption that lasts until then.
+  ExemptionCause AsCause(Instant until) const;
+  // Says whether the node loses its seats in the committees of synchronous shards.
+  bool LosesSeats() const { return kind == Kind::kStateDeleted || (damage && damage->sync_conf); }
 
   Kind kind = Kind::kSample;
   Instant at;
@@ -126,6 +122,7 @@ struct LogEntry {
   // Of a sample: the node's keys, and those that it has evicted since its last one; or negative.
   int64_t keys = -1;
   int64_t evicted_keys = -1;
+  std::shared_ptr<const DamagedFiles> damage = nullptr;
 };
 
 struct Migration {
@@ -138,29 +135,22 @@ struct Migration {
   Instant claimed_at = began;  // of the latest claim
 };
 
-// A CONFIG SET that has succeeded, or an edit of the file. The name and the value are in lower
-// case.
-struct ConfigChange {
-  Instant at;
-  uint32_t node = 0;
-  std::string name;
-  std::string value;
-  bool in_file = false;
-};
-
 // A step of a procedure that has taken time.
 struct ProcedureStep {
   uint32_t node = 0;  // the first one of its target
   Instant began;
   Instant ended;
-  std::string failure;           // empty if it has finished
-  bool disturbed = false;        // by an earlier item that is not one of the procedure's steps
+  std::string failure;  // empty if it has finished
+  // An earlier item that is not one of the procedure's steps, and may still have an effect.
+  std::optional<ExemptionCause> disturbance = std::nullopt;
   bool outlasts_faults = false;  // it has to finish once they have ended
 };
 
 class RunLog {
  public:
-  explicit RunLog(std::vector<NodeStatus> first = {}) : first_(first), nodes_(std::move(first)) {}
+  RunLog() = default;
+  // `files` has the directives of each node.
+  RunLog(std::vector<NodeStatus> first, const std::vector<Directives>& files);
 
   // Returns its index.
   size_t AddFault(Fault fault);
@@ -168,6 +158,7 @@ class RunLog {
   void AddConnection(Instant at, uint32_t from, uint32_t to);
   // For kFollow, `other` is the primary or kNoNode; for kStart, 1 for a Gossamer server.
   void Add(LogEntry::Kind kind, Instant at, uint32_t node, uint32_t other = 0);
+  void AddDamage(Instant at, uint32_t node, const DamagedFiles& files);
   void AddSample(Instant at, const Sample& sample);
   // The node of the last entry, a kStart, has these versions of the first keys.
   void AddLoaded(std::vector<uint32_t> versions) {
@@ -177,7 +168,7 @@ class RunLog {
   // The node now owns `slots`, which may complete migrations.
   void AddClaim(Instant at, uint32_t node, const SlotSet& slots);
   void AddStep(ProcedureStep step) { steps_.push_back(std::move(step)); }
-  void AddConfigChange(ConfigChange change) { config_changes_.push_back(std::move(change)); }
+  SettingsLog& settings() { return settings_; }
 
   const std::vector<NodeStatus>& first_status() const { return first_; }
   const std::vector<NodeStatus>& status() const { return nodes_; }
@@ -186,17 +177,28 @@ class RunLog {
   const std::vector<LogEntry>& changes() const { return changes_; }
   const std::vector<Fault>& faults() const { return faults_; }
   const std::vector<Migration>& migrations() const { return migrations_; }
-  const std::vector<ConfigChange>& config_changes() const { return config_changes_; }
+  const SettingsLog& settings() const { return settings_; }
+  const ReachedLimits& limits() const { return limits_; }
   const std::vector<ProcedureStep>& steps() const { return steps_; }
   const Evictions& evictions() const { return evictions_; }
 
-  // Says whether a fault of one of `kinds`, or of any kind if that is empty, affects the two nodes
-  // at some time in the period.
-  bool Disturbed(uint32_t a, uint32_t b, Instant from, Instant to, Fault::Kinds kinds = {}) const;
-  // Counts the changes in the period, in the node's shard at that time, or anywhere for kNoNode.
+  // Returns a fault of one of `kinds`, or of any kind if that is empty, that affects the two nodes
+  // at some time in the period, or null.
+  const Fault* FindFault(uint32_t a, uint32_t b, Instant from, Instant to,
+                         Fault::Kinds kinds = {}) const;
+  bool Disturbed(uint32_t a, uint32_t b, Instant from, Instant to, Fault::Kinds kinds = {}) const {
+    return FindFault(a, b, from, to, kinds) != nullptr;
+  }
+  // These look at the changes in the period, in the node's shard at that time, or anywhere for
+  // kNoNode. The first returns the last of them, or null.
+  const LogEntry* FindChange(LogEntry::Kinds kinds, uint32_t node, Instant from, Instant to) const;
   size_t Count(LogEntry::Kinds kinds, uint32_t node, Instant from, Instant to) const;
-  // Says whether a member of the shard, other than a removed one, had a kStateDeleted by then.
-  bool LostMember(uint32_t shard, Instant by = kNever) const;
+  // Returns a kStateDeleted of a member of the shard, other than a removed one, or null.
+  const LogEntry* LostMember(uint32_t shard) const;
+  // Says whether the node served with synchronous replication just before that time.
+  bool WasSynchronous(uint32_t node, Instant at) const;
+  // Returns the slots that the shard has had at any time.
+  SlotSet SlotsOf(uint32_t shard) const;
   // Returns the version of the key after the kStart with that index, or 0 if it is not known.
   uint32_t LoadedVersion(size_t entry, uint32_t key) const;
   // Says whether a command has named the key, or it is known what a node has loaded of it.
@@ -206,6 +208,8 @@ class RunLog {
   std::vector<uint32_t> ShardsOf(Slot slot, uint32_t node, Instant at) const;
 
  private:
+  auto ChangeFilter(LogEntry::Kinds kinds, uint32_t node, Instant from, Instant to) const;
+  void Append(const LogEntry& entry);
   void AddTransfers(Instant at, uint32_t from, uint32_t to, const SlotSet& slots);
 
   std::vector<NodeStatus> first_;
@@ -214,7 +218,10 @@ class RunLog {
   std::vector<LogEntry> changes_;
   std::vector<Fault> faults_;
   std::vector<Migration> migrations_;
-  std::vector<ConfigChange> config_changes_;
+  SettingsLog settings_;
+  ReachedLimits limits_;
+  std::map<uint32_t, SlotSet> slots_;               // by shard
+  std::vector<std::vector<Instant>> mode_changes_;  // by node; the first one turns the mode on
   std::map<std::pair<uint32_t, Instant>, uint32_t> joined_shards_;  // by node and time
   std::map<size_t, std::vector<uint32_t>> loaded_;                  // by entry
   std::vector<ProcedureStep> steps_;

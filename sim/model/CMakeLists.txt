@@ -70,6 +70,8 @@ gossamer_layer(sim_model
     timeline/timeline.cc
     timeline/trigger_watch.cc
     timeline/trigger_watch.h
+    outside/command_effects.cc
+    outside/command_effects.h
     outside/data_examination.cc
     outside/data_examination.h
     outside/final_read.cc

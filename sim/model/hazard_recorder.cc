@@ -122,28 +122,14 @@ void HazardRecorder::OnIncidentEnd(Instant /*at*/, const Incident& incident) {
   std::erase(link_faults_, incident.number);
 }
 
-void HazardRecorder::OnIntervention(Instant at, NodeIndex node, Intervention what) {
+void HazardRecorder::OnIntervention(Instant /*at*/, NodeIndex node, Intervention what) {
   if (what == Intervention::kRemove) removed_.insert(node);
-  if (what == Intervention::kRestoreState) Add(Hazard::kRestoredState, at, node, SlotsOf(node));
-  if (what == Intervention::kRestoreData) restored_[node] = at;
-  NoteRestoredAlone(at);
 }
 
-// Only a member that runs can show that restored files lack writes.
-void HazardRecorder::NoteRestoredAlone(Instant at) {
-  std::erase_if(restored_, [&](const auto& one) { return SettledAt(one.second) < at; });
-  for (const auto& [node, since] : restored_) {
-    bool has_sibling = false;
-    bool all_run = true;
-    for (NodeIndex other{0}; other.value < world_->node_count(); ++other.value) {
-      const NodeInfo& info = world_->info(other);
-      if (other == node || !info.present || info.shard != world_->info(node).shard) continue;
-      has_sibling = true;
-      all_run = all_run && world_->live(other);
-    }
-    if (!has_sibling || !all_run || !link_faults_.empty())
-      log_.Add({Hazard::kRestoredAlone, node.value, since, since, SlotsOf(node)});
-  }
+void HazardRecorder::OnFileDamage(Instant at, NodeIndex node, const DamagedFiles& files) {
+  if (files.nodes_conf || (files.sync_conf && files.may_mislead()))
+    log_.Add({Hazard::kRestoredState, node.value, at, SettledAt(at), SlotsOf(node), files.text});
+  if (files.nodes_conf && files.is_altered()) flipped_[node] = files.text;
 }
 
 // If all earlier owners are down and forgotten, the claim has no rival and only has to spread.
@@ -162,6 +148,10 @@ void HazardRecorder::NoteAddedSlots(Instant at, NodeIndex node, const SlotSet& s
 void HazardRecorder::OnRestart(Instant at, NodeIndex node, bool with_disk) {
   if (!with_disk) Add(Hazard::kBlankDisk, at, node, SlotsOf(node));
   if (world_->node(node) == nullptr) return;
+  // The node spreads whatever claim a file that is still valid gives it.
+  if (const auto flip = flipped_.extract(node); flip && with_disk)
+    log_.Add(
+        {Hazard::kCorruptMessage, node.value, at, SettledAt(at), SlotSet::All(), flip.mapped()});
   NoteVoter(at, node);
 }
 
@@ -257,7 +247,6 @@ void HazardRecorder::ExtendAcceptedLoss(HazardLog::Entry* entry) const {
 }
 
 void HazardRecorder::OnSecond(Instant at) {
-  NoteRestoredAlone(at);
   for (uint32_t i = 0; i < world_->node_count(); ++i) {
     const NodeIndex node{i};
     if (world_->node(node) == nullptr) continue;

@@ -27,6 +27,7 @@ class HazardRecorder final : public Observer {
   void OnIncident(Instant at, const Incident& incident) override;
   void OnIncidentEnd(Instant at, const Incident& incident) override;
   void OnIntervention(Instant at, NodeIndex node, Intervention what) override;
+  void OnFileDamage(Instant at, NodeIndex node, const DamagedFiles& files) override;
   void OnRestart(Instant at, NodeIndex node, bool with_disk) override;
   void OnCommand(Instant at, NodeIndex node, std::span<const std::string> arguments) override;
   void OnCorruptMessage(Instant at, NodeIndex node, NodeIndex from,
@@ -43,7 +44,6 @@ class HazardRecorder final : public Observer {
   void AddDataLoss(Hazard kind, Instant at, NodeIndex node);
   void NoteForget(Instant at, NodeIndex node, const std::string& id);
   void NoteAddedSlots(Instant at, NodeIndex node, const SlotSet& slots);
-  void NoteRestoredAlone(Instant at);
   void NoteSlots(NodeIndex node);
   void NoteVoter(Instant at, NodeIndex node);
   void NoteForcedFailover(Instant at, NodeIndex node, const Event& event);
@@ -61,7 +61,7 @@ class HazardRecorder final : public Observer {
   std::set<NodeIndex> old_voters_;  // the primaries that they have replaced, until those step down
   std::set<NodeIndex> removed_;
   std::set<NodeIndex> forgotten_;
-  std::map<NodeIndex, Instant> restored_;  // nodes with restored files, until the cluster settles
+  std::map<NodeIndex, std::string> flipped_;  // the damage to a nodes.conf that is not loaded yet
   Duration longest_timeout_;
 };
 

@@ -7,6 +7,7 @@
 #include <utility>
 
 #include "core/base/hash.h"
+#include "core/commands/dispatch/eviction.h"
 #include "core/slots/key_slot.h"
 #include "sim/clients/mixed_clients.h"
 #include "sim/clients/workload_history.h"
@@ -56,6 +57,14 @@ std::optional<judge::Sample> SampleOf(uint32_t node, uint32_t keys, DataNodes* n
                        .rewrites_aof = data.aof.on && data.aof.synced == INT64_MIN,
                        .replication_id = data.log.id(),
                        .offset = data.log.end()};
+  const server::ServerStats& stats = process->data().clients().stats();
+  sample.limits = {.rejected_connections = static_cast<int64_t>(stats.rejected),
+                   .buffer_disconnections =
+                       static_cast<int64_t>(stats.query_limit_closed + stats.output_limit_closed +
+                                            stats.evicted_clients),
+                   .syncs = static_cast<int64_t>(data.stats.full_syncs + data.stats.partial_syncs),
+                   .used_memory_bytes = data.keys.memory_bytes() + kEmptyServerBytes,
+                   .keys = static_cast<int64_t>(data.keys.size())};
   if (!data.replica && data.commit.enabled()) {
     const sync_replication::Status status = process->data().sync_status();
     sample.awaits_term = status.role == sync_replication::Role::kWaiting;

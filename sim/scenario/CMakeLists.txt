@@ -10,6 +10,7 @@ gossamer_layer(sim_scenario
     types/file_text.cc
     types/moment_names.cc
     types/node_options.cc
+    types/node_settings.cc types/node_settings.h
     types/releases.cc
     types/steady_state.cc
     types/steady_state.h

@@ -387,7 +387,13 @@ std::optional<sim::judge::Sample> NodeWatch::Sample(const std::vector<std::strin
       .replication_id = InfoField(info, "master_replid"),
       .offset = ParseInteger(offset).value_or(0),
       .previous_id = InfoField(info, "master_replid2"),
-      .fork_offset = number("second_repl_offset")};
+      .fork_offset = number("second_repl_offset"),
+      .limits = {number("rejected_connections"),
+                 number("client_query_buffer_limit_disconnections") +
+                     number("client_output_buffer_limit_disconnections") +
+                     number("evicted_clients"),
+                 number("sync_full") + number("sync_partial_ok"),
+                 static_cast<uint64_t>(number("used_memory")), key_count}};
   // The copy may have expired or evicted keys in between.
   if (offset != InfoField(probe.replies[2].text, "master_repl_offset")) return sample;
   for (const resp::Reply& item : probe.replies[1].items) sample.digests.push_back(item.text);

@@ -9,7 +9,7 @@
 #include "core/base/quoted_words.h"
 #include "sim/model/host/hosts.h"
 #include "sim/model/start/start.h"
-#include "tools/real_server/directives.h"
+#include "sim/scenario/types/node_settings.h"
 #include "tools/real_server/node_files.h"
 
 namespace gossamer::guest {
@@ -28,7 +28,7 @@ bool NeverSyncs(const Directives& directives) {
 std::vector<Directives> DirectivesOfNodes(const sim::GuestWorld& world) {
   const sim::Scenario& scenario = *world.scenario;
   Directives common = scenario.config;
-  if (scenario.workload) common.merge(real::DirectivesOf(*scenario.workload));
+  if (scenario.workload) common.merge(sim::DirectivesOf(*scenario.workload));
   std::vector<Directives> all(world.nodes->size(), common);
   for (size_t k = 0; k < scenario.overrides.size(); ++k) {
     const sim::NodeOverride& entry = scenario.overrides[k];

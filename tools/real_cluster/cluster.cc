@@ -5,8 +5,8 @@
 
 #include "sim/model/start/start.h"
 #include "sim/scenario/load/loader.h"
+#include "sim/scenario/types/node_settings.h"
 #include "tools/real_server/clocks.h"
-#include "tools/real_server/directives.h"
 #include "tools/real_server/log_file.h"
 #include "tools/real_server/node_files.h"
 
@@ -41,7 +41,7 @@ RealCluster::RealCluster(const ClusterSpec& spec) : spec_(spec) {
     node.directory = spec.directory + "/node-" + std::to_string(i);
     node.rules = spec.rules.value_or(scenario.rules);
     node.options = scenario.config;
-    if (scenario.workload) node.options.merge(DirectivesOf(*scenario.workload));
+    if (scenario.workload) node.options.merge(sim::DirectivesOf(*scenario.workload));
     node.primary = node.info.starts_as_primary;
   }
   view_.nodes = &infos_;

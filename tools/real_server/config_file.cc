@@ -21,6 +21,7 @@
 #include "core/config/server_config.h"
 #include "sim/scenario/load/load_directives.h"
 #include "sim/scenario/types/file_text.h"
+#include "sim/scenario/types/node_settings.h"
 #include "tools/real_server/directives.h"
 
 namespace gossamer::real {
@@ -119,7 +120,7 @@ class ConfigReader {
 void ApplyToWorkload(const std::string& name, const std::string& value, bool overrides,
                      sim::WorkloadSpec* workload) {
   if (overrides) workload->server.erase(name);
-  const auto implied = DirectivesOf(*workload);
+  const auto implied = sim::DirectivesOf(*workload);
   std::string usual;
   server::DirectiveText(name, server::ServerConfig(), &usual);
   const bool chosen = name.starts_with("min-replicas-")

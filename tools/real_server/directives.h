@@ -11,9 +11,6 @@
 
 namespace gossamer::real {
 
-// Returns the directives that give a server the persistence and the limits of a workload.
-std::map<std::string, std::string> DirectivesOf(const sim::WorkloadSpec& workload);
-
 // Says whether the directive concerns addresses, files or the process, which the simulator sets.
 bool IsSetBySimulator(std::string_view name);
 // Says whether a fuzzer may change the directive without knowing what it means. That holds for

@@ -69,6 +69,7 @@ class ClientTable {
   // without delay.
   void Flush(std::span<Connection* const> connections);
   ServerStats& stats() { return stats_; }
+  const ServerStats& stats() const { return stats_; }
 
   // ---- For the rest of the node ----
 

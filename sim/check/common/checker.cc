@@ -37,6 +37,12 @@ void Checker::Report(Instant at, NodeIndex node, std::string text, std::string_v
   violations_.push_back({at, node, std::move(text), std::string(known_bug)});
 }
 
+void Checker::Exempt(std::string_view reason) {
+  if (++cases_.exemptions[std::string(reason)] > 1) return;
+  if (const Exemption hazard = probe().hazards().LastWithReason(reason))
+    cases_.causes.emplace(reason, hazard.cause);
+}
+
 void Checker::ReportUnless(std::string_view exemption, Instant at, NodeIndex node, std::string text,
                            std::string_view known_bug) {
   exemption.empty() ? Report(at, node, std::move(text), known_bug) : Exempt(exemption);
@@ -57,6 +63,8 @@ void Checker::Adopt(const HistoryVerdict& verdict) {
   // The verdict counts most of its violations as judged already.
   cases_.judged = std::max(cases_.judged, verdict.judged);
   cases_.exemptions = verdict.exemptions;
+  cases_.causes = verdict.causes;
+  AddCauses(probe().hazards(), cases_.exemptions, &cases_.causes);
 }
 
 std::string_view Checker::OtherRules(NodeIndex node) const {

@@ -36,6 +36,7 @@ struct CaseCounts {
 
   uint64_t judged = 0;  // with or without a violation
   Exemptions exemptions;
+  ExemptionCauses causes = {};  // of the exemptions that an event has caused
 };
 
 class Checker : public Observer {
@@ -82,7 +83,7 @@ class Checker : public Observer {
   // is ignored if the node runs Gossamer, which has none of them.
   void Report(Instant at, NodeIndex node, std::string text, std::string_view known_bug = {});
   // `reason` is a short phrase that is the same for all such cases: "corrupted message".
-  void Exempt(std::string_view reason) { ++cases_.exemptions[std::string(reason)]; }
+  void Exempt(std::string_view reason);
   // Calls Exempt, or Report if `exemption` is empty.
   void ReportUnless(std::string_view exemption, Instant at, NodeIndex node, std::string text,
                     std::string_view known_bug = {});

@@ -65,6 +65,7 @@ class Hosts : public NetworkSink {
   // To be called when the observers have begun to watch.
   void FindLinkWatchers();
 
+  uint64_t seed() const { return run_.seed; }
   size_t size() const { return hosts_.size(); }
   Host& host(uint32_t node) { return hosts_[node]; }
   const Host& host(uint32_t node) const { return hosts_[node]; }

@@ -7,6 +7,7 @@
 #include <utility>
 
 #include "sim/judge/data_judge.h"
+#include "sim/judge/fault_model.h"
 #include "sim/judge/operation_checks.h"
 #include "sim/scenario/expect/default_limits.h"
 
@@ -34,11 +35,14 @@ bool HasOlderData(const Hosts& hosts, const judge::RunLog& log, uint32_t node) {
 
 // What an operator has changed without propagating it is in no file either.
 void ExemptUnreplicatedChanges(const judge::RunLog& log, HistoryVerdict* verdict) {
-  const size_t exempt = std::erase_if(verdict->violations, [&log](const auto& one) {
-    return log.Disturbed(one.node, one.node, one.at, one.at, {judge::Fault::Kind::kDiverging});
+  std::erase_if(verdict->violations, [&](const auto& one) {
+    const judge::Fault* const fault =
+        log.FindFault(one.node, one.node, one.at, one.at, {judge::Fault::Kind::kDiverging});
+    if (fault == nullptr) return false;
+    --verdict->judged;
+    verdict->CountCase({judge::kUnreplicatedChanges, fault->CauseAt(one.node)});
+    return true;
   });
-  verdict->judged -= exempt;
-  for (size_t i = 0; i < exempt; ++i) verdict->Count("unreplicated changes by an operator");
 }
 
 }  // namespace
@@ -58,15 +62,15 @@ DataExamination::DataExamination(const Scenario& scenario, const std::vector<Nod
       hosts_(hosts),
       side_(std::move(side)),
       hazards_(hazards),
-      guarantees_(scenario),
       logger_(scenario, nodes, hosts, side_, hazards) {
   if (scenario.workload->initial_keys) initial_keys_.emplace(scenario, side_);
 }
 
 judge::DataFindings DataExamination::Judge(const judge::Readings& readings, WriteHistory* history,
                                            ClientResult* result) {
+  const HazardLog hazards = judge::ApplyFaultModel(logger_.log(), guarantees_, hazards_);
   judge::DataFindings findings = judge::JudgeData(
-      {guarantees_, logger_.log(), hazards_, readings, side_.history->commands, side_.lists, end_},
+      {guarantees_, logger_.log(), hazards, readings, side_.history->commands, side_.lists, end_},
       history, result);
   CountStaleReads(*history, *side_.clients, result);
   result->outside.replica_data = logger_.replicas().data_verdict();
@@ -76,7 +80,8 @@ judge::DataFindings DataExamination::Judge(const judge::Readings& readings, Writ
 ClientResult DataExamination::Stop() {
   end_ = side_.streams->scheduler().now();
   if (initial_keys_) initial_keys_->Stop();
-  measured_ = side_.stop(hazards_);
+  guarantees_ = judge::Guarantees(scenario_, logger_.log().settings());
+  measured_ = side_.stop(judge::ApplyFaultModel(logger_.log(), guarantees_, hazards_));
   ExemptUnreplicatedChanges(logger_.log(), &measured_.outside.restored_data);
   ClientResult preliminary = measured_;
   WriteHistory history = side_.history->writes;
@@ -88,9 +93,11 @@ void DataExamination::Finish(Timeline* timeline, FinalRead::RunUntil run_until, 
   FinalRead read(scenario_, guarantees_, side_, timeline, &logger_, std::move(run_until));
   const judge::Readings readings = read.ReadKeys();
   OutsideVerdicts& verdicts = measured_.outside;
-  std::string_view exemption;
-  if (side_.lists && HasMixedVersions(hosts_)) exemption = "different server versions";
-  if (!read.complete() || read.aborted()) exemption = "cluster has not recovered";
+  Exemption exemption;
+  if (side_.lists && HasMixedVersions(hosts_))
+    exemption = {"different server versions", {.from = end_, .event = "ran different versions"}};
+  if (!read.complete() || read.aborted())
+    exemption = {"cluster has not recovered", {.from = end_, .event = "keys stayed unreadable"}};
   verdicts.replica_progress =
       logger_.replicas().JudgeProgress(end_, read.ExpectedProgress(), exemption);
   verdicts.slot_maps.Add(read.CompareMaps());

@@ -46,8 +46,8 @@ class DataExamination {
   const Hosts& hosts_;
   const ClientSide side_;
   const HazardLog& hazards_;
-  const judge::Guarantees guarantees_;
   RunLogger logger_;
+  judge::Guarantees guarantees_;  // from Stop on
   std::optional<InitialKeys> initial_keys_;
   Instant end_;
   ClientResult measured_;

@@ -154,9 +154,8 @@ void FinalRead::ReadAgain() {
 }
 
 judge::Progress FinalRead::ExpectedProgress() const {
-  using enum judge::Progress;
-  if (guarantees_.reliable || (side_.lists && guarantees_.replicates)) return kSync;
-  return side_.lists && guarantees_.connects ? kConnection : kNone;
+  const bool syncs_anyway = side_.lists && guarantees_.replicates;
+  return {syncs_anyway ? nullptr : guarantees_.slow_machines, syncs_anyway};
 }
 
 void FinalRead::AwaitReplicas() {
@@ -170,7 +169,7 @@ void FinalRead::AwaitReplicas() {
   replicas.BeginCalm(now(), side_.streams->OpenConnections());
   logger_.SampleAll(now());
   // Even without a promise, a full sync gets the chance to be compared.
-  await(judge::Progress::kSync, Seconds(8));
+  await({.connects = true}, Seconds(8));
   if (complete())
     await(ExpectedProgress(), judge::ReplicaChecks::kLongestAftereffect + RecoveryLimit());
 }
@@ -189,7 +188,7 @@ judge::Readings FinalRead::ReadKeys() {
   AwaitReplicas();
   if (!served || healed || logger_.log().changes().size() != changes) ReadAgain();
   // A read can make a node evict keys.
-  if (guarantees_.evicts) logger_.SampleAll(now());
+  if (logger_.log().settings().Ever(&NodeSettings::evicts_any_key)) logger_.SampleAll(now());
   readings_.conclusive = !aborted_;
   return readings_;
 }

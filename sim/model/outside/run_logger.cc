@@ -3,16 +3,20 @@
 #include <algorithm>
 #include <cstdlib>
 #include <functional>
-#include <initializer_list>
 #include <utility>
 
+#include "absl/strings/str_join.h"
 #include "core/base/integer_text.h"
 #include "core/base/quoted_words.h"
 #include "core/base/strings.h"
+#include "core/cluster/settings/config_options.h"
 #include "core/cluster/text/nodes_conf.h"
 #include "core/reconcile/reconcile.h"
 #include "sim/clients/key_values.h"
+#include "sim/judge/in_sync_copies.h"
 #include "sim/model/common/known_crashes.h"
+#include "sim/model/outside/command_effects.h"
+#include "sim/model/start/start.h"
 #include "sim/scenario/expect/durable_promise.h"
 #include "sim/scenario/schema/fault_table.h"
 
@@ -23,44 +27,6 @@ using EntryKind = judge::LogEntry::Kind;
 using LoggedFault = judge::Fault::Kind;
 
 static_assert(judge::kNoNode == kNobody);
-
-// After one of these, a node may refuse clients or replicas.
-constexpr std::string_view kLockingDirectives[] = {
-    "masteruser", "primaryuser", "port", "bind", "maxclients", "protected-mode", "tls-replication"};
-constexpr std::string_view kDeletingCommands[] = {"flushall", "flushdb", "cluster flushslot",
-                                                  "debug reload nosave"};
-constexpr std::string_view kDivergingCommands[] = {"debug populate", "debug reload nosave",
-                                                   "config set replica-read-only no",
-                                                   "config set replica-ignore-maxmemory no"};
-
-bool IsAnyCommand(std::span<const std::string> arguments,
-                  std::span<const std::string_view> beginnings) {
-  return std::ranges::any_of(beginnings, [&](auto one) { return IsCommand(arguments, one); });
-}
-
-bool Calls(const std::string& script, std::initializer_list<const char*> commands) {
-  std::string text = Lower(script);
-  std::ranges::replace(text, '\'', '"');
-  return std::ranges::any_of(commands, [&text](const char* command) {
-    return text.find(std::string("\"") + command + "\"") != std::string::npos;
-  });
-}
-
-// No argument names a key of the workload, so a script has to find those by itself.
-bool FindsKeys(const std::string& script) {
-  return Calls(script, {"keys", "scan", "randomkey", "getkeysinslot"}) ||
-         script.find(kKeyPrefix) != std::string::npos;
-}
-
-bool IsExpiringScript(const std::string& script) {
-  return FindsKeys(script) && Calls(script, {"expire", "pexpire", "expireat", "pexpireat"});
-}
-
-bool IsDeletingScript(const std::string& script) {
-  return Calls(script, {"flushall", "flushdb", "flushslot"}) || IsExpiringScript(script) ||
-         (FindsKeys(script) && Calls(script, {"del", "unlink", "set", "rename", "move", "ltrim",
-                                              "lpop", "rpop", "lrem", "lset", "lpush", "rpush"}));
-}
 
 uint32_t PrimaryOf(const State& s, const Hosts& hosts) {
   return s.i_am_replica() && s.my_primary().valid() ? hosts.IndexOf(s.my_primary()) : kNobody;
@@ -78,6 +44,34 @@ std::vector<judge::NodeStatus> FirstStatus(const Hosts& hosts) {
     status.is_gossamer = s.rules.name == "gossamer";
     status.primary = PrimaryOf(s, hosts);
     if (status.primary != kNobody) status.shard = status.primary;
+  }
+  return all;
+}
+
+// A host keeps its cluster options over a restart, however they were set.
+Directives ClusterDirectivesOf(const Host& host) {
+  const ClusterOptions& options = host.options;
+  return {
+      {"cluster-node-timeout", std::to_string(options.node_timeout.ms())},
+      {"cluster-manual-failover-timeout", std::to_string(options.manual_failover_timeout.ms())},
+      {"cluster-data-check-timeout", std::to_string(options.data_check_timeout.ms())},
+      {"repl-ping-replica-period", std::to_string(options.repl_ping_replica_period.ms() / 1000)}};
+}
+
+std::vector<Directives> FirstDirectives(const Scenario& scenario,
+                                        const std::vector<NodeInfo>& nodes, const Hosts& hosts) {
+  std::vector<Directives> all(hosts.size(), DirectivesOf(*scenario.workload));
+  for (uint32_t i = 0; i < hosts.size(); ++i) all[i].merge(ClusterDirectivesOf(hosts.host(i)));
+  // For a binary, `config` can have any directive.
+  const auto add = [&all](uint32_t node, const Directives& config) {
+    for (const auto& [name, value] : config) {
+      if (FindOption(name) == nullptr) all[node][name] = value;
+    }
+  };
+  for (uint32_t i = 0; i < hosts.size(); ++i) add(i, scenario.config);
+  for (size_t k = 0; k < scenario.overrides.size(); ++k) {
+    for (const NodeIndex node : OverriddenNodes(scenario, k, hosts.seed(), nodes))
+      add(node.value, scenario.overrides[k].config);
   }
   return all;
 }
@@ -124,7 +118,7 @@ RunLogger::RunLogger(const Scenario& scenario, const std::vector<NodeInfo>& node
       infos_(nodes),
       hosts_(hosts),
       side_(side),
-      log_(FirstStatus(hosts)),
+      log_(FirstStatus(hosts), FirstDirectives(scenario, nodes, hosts)),
       replicas_(side.compared_keys, &log_, &hazards),
       passwords_(side.streams->servers().passwords()),
       nodes_(hosts.size()) {
@@ -132,7 +126,8 @@ RunLogger::RunLogger(const Scenario& scenario, const std::vector<NodeInfo>& node
     SetDown({}, i, nodes[i].present && !hosts.running(i));
     if (hosts.running(i)) ReadPasswords(i);
     // It cannot log in to other nodes, also not for a data check.
-    if (hosts.host(i).link_down_for) AddNodeFault(LoggedFault::kSlowed, i, {}, kNever);
+    if (hosts.host(i).link_down_for)
+      AddNodeFault(LoggedFault::kSlowed, i, {}, kNever, "could not log in to other nodes");
   }
   UpdateLocks({});
   if (scenario.layout != nullptr) AddOpenSlots(*scenario.layout);
@@ -190,7 +185,10 @@ void RunLogger::Sample(Instant at, const std::set<uint32_t>& shards) {
   }
   // A replica's offset is compared with that of its primary.
   std::ranges::stable_sort(samples, std::greater(), &judge::Sample::is_primary);
-  for (const judge::Sample& sample : samples) log_.AddSample(at, sample);
+  for (const judge::Sample& sample : samples) {
+    nodes_[sample.node].has_damaged_files = false;
+    log_.AddSample(at, sample);
+  }
   replicas_.Compare(at, samples);
 }
 
@@ -223,15 +221,21 @@ void RunLogger::OnEvent(Instant at, NodeIndex node, const Event& event) {
 
 // ---- Faults ----
 
-size_t RunLogger::AddNodeFault(LoggedFault kind, uint32_t node, Instant from, Instant until) {
+size_t RunLogger::AddNodeFault(LoggedFault kind, uint32_t node, Instant from, Instant until,
+                               std::string event) {
   std::vector<uint16_t> sides(nodes_.size());
   sides[node] = 1;
-  return log_.AddFault({kind, std::move(sides), from, until});
+  return log_.AddFault({.kind = kind,
+                        .sides = std::move(sides),
+                        .from = from,
+                        .until = until,
+                        .event = std::move(event)});
 }
 
 void RunLogger::SetDown(Instant at, uint32_t node, bool down) {
   std::optional<size_t>& fault = nodes_[node].down;
-  if (down && !fault) fault = AddNodeFault(LoggedFault::kStopped, node, at, kNever);
+  if (down && !fault)
+    fault = AddNodeFault(LoggedFault::kStopped, node, at, kNever, "was down or paused");
   if (!down && fault) log_.EndFault(*std::exchange(fault, std::nullopt), at);
 }
 
@@ -245,16 +249,43 @@ void RunLogger::UpdateLocks(Instant at) {
   for (uint32_t node = 0; node < nodes_.size(); ++node) {
     std::optional<size_t>& fault = nodes_[node].locked;
     const bool locked = passwords_.IsLocked(node);
-    if (locked && !fault) fault = AddNodeFault(LoggedFault::kLocked, node, at, kNever);
+    if (locked && !fault)
+      fault =
+          AddNodeFault(LoggedFault::kLocked, node, at, kNever, "had a password that others lacked");
     if (!locked && fault) log_.EndFault(*std::exchange(fault, std::nullopt), at);
   }
+}
+
+// A fault no longer counts if it was repaired before the procedure began, and has changed no role.
+std::optional<ExemptionCause> RunLogger::FindDisturbance(const std::string& procedure) const {
+  const auto is_step = [&procedure](const Incident* one) {
+    return one->item->is_step() && one->item->procedure == procedure;
+  };
+  const Instant began = (*std::ranges::find_if(incidents_, is_step))->at;
+  const judge::Guarantees guarantees(scenario_, log_.settings());
+  const judge::InSyncCopies copies(log_, guarantees);
+  using enum EntryKind;
+  const bool has_changed = log_.Count({kExit, kPromotion, kPromotionAfterFail, kStateDeleted,
+                                       kNewAddress, kReusedAddress},
+                                      judge::kNoNode, {}, began) > 0;
+  for (const Incident* one : incidents_) {
+    const TimelineItem& item = *one->item;
+    const bool is_repaired = item.is_fault && !IsFaultOf(item, FaultCategory::kFiles) &&
+                             !HasTrait(item, fault_trait::kCorrupts) && !has_changed &&
+                             copies.RepairedAt(one->at) <= began;
+    if (is_step(one) || is_repaired ||
+        (item.Is(ActionKind::kCommand) && IsHarmless(ArgumentsOf(*one))))
+      continue;
+    return ExemptionCause{one->victims.front().value, one->at, kNever, item.text};
+  }
+  return std::nullopt;
 }
 
 void RunLogger::OnProgress(Instant at, const Incident& incident) {
   const TimelineItem& item = *incident.item;
   if (!item.is_step() || !incident.progress->took || incident.victims.empty()) return;
   judge::ProcedureStep step{incident.victims.front().value, incident.at, at, "",
-                            procedures_.size() > 1};
+                            FindDisturbance(item.procedure)};
   if (incident.progress->gave_up) {
     step.failure = (incident.refusals.empty() ? "" : incident.refusals.front() + "; ") + item.text;
     // A fault may have destroyed a last copy, and only `recover` goes on after that.
@@ -271,23 +302,25 @@ void RunLogger::OnProgress(Instant at, const Incident& incident) {
   SampleAll(at);
 }
 
-void RunLogger::NoteEditedFiles(Instant at, const Incident& incident) {
-  for (const auto& [name, value] : incident.item->server) {
-    for (const NodeInfo& node : infos_) {
-      // Nodes that are added later may get the same file.
-      if (!node.present || std::ranges::count(incident.victims, node.index) > 0)
-        log_.AddConfigChange({at, node.index.value, Lower(name), Lower(value), /*in_file=*/true});
-    }
+void RunLogger::NoteSettings(Instant at, const Incident& incident) {
+  const TimelineItem& item = *incident.item;
+  for (const NodeInfo& node : infos_) {
+    const bool is_victim = std::ranges::count(incident.victims, node.index) > 0;
+    // Nodes that are added later may get the same file.
+    if (!item.server.empty() && (is_victim || !node.present))
+      log_.settings().EditFile(node.index.value, item.server);
+    if (item.config.empty() || !is_victim) continue;
+    log_.settings().EditFile(node.index.value, item.config);
+    log_.settings().Set(at, node.index.value, item.config);
   }
 }
 
 void RunLogger::OnIncident(Instant at, const Incident& incident) {
   const TimelineItem& item = *incident.item;
-  if (!incident.victims.empty()) procedures_.insert(item.is_step() ? item.procedure : "");
-  has_damaged_state_ =
-      has_damaged_state_ || !item.pod.with_sync_conf || HasTrait(item, fault_trait::kCorrupts);
+  if (!incident.victims.empty()) incidents_.push_back(&incident);
+  has_damaged_state_ = has_damaged_state_ || HasTrait(item, fault_trait::kCorrupts);
   if (item.Is(ActionKind::kCommand)) return OnCommandSent(at, incident);
-  NoteEditedFiles(at, incident);
+  if (!item.server.empty() || !item.config.empty()) NoteSettings(at, incident);
   std::set<uint32_t> shards;
   for (const NodeIndex node : incident.victims) shards.insert(log_.status()[node.value].shard);
   Sample(at, shards);
@@ -296,6 +329,7 @@ void RunLogger::OnIncident(Instant at, const Incident& incident) {
   judge::Fault fault{*kind, incident.sides, at,
                      HasTrait(item, fault_trait::kMomentary) ? at : kNever};
   fault.damages_files = item.fault == FaultKind::kDiskError && item.mode != "read";
+  fault.event = item.text.empty() ? std::string(FaultInfoOf(item.fault).syntax.word) : item.text;
   if (fault.sides.empty()) {
     fault.sides.resize(nodes_.size());
     for (const NodeIndex node : incident.victims) fault.sides[node.value] = 1;
@@ -318,16 +352,15 @@ void RunLogger::OnIntervention(Instant at, NodeIndex node, Intervention what) {
   switch (what) {
     case Intervention::kDeleteData:
       return log_.Add(EntryKind::kDataDeleted, at, node.value);
-    case Intervention::kRestoreData:
-      return log_.Add(EntryKind::kDataRestored, at, node.value);
-    case Intervention::kRestoreState:
-    case Intervention::kDeleteNodesConf:
-      return;
     case Intervention::kRemove:
       log_.Add(EntryKind::kRemoval, at, node.value);
       [[fallthrough]];
-    case Intervention::kDeleteState:
+    case Intervention::kDeleteNodesConf:
       return log_.Add(EntryKind::kStateDeleted, at, node.value);
+    case Intervention::kRestoreData:
+    case Intervention::kRestoreState:
+    case Intervention::kDeleteState:
+      return;  // OnFileDamage and kDeleteNodesConf say more
     case Intervention::kNewAddress:
       return log_.Add(EntryKind::kNewAddress, at, node.value);
     case Intervention::kReusedAddress:
@@ -339,18 +372,33 @@ void RunLogger::OnIntervention(Instant at, NodeIndex node, Intervention what) {
     if (what == Intervention::kCutPower) log_.Add(EntryKind::kPowerLoss, at, node.value);
     return;
   }
-  Sample(at, {log_.status()[node.value].shard});
-  nodes_[node.value].stop =
-      what == Intervention::kTerminate ? EntryKind::kShutdown : EntryKind::kKill;
+  NoteStop(at, node.value,
+           what == Intervention::kTerminate ? EntryKind::kShutdown : EntryKind::kKill);
   // A node that shuts down may hand over before it exits.
   if (what == Intervention::kTerminate) log_.Add(EntryKind::kShutdownCommand, at, node.value);
+}
+
+void RunLogger::NoteStop(Instant at, uint32_t node, EntryKind how) {
+  Sample(at, {log_.status()[node].shard});
+  nodes_[node].stop = how;
+}
+
+void RunLogger::OnFileDamage(Instant at, NodeIndex node, const DamagedFiles& files) {
+  log_.AddDamage(at, node.value, files);
+  has_damaged_state_ = true;
+  nodes_[node.value].has_damaged_files = true;
+  if (files.nodes_conf && files.kind != FileDamage::Kind::kRollback)
+    log_.Add(EntryKind::kStateDeleted, at, node.value);
+  // Valkey's format has no checksum. Only synchronous replication promises to notice such a change.
+  if (files.data && files.is_altered() && !StartsWithSyncReplication(scenario_))
+    AddNodeFault(LoggedFault::kDiverging, node.value, at, kNever, files.text);
 }
 
 // What a known crash loses is no further finding.
 void RunLogger::OnProgramFailure(const ProgramFailure& failure) {
   if (!KnownCrashOf(failure).empty()) nodes_[failure.node.value].stop = EntryKind::kKill;
   if (!KnownFileDamageOf(failure).empty())
-    AddNodeFault(LoggedFault::kLocked, failure.node.value, failure.at, kNever);
+    AddNodeFault(LoggedFault::kLocked, failure.node.value, failure.at, kNever, failure.text);
 }
 
 void RunLogger::OnProcess(Instant at, NodeIndex node, ProcessChange change) {
@@ -361,13 +409,16 @@ void RunLogger::OnProcess(Instant at, NodeIndex node, ProcessChange change) {
       incident != nullptr && incident->refusals.empty())
     OnCommand(at, node, ArgumentsOf(*incident));
   // A server may exit when its disk fails, or because DEBUG asks for it.
-  const bool provoked = hosts_.host(node.value).disk.corrupt() ||
+  const bool refuses_files = n.has_damaged_files && !n.stop;
+  const bool provoked = refuses_files || hosts_.host(node.value).disk.corrupt() ||
                         log_.Disturbed(node.value, node.value, at - Seconds(2), at,
                                        {LoggedFault::kDisk, LoggedFault::kLocked});
   const EntryKind kind =
       std::exchange(n.stop, std::nullopt).value_or(provoked ? EntryKind::kKill : EntryKind::kExit);
   log_.Add(kind, at, node.value);
   if (change == ProcessChange::kHostLost) log_.Add(EntryKind::kPowerLoss, at, node.value);
+  // Only an operator can bring it back.
+  if (refuses_files) log_.Add(EntryKind::kStateDeleted, at, node.value);
   passwords_.OnStop(node.value);
   if (kind != EntryKind::kExit) SetDown(at, node.value, true);
 }
@@ -376,6 +427,7 @@ void RunLogger::OnRestart(Instant at, NodeIndex node, bool /*with_disk*/) {
   if (!hosts_.running(node.value)) return;
   const State& s = StateOf(node.value);
   if (s.i_am_replica()) UpdateRole(at, node.value);
+  log_.settings().EditFile(node.value, ClusterDirectivesOf(hosts_.host(node.value)));
   log_.Add(EntryKind::kStart, at, node.value, s.rules.name == "gossamer" ? 1 : 0);
   ReadPasswords(node.value);
   UpdateLocks(at);
@@ -389,54 +441,57 @@ void RunLogger::OnRestart(Instant at, NodeIndex node, bool /*with_disk*/) {
 void RunLogger::OnCommandSent(Instant at, const Incident& incident) {
   const std::vector<std::string> arguments = ArgumentsOf(incident);
   if (IsCommand(arguments, "config resetstat")) SampleAll(at);
+  if (IsHarmless(arguments)) return;
+  const std::string& text = incident.item->command;
   for (const NodeIndex node : incident.victims) {
-    if (IsAnyCommand(arguments, kDivergingCommands) ||
-        Lower(incident.item->command).find(".set_repl") != std::string::npos)
-      AddNodeFault(LoggedFault::kDiverging, node.value, at, kNever);
+    if (MayDiverge(arguments)) AddNodeFault(LoggedFault::kDiverging, node.value, at, kNever, text);
     if (side_.lists) nodes_[node.value].unanswered = &incident;
     if (IsCommand(arguments, "debug sleep") && arguments.size() > 2) {
       AddNodeFault(LoggedFault::kLocked, node.value, at,
-                   at + Seconds(int64_t{VersionIn(arguments[2])} + 2));
+                   at + Seconds(int64_t{VersionIn(arguments[2])} + 2), text);
     } else if (IsCommand(arguments, "debug")) {
-      AddNodeFault(LoggedFault::kLocked, node.value, at, kNever);
-    } else if (IsCommand(arguments, "shutdown") && !IsCommand(arguments, "shutdown abort")) {
-      OnIntervention(at, node, Intervention::kTerminate);
-      if (Lower(incident.item->command).find("nosave") != std::string::npos)
-        nodes_[node.value].stop = EntryKind::kKill;
+      AddNodeFault(LoggedFault::kLocked, node.value, at, kNever, text);
+    } else if (IsCommand(arguments, "shutdown") && !IsCommand(arguments, "shutdown abort") &&
+               hosts_.running(node.value)) {
+      NoteStop(at, node.value,
+               HasOption(arguments, "nosave") ? EntryKind::kKill : EntryKind::kShutdown);
+      log_.Add(EntryKind::kShutdownCommand, at, node.value, HasOption(arguments, "now") ? 1 : 0);
     }
   }
 }
 
 void RunLogger::OnCommand(Instant at, NodeIndex node, std::span<const std::string> arguments) {
-  nodes_[node.value].unanswered = nullptr;
+  const Directives set = DirectivesSetBy(arguments);
+  if (!set.empty()) log_.settings().Set(at, node.value, set);
+  if (IsHarmless(arguments)) return;
+  const Incident* const sent = std::exchange(nodes_[node.value].unanswered, nullptr);
+  const std::string text = absl::StrJoin(arguments, " ");
   // On simulated nodes, the history says exactly what was deleted.
   if (side_.lists || std::ranges::any_of(arguments, IsExpiringScript))
     NoteDeletions(at, node.value, arguments);
   if (IsCommand(arguments, "config resetstat")) SampleAll(at);
+  if (IsCommand(arguments, "config rewrite")) log_.settings().Rewrite(node.value);
   if (IsCommand(arguments, "cluster")) return OnClusterCommand(at, node.value, arguments);
   if (IsCommand(arguments, "save")) log_.Add(EntryKind::kSave, at, node.value);
-  if (IsCommand(arguments, "save") || IsCommand(arguments, "eval") ||
-      IsCommand(arguments, "client kill"))
-    AddNodeFault(LoggedFault::kSlowed, node.value, at, at);
+  // Only a script that waits for the clock takes time, and only on a binary.
+  const bool was_busy =
+      IsCommand(arguments, "eval") && sent != nullptr && at > sent->at + Millis(100);
+  if (IsCommand(arguments, "save") || was_busy || IsCommand(arguments, "client kill"))
+    AddNodeFault(LoggedFault::kSlowed, node.value, at, at, text);
   if (IsCommand(arguments, "client pause") && arguments.size() > 2) {
     const int64_t length_ms = std::min(ParseInteger(arguments[2]).value_or(0), kEndless.ms());
-    AddNodeFault(LoggedFault::kLocked, node.value, at, at + Millis(length_ms));
+    AddNodeFault(LoggedFault::kLocked, node.value, at, at + Millis(length_ms), text);
   }
   passwords_.OnCommand(node.value, arguments);
   UpdateLocks(at);
-  bool locks = false;
-  for (size_t i = 2; IsCommand(arguments, "config set") && i + 1 < arguments.size(); i += 2) {
-    log_.AddConfigChange({at, node.value, Lower(arguments[i]), Lower(arguments[i + 1])});
-    locks = locks || std::ranges::count(kLockingDirectives, Lower(arguments[i])) > 0;
-  }
-  if (locks) AddNodeFault(LoggedFault::kLocked, node.value, at, kNever);
+  if (MayLock(arguments)) AddNodeFault(LoggedFault::kLocked, node.value, at, kNever, text);
 }
 
 void RunLogger::NoteDeletions(Instant at, uint32_t node, std::span<const std::string> arguments) {
   const bool is_deleting_script = std::ranges::any_of(arguments, IsDeletingScript);
   has_deleting_script_ = has_deleting_script_ || is_deleting_script;
   const bool calls = IsCommand(arguments, "fcall") || IsCommand(arguments, "evalsha");
-  if (IsAnyCommand(arguments, kDeletingCommands) || (calls && has_deleting_script_) ||
+  if (DeletesAllKeys(arguments) || (calls && has_deleting_script_) ||
       (is_deleting_script && IsCommand(arguments, "eval")))
     log_.Add(EntryKind::kKeysDeleted, at, node, judge::kAllKeys);
   for (const std::string& argument : arguments) {
@@ -470,7 +525,7 @@ void RunLogger::OnClusterCommand(Instant at, uint32_t node,
     log_.Add(EntryKind::kStateDeleted, at, node);
   }
   if (IsCommand(arguments, "cluster cancelslotmigrations"))
-    AddNodeFault(LoggedFault::kSlowed, node, at, at);
+    AddNodeFault(LoggedFault::kSlowed, node, at, at, "CLUSTER CANCELSLOTMIGRATIONS");
 }
 
 void RunLogger::OnMigration(Instant at, const MigrationRequest& request) {

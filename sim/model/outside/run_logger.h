@@ -42,6 +42,7 @@ class RunLogger final : public Observer {
   void OnProgress(Instant at, const Incident& incident) override;
   void OnIncidentEnd(Instant at, const Incident& incident) override;
   void OnIntervention(Instant at, NodeIndex node, Intervention what) override;
+  void OnFileDamage(Instant at, NodeIndex node, const DamagedFiles& files) override;
   void OnProcess(Instant at, NodeIndex node, ProcessChange change) override;
   void OnRestart(Instant at, NodeIndex node, bool with_disk) override;
   void OnProgramFailure(const ProgramFailure& failure) override;
@@ -55,19 +56,23 @@ class RunLogger final : public Observer {
     std::optional<size_t> locked;               // likewise, while passwords do not match
     // A command of the timeline that may have run although no reply has arrived.
     const Incident* unanswered = nullptr;
+    bool has_damaged_files = false;  // and has not answered since
   };
 
   const State& StateOf(uint32_t node) const { return hosts_.host(node).node->state(); }
   uint32_t NodeNamed(std::string_view id) const;
   void AddOpenSlots(const NodesConf& layout);
-  size_t AddNodeFault(judge::Fault::Kind kind, uint32_t node, Instant from, Instant until);
+  size_t AddNodeFault(judge::Fault::Kind kind, uint32_t node, Instant from, Instant until,
+                      std::string event);
   void SetDown(Instant at, uint32_t node, bool down);
   void ReadPasswords(uint32_t node);
   void UpdateLocks(Instant at);
   void UpdateRole(Instant at, uint32_t node);
   void OnCommandSent(Instant at, const Incident& incident);
   void OnClusterCommand(Instant at, uint32_t node, std::span<const std::string> arguments);
-  void NoteEditedFiles(Instant at, const Incident& incident);
+  void NoteSettings(Instant at, const Incident& incident);
+  void NoteStop(Instant at, uint32_t node, judge::LogEntry::Kind how);
+  std::optional<ExemptionCause> FindDisturbance(const std::string& procedure) const;
   void NoteDeletions(Instant at, uint32_t node, std::span<const std::string> arguments);
 
   const Scenario& scenario_;
@@ -77,7 +82,7 @@ class RunLogger final : public Observer {
   judge::RunLog log_;
   judge::ReplicaChecks replicas_;
   judge::Passwords passwords_;
-  std::set<std::string> procedures_;  // that have begun; an empty name stands for all other items
+  std::vector<const Incident*> incidents_;  // that have hit a node
   std::vector<Node> nodes_;
   std::map<uint32_t, size_t> faults_;  // by incident
   bool has_damaged_state_ = false;     // in a way that only an operator can repair

@@ -413,6 +413,22 @@ void InvariantFields(const InvariantCases& invariant, JsonFields& out) {
              one.Add("reason", exemption.first, "why the invariant did not apply");
              one.Add("count", exemption.second, "cases with this reason");
            });
+  out.List("exemption_causes", invariant.cases.causes,
+           "for each reason that an event has caused, that event in one of its cases",
+           [](const auto& entry, JsonFields& one) {
+             const ExemptionCause& cause = entry.second;
+             const bool all = cause.node == ExemptionCause::kAllNodes;
+             one.Add("reason", entry.first, "as in exemptions");
+             one.Add("node", all ? std::nullopt : std::optional(cause.node), "null: all nodes");
+             one.Add("from_us", std::max(cause.from, Instant{}) - Instant{},
+                     "time from the start of the run");
+             one.Add("until_us",
+                     cause.until == kNever
+                         ? std::nullopt
+                         : std::optional(std::max(cause.until, Instant{}) - Instant{}),
+                     "null: to the end");
+             one.Add("event", cause.event, "what was recorded");
+           });
 }
 
 // A run and a summary of seeds share these.

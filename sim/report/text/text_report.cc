@@ -191,6 +191,8 @@ std::string InvariantsText(const RunReport& report, const Paint& paint) {
     if (cases.exemptions.empty()) continue;
     exempt += Wrap(
         absl::StrCat("exempt from ", invariant.name, ": ", ExemptionsText(cases.exemptions)), 2);
+    for (const auto& [reason, cause] : cases.causes)
+      exempt += Wrap(absl::StrCat(reason, ": ", CauseText(cause)), 4);
   }
   if (report.invariants.empty()) return {};
   return paint(Tone::kTitle, "Invariants") + "\n" +

@@ -37,6 +37,11 @@ void FuzzBlock::Add(const FuzzBlock& next) {
   for (const auto& [name, count] : next.known_bugs) known_bugs[name] += count;
   for (const auto& [rule, count] : next.inherited) inherited[rule] += count;
   counted_runs += next.counted_runs;
+  fault_model.runs += next.fault_model.runs;
+  fault_model.runs_inside += next.fault_model.runs_inside;
+  fault_model.judged += next.fault_model.judged;
+  fault_model.may_lose += next.fault_model.may_lose;
+  fault_model.outside += next.fault_model.outside;
 }
 
 uint64_t FuzzPlan::SeedsOf(uint64_t block) const {

@@ -58,6 +58,14 @@ struct FuzzBlock {
   // program showed too, by its rule. Neither is a finding.
   std::map<std::string, uint64_t> known_bugs;
   std::map<std::string, uint64_t> inherited;
+  // The sums of sim::WriteCoverage, over the runs that have one. Older files have none.
+  struct Coverage {
+    uint64_t runs = 0;
+    uint64_t runs_inside = 0;
+    uint64_t judged = 0;
+    uint64_t may_lose = 0;
+    uint64_t outside = 0;
+  } fault_model;
 
   // Adds the block that follows.
   void Add(const FuzzBlock& next);

@@ -202,6 +202,11 @@ void FuzzCampaign::Take(Trial* trial, size_t jobs) {
     const uint64_t cases = std::max(checker.cases.judged, checker.violations);
     if (cases > 0) one.judged[checker.name] = cases;
   }
+  if (report.result.clients && report.result.clients->coverage) {
+    const sim::WriteCoverage& writes = *report.result.clients->coverage;
+    one.fault_model = {1, writes.run_is_inside ? 1U : 0U, writes.judged, writes.may_lose,
+                       writes.outside};
+  }
   if (report.app && report.app->outcome.state != sim::ApplicationState::kUndecided)
     one.judged[kJudgedApplication] = 1;
   if (!wishes_.for_application && (one.points & ~found_.points).any()) {

@@ -104,6 +104,13 @@ bool ReadPoints(const std::string& text, sim::CoverageSet* points) {
   return true;
 }
 
+constexpr std::pair<const char*, uint64_t FuzzBlock::Coverage::*> kCoverageFields[] = {
+    {"runs", &FuzzBlock::Coverage::runs},
+    {"runs_inside", &FuzzBlock::Coverage::runs_inside},
+    {"judged", &FuzzBlock::Coverage::judged},
+    {"may_lose", &FuzzBlock::Coverage::may_lose},
+    {"outside", &FuzzBlock::Coverage::outside}};
+
 Json ClassesJson(const FuzzBlock& block) {
   Json json = Json::object();
   for (size_t i = 0; i < sim::kClasses; ++i) {
@@ -188,6 +195,9 @@ bool ReadBlock(const Json& json, FuzzBlock* block) {
   ReadCounts(json, "judged", &block->judged);
   ReadCounts(json, "known_bugs", &block->known_bugs);
   ReadCounts(json, "inherited", &block->inherited);
+  std::map<std::string, uint64_t> coverage;
+  ReadCounts(json, "fault_model", &coverage);
+  for (const auto& [key, field] : kCoverageFields) block->fault_model.*field = coverage[key];
   return ReadField(json, "runs", &block->runs) &&
          ReadField(json, "virtual_us", &block->virtual_us) &&
          ReadField(json, "kept", &block->kept) && ReadField(json, "points", &points) &&
@@ -239,6 +249,9 @@ std::string WriteFuzzLine(const FuzzLine& line) {
   if (line.block.counted_runs > 0) {
     json["judged"] = line.block.judged;
     json["counted_runs"] = line.block.counted_runs;
+  }
+  for (const auto& [key, field] : kCoverageFields) {
+    if (line.block.fault_model.runs > 0) json["fault_model"][key] = line.block.fault_model.*field;
   }
   return json.dump(-1, ' ', false, Json::error_handler_t::replace);
 }

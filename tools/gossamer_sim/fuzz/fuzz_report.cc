@@ -8,6 +8,8 @@
 #include <utility>
 #include <vector>
 
+#include "absl/strings/str_cat.h"
+#include "absl/strings/str_format.h"
 #include "sim/measure/outcome_text.h"
 #include "sim/scenario/expect/expectations.h"
 #include "sim/text/escape.h"
@@ -67,6 +69,21 @@ void PrintIdleCheckers(const FuzzPlan& plan, const FuzzBlock& found) {
               sim::WrapItems("Checkers that cannot judge a binary:", unable, ",", 0).c_str());
 }
 
+void PrintFaultModel(const FuzzBlock::Coverage& model) {
+  const uint64_t writes = model.judged + model.may_lose + model.outside;
+  if (writes == 0) return;
+  const auto share = [](uint64_t part, uint64_t whole) {
+    return absl::StrFormat("%.1f %%",
+                           100.0 * static_cast<double>(part) / static_cast<double>(whole));
+  };
+  const std::string text = absl::StrCat(
+      "Of ", sim::Plural(model.runs, "run"), " with keys, ", share(model.runs_inside, model.runs),
+      " stayed inside the fault model. Of ", sim::Plural(writes, "acknowledged write"), ", ",
+      share(model.judged, writes), " were judged; the model permits the loss of ",
+      share(model.may_lose, writes), ", and ", share(model.outside, writes), " were outside it.");
+  std::printf("\n%s", sim::Wrap(text, 0, 0).c_str());
+}
+
 void PrintJudgedApplication(const FuzzBlock& found) {
   const auto judged = found.judged.find(kJudgedApplication);
   const uint64_t runs = judged == found.judged.end() ? 0 : judged->second;
@@ -118,6 +135,7 @@ ExitCode PrintFuzzReport(const FuzzPlan& plan, const FuzzBlock& found, const std
   if (!brief && plan.application.empty()) PrintShares(found);
   if (!brief && plan.programs.empty() && plan.application.empty())
     PrintUnreachedPaths(found, verbose);
+  PrintFaultModel(found.fault_model);
   plan.application.empty() ? PrintIdleCheckers(plan, found) : PrintJudgedApplication(found);
   PrintRunCounts("Known bugs, which are no findings (see evidence/bugs.md in the manual):",
                  found.known_bugs);

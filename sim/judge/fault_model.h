@@ -1,0 +1,34 @@
+// The fault model says which faults and commands a shard has to survive. Inside the model nothing
+// is exempt: a synchronous shard loses no acknowledged write, and an asynchronous one only those
+// that CopyTracker permits. The model never looks at what a server has made of a fault.
+//
+// SOURCE: tools/manual/simulator/data_loss.md, "The fault model". Thread safety: pure functions.
+#ifndef GOSSAMER_SIM_JUDGE_FAULT_MODEL_H_
+#define GOSSAMER_SIM_JUDGE_FAULT_MODEL_H_
+
+#include <cstdint>
+
+#include "sim/clients/client_result.h"
+#include "sim/judge/guarantees.h"
+#include "sim/judge/hazard_log.h"
+#include "sim/judge/run_log.h"
+
+namespace gossamer::sim::judge {
+
+// The events that take the slots they affect out of the model, by replication mode.
+inline constexpr Hazard kOutsideSynchronousModel[] = {
+    Hazard::kAcceptedLoss,      Hazard::kSyncDisabled,    Hazard::kManualSlots,
+    Hazard::kCorruptMessage,    Hazard::kOnlyCopyDamaged, Hazard::kTwoCopiesDamaged,
+    Hazard::kWitnessRolledBack, Hazard::kModeForgotten};
+inline constexpr Hazard kOutsideAsynchronousModel[] = {
+    Hazard::kAcceptedLoss, Hazard::kPrimaryForgotten, Hazard::kManualSlots,
+    Hazard::kManualEpoch,  Hazard::kCorruptMessage,   Hazard::kAlteredData};
+
+// Returns the observed hazards, and one more for each file damage that the model does not cover.
+HazardLog ApplyFaultModel(const RunLog& log, const Guarantees& guarantees, HazardLog observed);
+// Says whether no shard has left the model at any time. `hazards` are those of ApplyFaultModel.
+bool IsInsideFaultModel(const HazardLog& hazards, const Guarantees& guarantees);
+
+}  // namespace gossamer::sim::judge
+
+#endif  // GOSSAMER_SIM_JUDGE_FAULT_MODEL_H_

@@ -1,0 +1,47 @@
+// ReachedLimits lists when a setting has really held a node back, as far as its samples show. A
+// limit that is only configured is not listed. Thread safety: none.
+#ifndef GOSSAMER_SIM_JUDGE_REACHED_LIMITS_H_
+#define GOSSAMER_SIM_JUDGE_REACHED_LIMITS_H_
+
+#include <cstddef>
+#include <cstdint>
+#include <map>
+#include <string_view>
+#include <vector>
+
+#include "sim/clients/client_result.h"
+#include "sim/judge/sample.h"
+#include "sim/scenario/types/node_settings.h"
+
+namespace gossamer::sim::judge {
+
+// The event of the one limit that also keeps clients out.
+inline constexpr char kReachedMaxClients[] = "reached maxclients";
+
+class ReachedLimits {
+ public:
+  void OnStart(Instant at, uint32_t node) { nodes_[node].last = {at, {}}; }
+  // `replicas` counts the running ones of the node's shard.
+  void OnSample(Instant at, const Sample& sample, const NodeSettings& settings, int64_t replicas);
+
+  // Returns a limit that the node, or any for ExemptionCause::kAllNodes, has reached in the period,
+  // or null. The pointer is valid until the next sample.
+  const ExemptionCause* Find(uint32_t node, Instant from, Instant to) const;
+
+ private:
+  struct Last {
+    Instant at;
+    LimitCounts counts;
+  };
+  struct Node {
+    Last last;
+    std::map<std::string_view, size_t> open;  // the limits of the last sample, in reached_
+  };
+
+  std::map<uint32_t, Node> nodes_;
+  std::vector<ExemptionCause> reached_;
+};
+
+}  // namespace gossamer::sim::judge
+
+#endif  // GOSSAMER_SIM_JUDGE_REACHED_LIMITS_H_
