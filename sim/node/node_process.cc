@@ -47,7 +47,7 @@ const Keyspace& NodeProcess::HeldKeys() const {
     file_keys_ = std::make_unique<Keyspace>(data.keys.shape());
     DumpLoader loader(&data, file_keys_.get(), /*for_replica=*/true);
     // The checkers report the keys that a damaged file lacks.
-    RdbReader(&loader).Feed(disk_.reader().Read(path).value_or("")).IgnoreError();
+    RdbReader(&loader).Feed(files_.BytesOf(path, /*synced_only=*/false)).IgnoreError();
   }
   return *file_keys_;
 }

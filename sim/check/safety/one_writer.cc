@@ -54,7 +54,7 @@ void OneWriter::NoteVoters(Instant at, NodeIndex node) {
 bool OneWriter::KnowsSuccessor(const Replacement& pair) const {
   const PeerTable& peers = *probe().peers(pair.predecessor);
   return std::ranges::any_of(peers.order(), [&](NodeKey key) {
-    return probe().IndexOf(key) == pair.successor &&
+    return key == pair.served_as &&
            peers.facts(key).shard_id == peers.facts(peers.myself()).shard_id;
   });
 }
@@ -78,6 +78,10 @@ std::string_view OneWriter::ExemptionOf(Instant at, const Replacement& pair) con
   const Node& old = nodes_[pair.predecessor.value];
   if (!old.has_leases) return kWithoutLeases;
   if (old.may_have_forgotten && !KnowsSuccessor(pair)) return "successor forgotten";
+  // The voters that knew of the election are gone too, or they would have told the old primary.
+  const PeerTable* const successor = probe().peers(pair.successor);
+  if (old.has_forgotten && successor != nullptr && successor->myself() != pair.served_as)
+    return ReasonOf(kBlankDisk);
   const bool leased = probe().lease_end(pair.predecessor) != kNever;
   const bool voters_changed =
       at < old.old_voters_until || at < nodes_[pair.successor.value].old_voters_until;
@@ -100,6 +104,7 @@ bool OneWriter::Judge(Instant at, Replacement* pair) {
   const Instant then = std::max(at, probe().busy_until(pair->successor));
   const SlotSet serves = pair->successor_left ? SlotSet{} : Served(then, pair->successor);
   pair->served |= serves;
+  if (!serves.empty()) pair->served_as = probe().peers(pair->successor)->myself();
   const PeerTable* old = probe().peers(pair->predecessor);
   if (old == nullptr) return false;
   // A slot that it has given up may be moved back to it.
@@ -206,7 +211,7 @@ void OneWriter::OnEvent(Instant at, NodeIndex node, const Event& event) {
       n.by_force = n.forced && event.value != 0;
       return;
     case EventType::kNodeRemoved:
-      n.may_have_forgotten = true;
+      n.may_have_forgotten = n.has_forgotten = true;
       return NoteVoters(at, node);
     case EventType::kSlotsChanged:
       return NoteVoters(at, node);

@@ -39,12 +39,14 @@ class OneWriter : public Checker {
     bool successor_left = false;   // it has become a replica
     bool counted = false;          // as a case; a pair of siblings is not
     bool settled = false;
-    SlotSet served = {};      // by the successor, and still claimed by the predecessor
-    bool overridden = false;  // one of the two has received TAKEOVER as a primary
+    SlotSet served = {};         // by the successor, and still claimed by the predecessor
+    bool overridden = false;     // one of the two has received TAKEOVER as a primary
+    NodeKey served_as = kNoKey;  // the successor's ID then; a new disk gives it another one
   };
 
   struct Node {
     bool has_leases = true;
+    bool has_forgotten = false;       // another node, on an operator's command
     bool forced = false;              // its last manual failover is FORCE or TAKEOVER
     bool by_force = false;            // its last election is that of such a failover
     bool may_have_forgotten = false;  // it has removed a node, or has restarted
