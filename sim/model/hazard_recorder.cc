@@ -6,6 +6,7 @@
 #include <utility>
 #include <variant>
 
+#include "absl/strings/str_join.h"
 #include "core/base/integer_text.h"
 #include "core/base/strings.h"
 #include "sim/model/workload.h"
@@ -175,6 +176,17 @@ void HazardRecorder::NoteForget(Instant at, NodeIndex node, const std::string& i
 }
 
 void HazardRecorder::OnCommand(Instant at, NodeIndex node, std::span<const std::string> arguments) {
+  const size_t known = log_.entries().size();
+  NoteCommand(at, node, arguments);
+  for (HazardLog::Entry& entry : std::span(log_.entries()).subspan(known)) {
+    // ADDSLOTS can have thousands of arguments.
+    constexpr size_t kShownArguments = 6;
+    entry.event = absl::StrJoin(arguments.first(std::min(arguments.size(), kShownArguments)), " ");
+  }
+}
+
+void HazardRecorder::NoteCommand(Instant at, NodeIndex node,
+                                 std::span<const std::string> arguments) {
   if (world_->node(node) == nullptr || removed_.contains(node)) return;
   const auto is = [arguments](std::string_view beginning) {
     return IsCommand(arguments, beginning);

@@ -42,6 +42,7 @@ class HazardRecorder final : public Observer {
   void Add(Hazard kind, Instant at, NodeIndex node, const SlotSet& slots);
   // Adds a hazard that affects only the data that the node's shard had by `at`.
   void AddDataLoss(Hazard kind, Instant at, NodeIndex node);
+  void NoteCommand(Instant at, NodeIndex node, std::span<const std::string> arguments);
   void NoteForget(Instant at, NodeIndex node, const std::string& id);
   void NoteAddedSlots(Instant at, NodeIndex node, const SlotSet& slots);
   void NoteSlots(NodeIndex node);
