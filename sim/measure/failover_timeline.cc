@@ -283,7 +283,14 @@ void FailoverTimeline::OnIncidentEnd(Instant at, const Incident& incident) {
   }
 }
 
-void FailoverTimeline::OnRestart(Instant at, NodeIndex node, bool /*with_disk*/) {
+void FailoverTimeline::OnRestart(Instant at, NodeIndex node, bool with_disk) {
+  const auto leads = [this](NodeIndex one) {
+    return probe_->state(one) != nullptr && probe_->state(one)->i_am_voting();
+  };
+  bool resumes = !has_resumed_primary_ && with_disk && leads(node);
+  for (NodeIndex other{0}; resumes && other.value < probe_->node_count(); ++other.value)
+    resumes = other == node || probe_->shard(other) != probe_->shard(node) || !leads(other);
+  has_resumed_primary_ = has_resumed_primary_ || resumes;
   NoteNodes(at);
   Set(&ok_, node, probe_->peers(node) != nullptr && probe_->state_ok(node));
   service_.OnNode(at, node);

@@ -194,6 +194,8 @@ class FailoverTimeline : public Observer {
   const std::vector<CountChange>& not_ok_history() const { return not_ok_history_; }
   // Returns the same count as of the last call.
   uint32_t not_ok() const;
+  // Says whether a primary has restarted with its disk before another node had taken its place.
+  bool has_resumed_primary() const { return has_resumed_primary_; }
   const std::vector<PrimaryExit>& primary_exits() const { return primary_exits_; }
   // Returns why the slots that have been unavailable longest are not served at the end, or an empty
   // text. Valid after OnEnd.
@@ -281,6 +283,7 @@ class FailoverTimeline : public Observer {
   ElectionTotals elections_;
   Unavailability unavailability_;
   std::vector<PrimaryExit> primary_exits_;
+  bool has_resumed_primary_ = false;
   std::string unserved_cause_;
   Instant ended_at_;
   mutable std::vector<CountChange> uncovered_history_;  // computed on demand

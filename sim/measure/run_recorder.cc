@@ -231,6 +231,7 @@ void RunRecorder::AddService(RunReport* report) const {
   report->unassigned_slots = service.unassigned();
   report->unserved_cause = timeline_.unserved_cause();
   report->primary_exits = timeline_.primary_exits();
+  report->has_resumed_primary = timeline_.has_resumed_primary();
   report->needless_failovers = needless_.failovers();
   std::merge(frame_->disturbances.begin(), frame_->disturbances.end(),
              frame_->process_changes.begin(), frame_->process_changes.end(),

@@ -145,6 +145,8 @@ struct RunReport {
   std::string read_only_cause = {};              // "NOREPLICAS"
 
   uint64_t virtual_us() const { return static_cast<uint64_t>(result.ended_at.us); }
+
+  bool has_resumed_primary = false;  // see FailoverTimeline
 };
 
 // Says whether the run came to its scenario's end.

@@ -206,6 +206,11 @@ Tile WritesTile(const RunReport& run, const Outcome& o) {
             : o.application        ? "Needs a workload with clients"
                                    : "Needs a workload or a write_rate"};
   }
+  if (run.has_resumed_primary && o.lost_shards.empty()) {
+    const bool some = *o.lost_bytes > 0;
+    return {title, some ? "At least " + BytesText(*o.lost_bytes) : "", some ? "" : "Not modeled",
+            "A primary restarted; what its persistence keeps needs a workload"};
+  }
   Tile tile = {title, BytesText(*o.lost_bytes), "", "At the scenario's write_rate"};
   if (*o.lost_bytes > 0)
     tile.note = "Up to " + RoundedLength(o.lost_writes) + " of a shard's writes";
