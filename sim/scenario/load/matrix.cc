@@ -12,6 +12,7 @@ namespace gossamer::sim {
 namespace {
 
 constexpr size_t kMaxLabel = 64;
+constexpr std::string_view kAddToTimeline = "add_to_timeline";
 constexpr std::string_view kForbidden[] = {"matrix", "exclude", "seed", "seeds", "name", "version"};
 
 // Returns what `axis` stands for in "${axis}", or nothing when the text is no variable.
@@ -173,7 +174,15 @@ class MatrixReader {
       return false;
     }
     bool good = true;
-    for (const TreeNode& key : value.keys) {
+    for (size_t i = 0; i < value.keys.size() && i < value.items.size(); ++i) {
+      const TreeNode& key = value.keys[i];
+      if (key.text == kAddToTimeline && value.items[i].kind != TreeNode::Kind::kList) {
+        ErrorAt(
+            sink_, key,
+            "add_to_timeline takes a list of items, not " + std::string(KindText(value.items[i])),
+            "write add_to_timeline: [{at: 30s, fault: kill, target: {node: 0}}]");
+        good = false;
+      }
       if (!IndexOf(std::span(kForbidden), key.text)) continue;
       ErrorAt(sink_, key,
               Quoted(key.text) + " cannot be part of an axis: it applies to the whole file");
@@ -235,6 +244,27 @@ void Merge(const TreeNode& patch, TreeNode* base) {
       Merge(patch.items[i], &base->items[static_cast<size_t>(same - base->keys.begin())]);
     }
   }
+}
+
+// Applies a partial scenario. Its `add_to_timeline` is appended to *added.
+void ApplyPartial(TreeNode partial, TreeNode* tree,
+                  std::vector<std::pair<TreeNode, TreeNode>>* added) {
+  if (auto items = Take(&partial, kAddToTimeline)) added->push_back(*std::move(items));
+  Merge(partial, tree);
+}
+
+void AppendToTimeline(TreeNode key, const TreeNode& items, TreeNode* tree) {
+  const auto found = std::ranges::find(tree->keys, "timeline", &TreeNode::text);
+  if (found == tree->keys.end()) {
+    key.text = "timeline";
+    tree->keys.push_back(std::move(key));
+    tree->items.push_back(items);
+    return;
+  }
+  // The loader reports a timeline that is no list.
+  TreeNode& timeline = tree->items[static_cast<size_t>(found - tree->keys.begin())];
+  if (timeline.kind == TreeNode::Kind::kList)
+    timeline.items.insert(timeline.items.end(), items.items.begin(), items.items.end());
 }
 
 class Substitution {
@@ -371,9 +401,11 @@ std::vector<std::vector<size_t>> CellsOf(const Matrix& matrix) {
 TreeNode ExpandCell(const TreeNode& root, const Matrix& matrix, const std::vector<size_t>& cell,
                     DiagnosticSink* sink) {
   TreeNode tree = root;
+  std::vector<std::pair<TreeNode, TreeNode>> added;
   for (size_t a = 0; a < matrix.axes.size(); ++a) {
-    if (matrix.axes[a].merges) Merge(matrix.axes[a].values[cell[a]], &tree);
+    if (matrix.axes[a].merges) ApplyPartial(matrix.axes[a].values[cell[a]], &tree, &added);
   }
+  for (const auto& [key, items] : added) AppendToTimeline(key, items, &tree);
   RefuseSeedVariable(matrix, sink, &tree);
   Substitution(matrix, cell, sink).Apply(&tree);
   return tree;

@@ -2,8 +2,9 @@
 // of each cell.
 //
 // An axis of scalars gives `${axis}` its value; an axis of partial scenarios merges one of them
-// over the file. Every node keeps the place in the file where it stands. Internal to the loader.
-// SOURCE: tools/manual/simulator/scenarios.md. Thread safety: values.
+// over the file, and appends its `add_to_timeline` to the timeline. Every node keeps the place in
+// the file where it stands. Internal to the loader. SOURCE: tools/manual/simulator/scenarios.md.
+// Thread safety: values.
 #ifndef GOSSAMER_SIM_SCENARIO_LOAD_MATRIX_H_
 #define GOSSAMER_SIM_SCENARIO_LOAD_MATRIX_H_
 
@@ -21,10 +22,10 @@
 
 namespace gossamer::sim {
 
-inline constexpr size_t kMaxCells = 2000;
+inline constexpr size_t kMaxCells = 20'000;
 // All cells together have this many values at most: checking a file must stay quick, whatever it
 // holds.
-inline constexpr size_t kMaxStudyValues = 1'000'000;
+inline constexpr size_t kMaxStudyValues = 2'000'000;
 
 struct Axis {
   std::string name;

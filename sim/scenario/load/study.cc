@@ -60,7 +60,9 @@ std::optional<Plan> ReadPlan(std::string_view text, DiagnosticSink* sink) {
   }
   size_t values = CountValues(plan.tree);
   for (const Axis& axis : plan.matrix.axes) {
-    for (const TreeNode& value : axis.values) values += CountValues(value);
+    size_t largest = 0;
+    for (const TreeNode& value : axis.values) largest = std::max(largest, CountValues(value));
+    values += largest;
   }
   if (values * plan.cells.size() > kMaxStudyValues && plan.matrix.present) {
     refuse("the cells expand to more than " + std::to_string(kMaxStudyValues) + " values");

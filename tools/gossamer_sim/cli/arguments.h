@@ -110,6 +110,7 @@ struct SweepArguments {
   bool end_when_covered = false;
   bool fresh = false;
   bool report_only = false;
+  std::string failures;  // a directory; empty: none
 };
 
 struct ExplainArguments {

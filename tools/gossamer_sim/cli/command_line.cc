@@ -267,6 +267,11 @@ void AddSweep(CLI::App* app, Raw* raw, Arguments* out) {
       ->add_flag("-v,--verbose", out->reports.verbose,
                  "Add the spread of each figure, and figures of the protocol")
       ->group("Output");
+  sweep
+      ->add_option("--failures", out->sweep.failures,
+                   "Write each run that fails into this directory, as a scenario file")
+      ->type_name("DIR")
+      ->group("Output");
   sweep->add_flag("--fresh", out->sweep.fresh, "Discard the stored results and start again")
       ->group("Output");
   sweep->add_flag("--report", out->sweep.report_only, "Run nothing; report the stored results")

@@ -6,6 +6,8 @@
 
 #include <algorithm>
 #include <cstdio>
+#include <filesystem>
+#include <fstream>
 #include <map>
 #include <optional>
 #include <string>
@@ -14,9 +16,11 @@
 
 #include "absl/status/statusor.h"
 #include "absl/strings/str_format.h"
+#include "absl/strings/str_join.h"
 #include "core/base/hash.h"
 #include "sim/model/start/start.h"
 #include "sim/report/common/run_command.h"
+#include "sim/scenario/generate/scenario_text.h"
 #include "sim/scenario/load/study.h"
 #include "sim/text/text_format.h"
 #include "tools/gossamer_sim/cli/command_files.h"
@@ -356,6 +360,7 @@ class Sweep : public RunListener {
       if (chosen_[c]) report.cells.push_back({CellOf(c).labels, &cells_[c]});
     }
     ExitCode code = PrintSweepTable(report);
+    if (!arguments_.sweep.failures.empty()) code = Worse(code, WriteFailures());
     if (page_.has_page() && !page_.WritePage(SweepPageOf(report))) {
       code = Worse(code, ExitCode::kEnvironment);
     }
@@ -368,6 +373,35 @@ class Sweep : public RunListener {
       PrintOpenCells(report);
     }
     return code;
+  }
+
+  ExitCode WriteFailures() const {
+    const std::string& directory = arguments_.sweep.failures;
+    std::error_code error;
+    std::filesystem::create_directories(directory, error);
+    uint64_t files = 0;
+    for (size_t c = 0; c < cells_.size(); ++c) {
+      for (const SweepLine* line : cells_[c].Lines()) {
+        if (!chosen_[c] || line->verdict != "fail") continue;
+        sim::Scenario scenario = CellOf(c).scenario;
+        scenario.seed = line->seed;
+        scenario.rules = arguments_.simulation.rules.value_or(scenario.rules);
+        scenario.cpu.preset = arguments_.simulation.cpu.value_or(scenario.cpu.preset);
+        scenario.about = sim::CellText(study_.axes, CellOf(c).labels);
+        std::vector<std::string> parts = CellOf(c).labels;
+        if (parts.empty()) parts.push_back(study_.name);
+        const std::string path = absl::StrFormat("%s/%s_%d.yaml", directory,
+                                                 FileNameOf(absl::StrJoin(parts, "-")), line->seed);
+        std::ofstream out(path, std::ios::trunc);
+        if (!(out << sim::ScenarioText(scenario)).flush())
+          return Fail(ExitCode::kEnvironment, "cannot write " + path);
+        ++files;
+      }
+    }
+    if (files > 0)
+      std::printf("\nThe failures are in %s, as %s.\n", directory.c_str(),
+                  sim::Plural(files, "scenario file").c_str());
+    return ExitCode::kPass;
   }
 
   // Counts the planned runs that did not end and are still wanted.

@@ -15,6 +15,44 @@
 
 namespace gossamer::tool {
 
+namespace {
+
+// A study with more cells is an enumeration, and nobody reads its rows.
+constexpr size_t kMostRows = 500;
+
+// Returns the verdicts of all runs and, if some fail, the failures under each label of each axis.
+std::string VerdictsText(const SweepReport& report, const std::vector<SweepRow>& rows) {
+  std::map<std::string, uint64_t> verdicts;
+  std::map<std::pair<size_t, std::string>, uint64_t> failures;  // by axis and label
+  for (const SweepRow& row : rows) {
+    for (const SweepLine* line : row.lines) {
+      ++verdicts[line->verdict];
+      for (size_t a = 0; line->verdict == "fail" && a < row.labels.size(); ++a)
+        ++failures[{a, row.labels[a]}];
+    }
+  }
+  std::string out =
+      sim::Wrap(absl::StrCat(report.name, ": ", sim::CountText(verdicts["fail"]), " failed, ",
+                             sim::CountText(verdicts["inconclusive"]), " inconclusive and ",
+                             sim::CountText(verdicts["pass"]), " passed, of ",
+                             sim::Plural(rows.size(), "cell"), "; the runs are in ", report.path),
+                0);
+  if (!failures.empty()) out += "\nFailed runs by axis:\n";
+  for (size_t a = 0; !failures.empty() && a < report.axes.size(); ++a) {
+    std::vector<std::string> counts;
+    for (const std::string& label : report.axes[a].labels) {
+      if (failures.contains({a, label}))
+        counts.push_back(absl::StrCat(label, " ", sim::CountText(failures.at({a, label}))));
+    }
+    out += sim::WrapItems(report.axes[a].name + ":", counts, ",", 2);
+  }
+  return out +
+         "\n--cell or --verbose shows the figures of cells, and --failures saves the failed "
+         "runs.\n";
+}
+
+}  // namespace
+
 ExitCode PrintSweepTable(const SweepReport& report) {
   std::vector<SweepRow> rows;
   ExitCode code = ExitCode::kPass;
@@ -26,6 +64,10 @@ ExitCode PrintSweepTable(const SweepReport& report) {
       if (line->verdict == "fail") code = Worse(code, ExitCode::kFinding);
       if (line->verdict == "inconclusive") code = Worse(code, ExitCode::kInconclusive);
     }
+  }
+  if (rows.size() > kMostRows && !report.verbose && report.figures.empty()) {
+    std::fputs(VerdictsText(report, rows).c_str(), stdout);
+    return code;
   }
   auto [figures, leading] = FiguresToShow(rows, report.figures);
   const bool spread = report.verbose || !report.figures.empty();
