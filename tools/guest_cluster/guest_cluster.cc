@@ -248,6 +248,7 @@ void GuestCluster::OnRestart(uint32_t node, bool with_disk) {
   n.has_damaged_files = !h.file_changes.files.empty() || (n.has_damaged_files && !has_loaded);
   ChangeNodeFiles(std::exchange(h.file_changes, {}), &disk);
   if (n.found_corrupt_file) disk.Install(kNodesConfPath, "damaged\n");
+  for (const auto& [name, value] : h.edited_directives) directives_[node][name] = value;
   InstallConfig(*n.binary, (*world_.nodes)[node], config_, directives_[node], &disk);
   n.crash = {};
   n.memory_map.clear();

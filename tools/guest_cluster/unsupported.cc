@@ -155,11 +155,11 @@ class Remover {
     RefuseIf(item->mode == "monotonic", "a skew of the monotonic clock",
              "the wall clock can be skewed");
     RefuseIf(!item->pod.with_data && !s_.workload, "'with_data'", kUseWorkload);
-    RefuseIf(item->Is(sim::ActionKind::kEditConfig) || item->Is(sim::ActionKind::kReconcile), what,
-             kOnlySimulated);
+    RefuseIf(item->Is(sim::ActionKind::kReconcile), what, kOnlySimulated);
     RefuseDeletionIf(deletes);
     if (waits_for_event) RefuseUnobserved(item->when);
     CheckDirectives(&item->config);
+    CheckDirectives(&item->server);
     const bool keeps = found_.size() == before;
     CheckRules(&item->pod.rules, &item->pod.bugs);
     if (found_.size() != before) item->text = sim::Describe(*item);
