@@ -40,6 +40,7 @@ absl::StatusOr<std::vector<StartFile>> AppendOnlyFile::FilesToLoad(bool wanted) 
     }
     if (!files.empty()) files.back().last = true;
   }
+  if (wanted && !begun_ && !options_.aof_falls_back_to_dump) return files;
   if (!files.empty() && !begun_) {
     const absl::StatusOr<OutdatedAof::Verdict> verdict = OutdatedAof(options_, &storage_).Judge();
     if (!verdict.ok()) return verdict.status();
@@ -75,7 +76,7 @@ absl::Status AppendOnlyFile::Begin() {
   begun_ = true;
   if (!on_) {
     changes_in_files_ = ChangesOf(data_);
-    WatchForMissedWrites();
+    if (options_.aof_falls_back_to_dump) WatchForMissedWrites();
     if (!marker_.empty()) {
       storage_.Warning({DataEventType::kAofOutdated},
                        "The append-only file in " + options_.aof_directory +
@@ -89,7 +90,8 @@ absl::Status AppendOnlyFile::Begin() {
   // DEVIATION: Valkey begins with no data where there is only an RDB file. A user who turns the
   // directive on wants to keep what there is.
   const std::string dump = DumpPath(options_);
-  const absl::StatusOr<uint64_t> snapshot_bytes = files_.empty() ? storage_.Stat(dump) : 0;
+  const absl::StatusOr<uint64_t> snapshot_bytes =
+      files_.empty() && options_.aof_falls_back_to_dump ? storage_.Stat(dump) : 0;
   if (absl::Status found = OkIfMissing(snapshot_bytes.status(), dump); !found.ok()) return found;
   if (snapshot_bytes.value_or(0) != 0) {
     const absl::Status adopted = files_.AdoptBase(dump, files_.NextBase(true));

@@ -70,7 +70,7 @@ class StartLoader {
   uint64_t read_bytes() const { return read_bytes_; }
   // After loading: the RDB file's loader if only that file was loaded, otherwise null.
   const DumpLoader* dump() const {
-    return files_.back().kind == StartFile::Kind::kDump && loader_ ? &*loader_ : nullptr;
+    return loader_ && files_.back().kind == StartFile::Kind::kDump ? &*loader_ : nullptr;
   }
   // Once all is loaded: where the data are in the replication stream. Nothing for an append-only
   // file whose commands have no position.

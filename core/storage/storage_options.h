@@ -34,6 +34,9 @@ struct StorageOptions {
   // An automatic rewrite needs this minimum size, and this growth since the last rewrite.
   uint64_t aof_rewrite_min_bytes = uint64_t{64} << 20;
   int64_t aof_rewrite_percentage = 100;  // 0: no automatic rewrite
+  // An RDB file is loaded in place of a missing or outdated append-only file. No directive clears
+  // it; the simulator does for Valkey's rules.
+  bool aof_falls_back_to_dump = true;
 };
 
 // Resolves a name against the data directory. An absolute path is returned unchanged.

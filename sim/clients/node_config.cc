@@ -35,6 +35,7 @@ server::ServerConfig NodeConfig(const WorkloadSpec& spec, const ClusterOptions& 
   config.claims_inherited_slots = rules.heirs_learn_slots;
   config.replicates_setslot = rules.setslot_on_replicas;
   config.imports_await_replicas = rules.name == "gossamer";
+  config.aof_falls_back_to_dump = rules.name == "gossamer";
   if (!rules.data_check) config.discard_backups = 0;
   config.data.bugs = rules.bugs;
   config.sync_delay_s = rules.full_sync_delay_s;

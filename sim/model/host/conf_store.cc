@@ -162,6 +162,13 @@ void ConfStore::Save(uint32_t node, const Persist& persist) {
   if (run_.observers != nullptr) {
     for (Observer* o : *run_.observers) o->OnSave(now(), NodeIndex{node});
   }
+  // Valkey and Redis save in their event loop. A usual fsync is part of the CPU costs, if any.
+  constexpr Duration kUsualFsync = Millis(1);
+  if (const Duration wait = h.disk.SyncTime(now());
+      persist.fsync && h.rules.saves_inline && wait > kUsualFsync) {
+    h.saving_until = now() + wait;
+    h.last_blocked.Record(now(), h.saving_until);
+  }
   const auto write = h.disk.Ask(persist.ticket, persist.fsync, SavedOf(h, now()));
   if (write.has_value()) Write(node, *write, now());
 }

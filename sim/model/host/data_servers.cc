@@ -32,6 +32,7 @@ bool DataServers::HasIp(uint32_t node, std::string_view ip) const {
 Instant DataServers::ReadyAt(uint32_t node) const {
   if (!hosts_.live(node)) return kNever;
   const Host& host = hosts_.host(node);
+  if (host.saving_until > queue_.now()) return host.saving_until;
   if (host.rules.saves_inline && host.last_blocked.until > queue_.now())
     return cpu_.busy_until(node);
   if (data_have_threads_ || cpu_.Free(node)) return queue_.now();

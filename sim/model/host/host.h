@@ -119,7 +119,8 @@ struct Host : NodeClock {
   std::map<std::string, std::string> edited_directives = {};  // in its configuration file
   std::shared_ptr<const NodesConf> restored_conf = nullptr;   // for the next process
   FileChanges file_changes = {};                              // that the next process finds
-  bool tears_next_write = false;  // the process is killed during its next write to a file
+  bool tears_next_write = false;      // the process is killed during its next write to a file
+  Instant saving_until = {kLongAgo};  // its one thread waits for an fsync of nodes.conf
 };
 
 // Says whether the server has atomic slot migration and `shutdown-on-sigterm failover`.

@@ -105,6 +105,14 @@ bool ModelledData::FollowsBlank(uint32_t replica, uint32_t source) const {
          SlotsInShardOf(hosts_[source].node->state()) == 0;
 }
 
+bool ModelledData::HasOldAddress(uint32_t replica, uint32_t source) const {
+  if (hosts_[replica].node == nullptr || hosts_[source].node == nullptr) return false;
+  const State& state = hosts_[replica].node->state();
+  return state.my_primary() == hosts_[source].key &&
+         network_->topology().NodeAt(state.peers.facts(state.my_primary()).address.endpoint) !=
+             source;
+}
+
 void ModelledData::Handle(const TimedEvent& event) {
   const uint32_t node = event.index;
   const uint64_t attempt = event.data;
@@ -113,7 +121,7 @@ void ModelledData::Handle(const TimedEvent& event) {
   if (known && !hosts_[source].lost && network_->Reachable(node, source)) {
     replication_->NoticeLinkLoss(node, now());
   }
-  if (known && RefusesSync(source, node)) {
+  if (known && (HasOldAddress(node, source) || RefusesSync(source, node))) {
     return ScheduleSync(node, now() + ReplicationModel::kRetry);
   }
   SyncTimes times;

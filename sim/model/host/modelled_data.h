@@ -62,6 +62,8 @@ class ModelledData final : public DataPlane {
   Instant now() const { return run_.queue->now(); }
   bool live(uint32_t node) const { return registry_->live(node); }
   DataFacts FactsOf(uint32_t node);
+  // Says whether the replica dials an address that its primary has given up.
+  bool HasOldAddress(uint32_t replica, uint32_t source) const;
   bool FollowsBlank(uint32_t replica, uint32_t source) const;
   // Says whether `primary` refuses to synchronize `replica` now, and reports the request to it.
   bool RefusesSync(uint32_t primary, uint32_t replica);

@@ -62,7 +62,8 @@ NodeLoop::NodeLoop(const RunContext& run, const Parts& parts)
 // ---- Waiting for the processor ----
 
 Instant NodeLoop::ReadyAt(uint32_t node) {
-  const Instant silent_until = data_->has_threads() ? data_->SilentUntil(node) : now();
+  const Instant silent_until =
+      std::max(hosts_[node].saving_until, data_->has_threads() ? data_->SilentUntil(node) : now());
   if (silent_until <= now()) return cpu_->Ready(node, now());
   // It must not keep its place in the line for a core.
   cpu_->Leave(node);
@@ -363,6 +364,7 @@ void NodeLoop::Stop(uint32_t node) {
   h.waking = false;
   h.accepts_waiting = 0;
   h.last_blocked = {};
+  h.saving_until = {kLongAgo};
   h.due = kNever;
   h.inbox.clear();
   bulk_->Stop(node);
