@@ -54,6 +54,7 @@ class NodeClients::Client final : public server::ClientSocket, private Socket::O
     if (connection_.closed()) return;
     ReplyBuffer& outgoing = connection_.outgoing();
     if (!outgoing.empty() && socket_->state() == Socket::State::kFailed) return connection_.Close();
+    const bool had_output = !outgoing.empty();
     const Duration lag = connection_.session().replica ? all_.replica_lag_ : Duration{};
     for (bool room = true; room && !outgoing.empty();) {
       std::array<std::string_view, 1> pieces;
@@ -67,7 +68,7 @@ class NodeClients::Client final : public server::ClientSocket, private Socket::O
     if (outgoing.empty() && !connection_.reports_writes()) return;
     connection_.OnWritten();
     // The node may have more for a replica that has taken all.
-    if (outgoing.empty()) Wake();
+    if (had_output && outgoing.empty()) Wake();
   }
 
  private:
