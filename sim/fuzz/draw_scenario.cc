@@ -38,11 +38,13 @@ ClassSet DrawClasses(uint64_t seed, const FuzzWishes& wishes) {
                                           : OneOf<uint64_t>(&rng, {2, 3});
   ClassSet on;
   for (size_t i = 0; i < kClasses; ++i) {
-    // Procedures and errors are not in the table of operations.
+    // Procedures, errors and file damage are not in the table of operations.
     const bool is_step = i >= ClassOf(ActionKind::kWait) && i <= ClassOf(ActionKind::kReconcile);
     const bool is_error =
         i == ClassOf(FaultKind::kDiskError) || i == ClassOf(FaultKind::kSyscallError);
-    if (is_step || is_error || i == ClassOf(Feature::kProcedures)) continue;
+    if (is_step || is_error || i == ClassOf(FaultKind::kFileDamage) ||
+        i == ClassOf(Feature::kProcedures))
+      continue;
     on.set(i, rng.Chance(i < kFaultKinds + kActionKinds ? operations_in_four : 2, 4));
   }
   // Most incidents include some of these.
@@ -64,6 +66,8 @@ ClassSet DrawClasses(uint64_t seed, const FuzzWishes& wishes) {
     on.set(ClassOf(wishes.for_programs && rng.Chance(2, 3) ? FaultKind::kSyscallError
                                                            : FaultKind::kDiskError));
   }
+  // Nor do they promise anything about damaged files.
+  on.set(ClassOf(FaultKind::kFileDamage), handles_errors && rng.Chance(1, 5));
   return on;
 }
 

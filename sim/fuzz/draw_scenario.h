@@ -42,7 +42,7 @@ struct FuzzWishes {
 };
 
 // Changes when seeds get other scenarios. Campaigns store it.
-inline constexpr int kGeneratorVersion = 7;
+inline constexpr int kGeneratorVersion = 8;
 
 // In version 1, only seeds from this one on had hosts, pods, a data size or scaling.
 inline constexpr uint64_t kFirstOperationsSeed = 1'000'000'000;

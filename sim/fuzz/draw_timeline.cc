@@ -6,6 +6,7 @@
 #include <utility>
 #include <vector>
 
+#include "sim/fuzz/draw_damage.h"
 #include "sim/fuzz/operations.h"
 #include "sim/fuzz/procedures.h"
 #include "sim/fuzz/runbook.h"
@@ -360,6 +361,7 @@ void TimelineDraw::Fill() {
     if (!on_.test(ClassOf(kind)) || (kind == FaultKind::kSyscallError && !for_programs_)) continue;
     for (auto left = b.Pick<int>({1, 1, 2}); left > 0; --left) AddErrors(kind, &b);
   }
+  if (has_keys && on_.test(ClassOf(FaultKind::kFileDamage))) AddFileDamage(ready, &b);
   if (for_programs_ && b.profile() != Profile::kSync && on_.test(ClassOf(Feature::kPods)))
     RenewAddresses(&s_);
   const bool persists = has_keys && s_.workload->persistence != WorkloadSpec::Persistence::kNone;
