@@ -220,6 +220,9 @@ struct ServerConfig : StorageOptions {
   bool claims_inherited_slots = true;
   // How many backups of discarded data are kept; 0: none is made.
   int64_t discard_backups = 3;
+  // A replica still connects to its primary's address after another node has answered there. No
+  // directive sets it; the simulator does for Valkey's rules.
+  bool dials_lost_address = false;
 
   // Returns a node's address with the port of replication first, in place of that of the bus's
   // kind.

@@ -431,6 +431,7 @@ void DataNode::Obey(const order::Route& route) {
 
 void DataNode::Obey(const order::Follow& follow) {
   data_check_.OnDemotion();
+  primary_.NoteAddress(follow.address);
   primary_.Follow(follow.full_sync);
 }
 

@@ -83,7 +83,10 @@ bool ApplyDemotion(Turn& t, NodeKey sender, NodeKey primary, Epoch epoch, bool f
     // DEVIATION: the releases from 8.1 on leave the slots with the sender, which is a replica.
     const bool back = s.rules.swaps_add_up && s.peers.slot_count(primary) == 0 &&
                       s.peers.NodeEpoch(primary) < epoch;
-    // DEVIATION: nobody else decides this node's role; the releases would make it a primary here.
+    // Since 9.0, a replica whose nodes.conf predates its promotion takes its role back here.
+    if (s.rules.promoted_by_demotion && !stale && primary == s.myself && sender == s.my_primary())
+      PromoteMyself(t, epoch);
+    // DEVIATION: earlier releases would make this node a primary without slots.
     const bool news = !(primary == s.myself) && !stale && !MayCloseRing(s, sender, primary) &&
                       (s.peers.IsReplica(primary) || back || !s.rules.drop_stale_demotion);
     if (news) SwapRoles(t, sender, primary, epoch);

@@ -19,6 +19,7 @@ Rules Valkey81() {
   r.extension_client_ports = false;
   r.extension_zone = false;
   r.swap_moves_slots = false;
+  r.promoted_by_demotion = false;
   r.election_base_from_timeout = false;
   r.zero_offset_penalty = false;
   r.failed_primary_delay = FailedPrimaryDelay::kFixed;
@@ -171,6 +172,7 @@ Rules Gossamer() {
   r.shutdown_keeps_voting = true;
   r.quorum_known_at_start = true;
   r.monotonic_silence = true;
+  r.promoted_by_demotion = false;
   r.saves_inline = false;
   r.max_epoch_lead = uint64_t{1} << 32;
   return r;

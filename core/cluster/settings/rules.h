@@ -159,6 +159,8 @@ struct Rules {
   // The server saves nodes.conf in its event loop, and exits if that fails. Hosts implement this.
   bool saves_inline = true;
   bool monotonic_silence = false;  // otherwise a peer's silence is measured on the wall clock
+  // A replica becomes a primary, with the slots, when its own primary claims to follow it.
+  bool promoted_by_demotion = true;
 };
 
 std::optional<Rules> FindRules(std::string_view name);

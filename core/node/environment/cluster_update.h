@@ -31,6 +31,7 @@ struct DataCheck {
 };
 struct Follow {
   bool full_sync = false;  // the present data are of no use
+  Endpoint address = {};   // of the primary at that time
 };
 struct StopFollowing {};
 // Continue as a primary, with a new replication ID.

@@ -45,8 +45,13 @@ void Member::Take(const ClusterNode& node, const Effect& effect) {
     // NoteSave logs these, with their cause.
     if (emit->event.type != EventType::kPersistFailed) LogEvent(node, emit->event, &log_);
   } else if (const auto* replicate = std::get_if<Replicate>(&effect)) {
-    update_.push_back(replicate->primary.valid() ? ClusterOrder(order::Follow{replicate->full_sync})
-                                                 : ClusterOrder(order::StopFollowing{}));
+    const PeerTable& peers = node.state().peers;
+    const NodeKey primary = replicate->primary;
+    const Endpoint address = primary.valid() && peers.Contains(primary)
+                                 ? peers.facts(primary).address.endpoint
+                                 : Endpoint{};
+    update_.push_back(primary.valid() ? ClusterOrder(order::Follow{replicate->full_sync, address})
+                                      : ClusterOrder(order::StopFollowing{}));
   } else if (std::holds_alternative<Promote>(effect)) {
     update_.emplace_back(order::Promote{});
   } else if (const auto* pause = std::get_if<PauseWrites>(&effect)) {

@@ -165,7 +165,9 @@ PrimaryLink::Primary PrimaryLink::FindPrimary() const {
     const State& s = node.state();
     const NodeKey primary = s.i_am_replica() ? s.my_primary() : node.copy_source();
     if (!primary.valid() || !s.peers.Contains(primary)) return;
-    const Endpoint to = config_.ForReplicas(s.peers.facts(primary).address.endpoint);
+    const bool is_lost = config_.dials_lost_address && s.peers.Has(primary, flag::kNoAddr);
+    const Endpoint to =
+        config_.ForReplicas(is_lost ? last_address_ : s.peers.facts(primary).address.endpoint);
     found = {std::string(to.ip.view()), to.port, s.peers.name(s.myself).str(),
              s.peers.name(primary)};
   });

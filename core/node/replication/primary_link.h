@@ -59,6 +59,8 @@ class PrimaryLink final : private OutboundLink::Owner {
   // Follows the primary that the cluster member or the configuration names. With `full_sync` the
   // present data are of no use.
   void Follow(bool full_sync);
+  // Records where the primary was last known; see ServerConfig::dials_lost_address.
+  void NoteAddress(const Endpoint& address) { last_address_ = address; }
   // An operator has chosen the primary, whose data may therefore replace the present ones.
   void PermitFullSync(const std::string& primary_id) { chosen_ = NodeName::Parse(primary_id); }
   // Like Follow, for a restarted primary and the replica that the member names. Lasts until Stop.
@@ -187,7 +189,8 @@ class PrimaryLink final : private OutboundLink::Owner {
   DiscardReason permit_ = DiscardReason::kNone;  // for the next full sync
   std::string_view backup_cause_;                // while the link waits for the gate
   std::optional<NodeName> chosen_;               // by an operator, until a sync has succeeded
-  NodeName peer_;                                // of the last attempt
+  Endpoint last_address_;
+  NodeName peer_;  // of the last attempt
   bool following_ = false;
   bool full_sync_ = false;
   bool copies_ = false;

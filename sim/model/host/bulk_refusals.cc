@@ -41,10 +41,15 @@ void BulkRefusals::Connect(Network* network, bool enabled) {
   step_words_ = static_cast<size_t>(round_trip.us / Refusals::kStep.us) / kStepsPerWord + 1;
 }
 
+bool BulkRefusals::HasInstantTurns(uint32_t node) const {
+  const Host& h = hosts_[node];
+  const Instant now = queue_->now();
+  return cpu_->Free(node) && !h.disk.stalled(now) && BlockingSaveTime(h, now).us == 0;
+}
+
 void BulkRefusals::NoteRefusal(uint32_t node, NodeKey peer) {
   Host& h = hosts_[node];
-  if (!enabled_ || !AllowsBulkConnects(h.rules) || !cpu_->Free(node)) return;
-  if (h.disk.stalled(queue_->now())) return;
+  if (!enabled_ || !AllowsBulkConnects(h.rules) || !HasInstantTurns(node)) return;
   State& state = h.node->mutable_state();
   const uint32_t index = registry_->IndexOf(peer);
   if (index == kNobody) return;
@@ -60,8 +65,7 @@ void BulkRefusals::BeforeCron(uint32_t node) {
   GOSSAMER_CHECK(h.refusals.entries.empty());
   const Topology& topology = network_->topology();
   const bool unchanged = h.refusals.topology_version == topology.version();
-  const bool instant_turns = cpu_->Free(node) && !h.disk.stalled(queue_->now());
-  if (unchanged && !topology.faults().any() && instant_turns) return;
+  if (unchanged && !topology.faults().any() && HasInstantTurns(node)) return;
   EndBulkConnects(h.node->mutable_state());
   h.refusals.topology_version = 0;
 }

@@ -58,6 +58,7 @@ class BulkRefusals {
   bool MayNotify(uint32_t node) const { return hosts_[node].refusals.next != kNever && watched(); }
 
  private:
+  bool HasInstantTurns(uint32_t node) const;
   bool watched() const { return network_->has_tap() || !link_watchers_->empty(); }
   void DeliverDue(uint32_t node, Instant until);
   void ShowArrivals(uint32_t node, int64_t last_step);

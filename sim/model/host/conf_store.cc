@@ -162,10 +162,7 @@ void ConfStore::Save(uint32_t node, const Persist& persist) {
   if (run_.observers != nullptr) {
     for (Observer* o : *run_.observers) o->OnSave(now(), NodeIndex{node});
   }
-  // Valkey and Redis save in their event loop. A usual fsync is part of the CPU costs, if any.
-  constexpr Duration kUsualFsync = Millis(1);
-  if (const Duration wait = h.disk.SyncTime(now());
-      persist.fsync && h.rules.saves_inline && wait > kUsualFsync) {
+  if (const Duration wait = BlockingSaveTime(h, now()); persist.fsync && wait.us > 0) {
     h.saving_until = now() + wait;
     h.last_blocked.Record(now(), h.saving_until);
   }

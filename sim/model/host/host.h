@@ -123,6 +123,14 @@ struct Host : NodeClock {
   Instant saving_until = {kLongAgo};  // its one thread waits for an fsync of nodes.conf
 };
 
+// Returns how long a save of nodes.conf with an fsync blocks the node. Valkey and Redis save in
+// their event loop. A usual fsync is part of the CPU costs, if any.
+inline Duration BlockingSaveTime(const Host& host, Instant now) {
+  constexpr Duration kUsualFsync = Millis(1);
+  const Duration wait = host.rules.saves_inline ? host.disk.SyncTime(now) : Duration{};
+  return wait > kUsualFsync ? wait : Duration{};
+}
+
 // Says whether the server has atomic slot migration and `shutdown-on-sigterm failover`.
 inline bool IsValkey9OrLater(const Rules& rules) {
   return rules.name.starts_with("valkey-9") || rules.name == "gossamer";
