@@ -243,7 +243,7 @@ void AofCheck::Check(Instant at, const Server& server) {
   if (failed_.contains(node) || FilesEndingIn(".incr.aof", disk).empty()) return;
   const Reload reload = ReloadCopy(server, keys_);
   const std::string_view exemption = WhyMayDiffer(reload, server);
-  verdict_.Count(exemption);
+  verdict_.Count(at, node, exemption);
   if (!exemption.empty()) return;
 
   const char* const role = sim::InfoField(reload.info, "role") == "master" ? "primary" : "replica";

@@ -242,7 +242,10 @@ void GuestCluster::OnRestart(uint32_t node, bool with_disk) {
   n.binary = &BinaryOf(node);
   n.found_corrupt_file = with_disk && h.disk.corrupt();
   if (!with_disk) disk.ClearHome({});
-  if (!with_disk) h.remains = nullptr;
+  // A server that finds no nodes.conf, or an empty one, becomes another node.
+  const auto conf = h.file_changes.files.find(sim::kNodesConfName);
+  if (!with_disk || (conf != h.file_changes.files.end() && conf->second.value_or("").empty()))
+    h.remains = nullptr;
   if (std::exchange(h.saves_no_data, false)) disk.ClearHome({kNodesConfPath, kSyncConfPath});
   const bool has_loaded = n.watch && !n.watch->starting();
   n.has_damaged_files = !h.file_changes.files.empty() || (n.has_damaged_files && !has_loaded);

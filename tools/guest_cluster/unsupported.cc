@@ -93,7 +93,7 @@ class Remover {
   }
 
   void CheckWorkload(sim::WorkloadSpec* workload) {
-    CheckDirectives(&workload->server);
+    CheckDirectives(&workload->server, /*is_config=*/false);
     if (RefuseDeletionIf(workload->server.contains("maxmemory-policy")))
       workload->server.erase("maxmemory-policy");
   }
@@ -103,7 +103,8 @@ class Remover {
                     "clients cannot distinguish that from a loss");
   }
 
-  void CheckDirectives(std::map<std::string, std::string>* directives,
+  // `is_config` says that they are the cluster options of a `config` key.
+  void CheckDirectives(std::map<std::string, std::string>* directives, bool is_config = true,
                        const Binary* only = nullptr) {
     std::erase_if(*directives, [&](const auto& directive) {
       const auto& [name, value] = directive;
@@ -115,8 +116,8 @@ class Remover {
         if (RefuseIf(!known, what, binary.program.Text() + " does not have this setting"))
           return true;
       }
-      const bool hidden_from_judge = s_.workload && directives != &s_.workload->server &&
-                                     (sim::IsSimulatedDirective(name) || name == "requirepass");
+      const bool hidden_from_judge =
+          s_.workload && is_config && (sim::IsSimulatedDirective(name) || name == "requirepass");
       return RefuseIf(real::IsSetBySimulator(name), what,
                       "the simulator assigns addresses and files") ||
              RefuseIf(hidden_from_judge, what + " in 'config'",
@@ -135,7 +136,8 @@ class Remover {
   void CheckOverride(sim::NodeOverride* entry) {
     place_ = entry->target.place;
     CheckRules(&entry->rules, &entry->bugs);
-    CheckDirectives(&entry->config, entry->rules ? binaries_.ForRules(*entry->rules) : nullptr);
+    CheckDirectives(&entry->config, /*is_config=*/true,
+                    entry->rules ? binaries_.ForRules(*entry->rules) : nullptr);
     if (entry->link_down_for == sim::kEndless) return;
     Reset(&entry->link_down_for, "a replication link that broke before the start",
           "break it in the timeline");
@@ -159,7 +161,7 @@ class Remover {
     RefuseDeletionIf(deletes);
     if (waits_for_event) RefuseUnobserved(item->when);
     CheckDirectives(&item->config);
-    CheckDirectives(&item->server);
+    CheckDirectives(&item->server, /*is_config=*/false);
     const bool keeps = found_.size() == before;
     CheckRules(&item->pod.rules, &item->pod.bugs);
     if (found_.size() != before) item->text = sim::Describe(*item);
