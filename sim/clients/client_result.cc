@@ -30,16 +30,18 @@ void HistoryVerdict::Report(Instant at, uint32_t node, std::string text, std::st
   if (violations.size() > ClientResult::kNamed) violations.pop_back();
 }
 
-void HistoryVerdict::Count(std::string_view exemption) {
+void HistoryVerdict::Count(Instant at, uint32_t node, std::string_view exemption) {
   ++(exemption.empty() ? judged : excused);
-  if (!exemption.empty()) ++exemptions[std::string(exemption)];
+  if (exemption.empty() || ++exemptions[std::string(exemption)] > 1) return;
+  causes.emplace(exemption, ExemptionCause{node, at, at, std::string(exemption)});
 }
 
 void HistoryVerdict::CountCase(const Exemption& exemption) {
-  Count(exemption ? exemption.reason : "");
-  if (!exemption) return;
-  GOSSAMER_CHECK(!exemption.cause.event.empty() && exemption.cause.from <= exemption.cause.until);
-  if (!causes.contains(exemption.reason)) causes.emplace(exemption.reason, exemption.cause);
+  if (exemption) {
+    GOSSAMER_CHECK(!exemption.cause.event.empty() && exemption.cause.from <= exemption.cause.until);
+    if (!causes.contains(exemption.reason)) causes.emplace(exemption.reason, exemption.cause);
+  }
+  Count(exemption.cause.from, exemption.cause.node, exemption ? exemption.reason : "");
 }
 
 void HistoryVerdict::Add(const HistoryVerdict& other) {

@@ -132,9 +132,12 @@ struct HistoryVerdict {
   // These two keep the earliest violations, by time, and one of each known bug.
   void Report(Instant at, uint32_t node, std::string text, std::string known_bug = {});
   void Add(const HistoryVerdict& other);
-  // Counts a case as exempt for that reason, or as judged if it is empty.
-  void Count(std::string_view exemption);
-  // The same with its evidence. REQUIRES: an exemption has an event.
+  // Counts a case of that time and node as exempt for that reason, or as judged if it is empty.
+  // The case itself is the cause until AddCauses finds an earlier event.
+  void Count(Instant at, uint32_t node, std::string_view exemption);
+  // The same for a case of no particular time or node.
+  void Count(std::string_view exemption) { Count({}, ExemptionCause::kAllNodes, exemption); }
+  // The same with a known cause. REQUIRES: an exemption has an event.
   void CountCase(const Exemption& exemption);
 
   uint64_t judged = 0;                // cases to which the rule was applied

@@ -51,7 +51,7 @@ void MapFetcher::Finish(uint32_t node, const resp::Reply* nodes_again) {
       ClientMapOf(n.replies, servers.ContactOf(node).first,
                   [&](std::string_view text) { return servers.AddressOf(text); }));
   if (n.replies.nodes.kind != Kind::kBulk || !SameOwners(n.replies.nodes, *nodes_again))
-    return verdict_.Count("map changed between the replies");
+    return verdict_.Count(n.latest.at, node, "map changed between the replies");
   std::string wrong = SlotsDisagreement(n.replies);
   if (wrong.empty() && n.replies.shards.kind == Kind::kArray) {
     wrong = ShardsDisagreement(n.replies);
@@ -59,7 +59,7 @@ void MapFetcher::Finish(uint32_t node, const resp::Reply* nodes_again) {
     // SOURCE: https://github.com/valkey-io/valkey/pull/790
     const std::string_view rules = servers.node(node)->state().rules.name;
     if (!wrong.empty() && (rules.starts_with("redis") || rules.starts_with("valkey-7")))
-      return verdict_.Count("known bug in CLUSTER SHARDS of this version");
+      return verdict_.Count(n.latest.at, node, "known bug in CLUSTER SHARDS of this version");
   }
   ++verdict_.judged;
   if (!wrong.empty() && !std::exchange(n.reported, true))

@@ -224,7 +224,7 @@ void DataTracker::Follow(Process* process, Stream* stream) {
   // A replica leaves expiry to its primary, so its clock excuses nothing.
   const std::optional<std::string> difference = Compare(*p.data_set, stream, offset, {});
   if (!difference || !p.data.complete)
-    return verdicts_.Exempt(HistoryRule::kReplicaData, "incomplete or unknown data");
+    return verdicts_.Exempt(HistoryRule::kReplicaData, now(), p.node, "incomplete or unknown data");
   int64_t& reached = ProgressOf(p.node, stream->term).offset;
   reached = std::max(reached, offset);
   const bool differed = std::exchange(p.differs, !difference->empty());
@@ -325,7 +325,8 @@ void DataTracker::BeginTerm(Process* process) {
   if (wait == nullptr) return;
   // repl-diskless-load flush-before-load drops the data, and only FORCE promotes such a replica.
   if (p.stream->process == p.number)
-    return verdicts_.Exempt(HistoryRule::kConfirmedWrites, "replica flushed its data");
+    return verdicts_.Exempt(HistoryRule::kConfirmedWrites, now(), p.node,
+                            "replica flushed its data");
   if (verdicts_.Judge(HistoryRule::kConfirmedWrites, p.offset >= p.confirmed)) return;
   verdicts_.Report(
       HistoryRule::kConfirmedWrites, now(), p.node,

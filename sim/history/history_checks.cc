@@ -263,7 +263,8 @@ void HistoryChecks::Specify(Operation* operation, std::vector<Arguments> command
                       data.routing->allow_reads_when_down});
   }
   if (IsUnspecified(node, keys, reply))
-    return verdicts_.Exempt(HistoryRule::kLinearizable, "reply depends on the node's state");
+    return verdicts_.Exempt(HistoryRule::kLinearizable, now(), node,
+                            "reply depends on the node's state");
   // The node chooses the member, which has to be one.
   const resp::Reply popped = operation->name() == "SPOP" ? ParseReply(reply) : resp::Reply{};
   if (popped.kind == Kind::kBulk) commands = {{"SREM", operation->arguments[1], popped.text}};
@@ -350,7 +351,7 @@ void HistoryChecks::CheckBacklog(uint32_t node) {
   const bool unlimited = feeds && replica_bytes == 0;
   const bool file_behind = data.aof.on && (!data.aof.error.empty() || data.aof.synced == INT64_MIN);
   if (unlimited || file_behind || !data.migrations.under_way().empty())
-    return verdicts_.Exempt(HistoryRule::kBoundedMemory, "stream has no limit");
+    return verdicts_.Exempt(HistoryRule::kBoundedMemory, now(), node, "stream has no limit");
   const auto bytes = static_cast<uint64_t>(trimmable_end - data.log.begin());
   const uint64_t limit = std::max(config.backlog_bytes, replica_bytes);
   if (verdicts_.Judge(HistoryRule::kBoundedMemory, bytes <= limit + kSlackBytes)) return;
@@ -406,7 +407,9 @@ void HistoryChecks::JudgeWait(const Operation& operation, const Position& write)
   const int64_t counted = on_disk ? reply.items[1].integer : reply.integer;
   if (counted == 0) return;
   // A node that has been a replica in between may have lost the write with its old data.
-  if (!same_term) return verdicts_.Exempt(HistoryRule::kConfirmedWrites, "primary stepped down");
+  if (!same_term)
+    return verdicts_.Exempt(HistoryRule::kConfirmedWrites, now(), write.node,
+                            "primary stepped down");
   tracker_.Confirm(write, &operation);
   const int64_t copies = tracker_.CountCopies(write, on_disk);
   if (verdicts_.Judge(HistoryRule::kConfirmedWrites, copies >= counted)) return;
@@ -428,7 +431,8 @@ void HistoryChecks::JudgeScan(const Operation& operation) {
   }
   if (cursor != "0") return;
   if (scan.replaced)
-    return verdicts_.Exempt(HistoryRule::kCompleteScan, "full sync during the scan");
+    return verdicts_.Exempt(HistoryRule::kCompleteScan, now(), operation.node,
+                            "full sync during the scan");
   for (const uint32_t key : scan.stayed) {
     if (verdicts_.Judge(HistoryRule::kCompleteScan, scan.returned.contains(key))) continue;
     Report(HistoryRule::kCompleteScan, operation, "a scan has missed a key",

@@ -58,7 +58,8 @@ class Judgement {
     if (policy_.strict()) return JudgeStrictly(access, sight);
     if (!operation.reply) return key.Allow({access.after});
     if (!needs_lease && !key.answered.empty() && access.term < key.last().term) {
-      return verdicts_.Exempt(HistoryRule::kLinearizable, "cluster-allow-reads-when-down");
+      return verdicts_.Exempt(HistoryRule::kLinearizable, operation.run_at, operation.node,
+                              "cluster-allow-reads-when-down");
     }
     JudgeValue(sight);
     NoteAnswer(access);
@@ -72,7 +73,7 @@ class Judgement {
   }
 
   HistoryVerdict TakeLosses() {
-    for (const auto& [number, exemption] : fates_) lost_.Count(exemption);
+    for (const auto& [number, fate] : fates_) lost_.Count(fate.at, fate.node, fate.exemption);
     return std::move(lost_);
   }
 
@@ -88,6 +89,11 @@ class Judgement {
     }
 
     const Operation* operation = nullptr;  // that found it; null at the end
+  };
+  struct Fate {
+    std::string_view exemption;  // empty: none
+    Instant at;
+    uint32_t node = 0;
   };
   struct Candidate {
     ValueId value = kAbsent;
@@ -145,7 +151,8 @@ class Judgement {
         (access.after != kAbsent || !values_.Matches(access.before, kAbsent, access.now))) {
       key.written = &access;
       key.since_written.clear();
-      fates_.try_emplace(access.operation->number, kUnseen);
+      fates_.try_emplace(access.operation->number,
+                         Fate{kUnseen, access.operation->run_at, access.operation->node});
     }
     key.since_written.push_back(access.after);
   }
@@ -215,8 +222,8 @@ class Judgement {
     const bool kept =
         std::ranges::any_of(key.since_written, [&](ValueId value) { return Fits(value, sight); });
     const std::string_view exemption = kept ? "" : MayLose(sight, write.answered_at);
-    std::string_view& fate = fates_[write.number];
-    if (!exemption.empty() || fate == kUnseen) fate = exemption;
+    Fate& fate = fates_[write.number];
+    if (!exemption.empty() || fate.exemption == kUnseen) fate = {exemption, sight.at, sight.node};
     if (kept) return;
     const ValueId left = std::exchange(key.written, nullptr)->after;
     if (!exemption.empty()) return;
@@ -230,7 +237,8 @@ class Judgement {
     const KeyState& key = keys_[sight.key];
     const bool possible = IsPossible(sight);
     const std::string_view exemption = possible ? "" : MayHaveChanged(sight);
-    if (!exemption.empty()) return verdicts_.Exempt(HistoryRule::kLinearizable, exemption);
+    if (!exemption.empty())
+      return verdicts_.Exempt(HistoryRule::kLinearizable, sight.at, sight.node, exemption);
     if (verdicts_.Judge(HistoryRule::kLinearizable, possible)) return JudgeAtomicity(sight);
     const char* const what = policy_.strict() ? "a command has missed what a client had seen; "
                                               : "a key has changed between two commands; ";
@@ -267,7 +275,8 @@ class Judgement {
     if (added) return;
     const bool whole = first->second.taken == effect.taken;
     const std::string_view exemption = whole ? "" : MayLose(sight, operation.run_at);
-    if (!exemption.empty()) return verdicts_.Exempt(HistoryRule::kLinearizable, exemption);
+    if (!exemption.empty())
+      return verdicts_.Exempt(HistoryRule::kLinearizable, sight.at, sight.node, exemption);
     if (verdicts_.Judge(HistoryRule::kLinearizable, whole)) return;
     const uint32_t other = first->second.key;
     verdicts_.Report(
@@ -296,7 +305,9 @@ class Judgement {
     servers.push_back(&access);
     const Slot slot = SlotOfTag(TagOf(access.key));
     const std::string_view exemption = policy_.MayHaveTwoWriters(slot, operation.run_at);
-    if (!exemption.empty()) return verdicts_.Exempt(HistoryRule::kExclusiveWrites, exemption);
+    if (!exemption.empty())
+      return verdicts_.Exempt(HistoryRule::kExclusiveWrites, operation.run_at, operation.node,
+                              exemption);
     if (verdicts_.Judge(HistoryRule::kExclusiveWrites, overlap.empty())) return;
     verdicts_.Report(HistoryRule::kExclusiveWrites, operation.run_at, operation.node,
                      absl::StrCat("two primaries have answered for slot ", slot, "; ", overlap));
@@ -307,8 +318,8 @@ class Judgement {
   Verdicts& verdicts_;
   std::vector<TagState> tags_;
   std::vector<KeyState> keys_;
-  std::map<size_t, std::string_view> fates_;  // by acknowledged write: its exemption, if any
-  std::map<size_t, Effect> effects_;          // by operation: the first that was seen
+  std::map<size_t, Fate> fates_;      // by acknowledged write
+  std::map<size_t, Effect> effects_;  // by operation: the first that was seen
   HistoryVerdict lost_;
 };
 

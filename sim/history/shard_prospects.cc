@@ -144,6 +144,7 @@ bool ShardProspects::MayLead(const Running& node) const {
 }
 
 bool ShardProspects::HoldsCopy(const Running& node, const sync_replication::Record& record) const {
+  if (history_.IsDamaged(node.index)) return false;
   return std::ranges::any_of(record.copies, [&](const auto& copy) {
     return copy.node == MyNodeId(*node.routing) &&
            (copy.id == node.status.copy || history_.HoldsCopy(node.index, copy.id));

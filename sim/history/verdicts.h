@@ -21,7 +21,9 @@ class Verdicts {
     ++of(rule).judged;
     return holds;
   }
-  void Exempt(HistoryRule rule, std::string_view reason) { of(rule).Count(reason); }
+  void Exempt(HistoryRule rule, Instant at, uint32_t node, std::string_view reason) {
+    of(rule).Count(at, node, reason);
+  }
   // `text` may quote binary values; they are escaped.
   void Report(HistoryRule rule, Instant at, uint32_t node, std::string_view text) {
     of(rule).Report(at, node, EscapeBytes(text));

@@ -288,7 +288,11 @@ void CopyTracker::OnStart(const LogEntry& entry) {
   copy.event = "a restart";
   if (copy.stored != Stored::kNo) return;
   copy.since = copy.checks_until = DataCheckEnd(entry);
-  if (copy.since == kNever) copy = MayLack(kUnsaved, entry);
+  if (copy.since != kNever) return;
+  const auto damage = std::ranges::find_if(log_.changes(), [&entry](const LogEntry& one) {
+    return one.node == entry.node && one.at == entry.at && one.damage && one.damage->data;
+  });
+  copy = MayLack(kUnsaved, damage == log_.changes().end() ? entry : *damage);
 }
 
 // ---- Failovers ----

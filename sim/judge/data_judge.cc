@@ -310,11 +310,11 @@ DataFindings JudgeData(const Evidence& evidence, WriteHistory* history, ClientRe
         &*result->durability);
     for (HistoryVerdict* verdict :
          {&result->durability->no_lost_write, &result->durability->linearizable}) {
+      AddCauses(evidence.hazards, &verdict->causes);
       // A reason that both invariants have has the same cause in both.
       for (const auto& [reason, cause] : result->kept_writes.causes) {
-        if (verdict->exemptions.contains(reason)) verdict->causes.try_emplace(reason, cause);
+        if (verdict->exemptions.contains(reason)) verdict->causes[reason] = cause;
       }
-      AddCauses(evidence.hazards, verdict->exemptions, &verdict->causes);
     }
   }
   return judge.Findings();

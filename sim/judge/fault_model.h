@@ -1,6 +1,7 @@
 // The fault model says which faults and commands a shard has to survive. Inside the model nothing
 // is exempt: a synchronous shard loses no acknowledged write, and an asynchronous one only those
-// that CopyTracker permits. The model never looks at what a server has made of a fault.
+// that CopyTracker permits. The model does not look at what a server has made of a fault, except
+// that one which refuses to start from damaged files counts as lost.
 //
 // SOURCE: tools/manual/simulator/data_loss.md, "The fault model". Thread safety: pure functions.
 #ifndef GOSSAMER_SIM_JUDGE_FAULT_MODEL_H_

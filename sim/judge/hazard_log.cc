@@ -90,17 +90,20 @@ std::string_view HazardLog::ForNode(Kinds kinds, uint32_t node, Instant from, In
   return found ? found.reason : std::string_view();
 }
 
-Exemption HazardLog::LastWithReason(std::string_view reason) const {
-  const auto found = std::find_if(entries_.rbegin(), entries_.rend(), [reason](const Entry& one) {
-    return ReasonOf(one.kind) == reason;
-  });
-  return found == entries_.rend() ? Exemption() : ExemptionOf(*found);
+ExemptionCause HazardLog::CauseOf(std::string_view reason, Instant at, uint32_t node) const {
+  const Entry* found = nullptr;
+  for (const Entry& one : entries_) {
+    if (ReasonOf(one.kind) != reason || one.from > at) continue;
+    if (found == nullptr || one.node == node || found->node != node) found = &one;
+  }
+  return found != nullptr ? ExemptionOf(*found).cause
+                          : ExemptionCause{node, at, at, std::string(reason)};
 }
 
-void AddCauses(const HazardLog& hazards, const Exemptions& exemptions, ExemptionCauses* causes) {
-  for (const auto& [reason, count] : exemptions) {
-    if (const Exemption hazard = hazards.LastWithReason(reason))
-      causes->try_emplace(reason, hazard.cause);
+void AddCauses(const HazardLog& hazards, ExemptionCauses* causes) {
+  for (auto& [reason, cause] : *causes) {
+    if (cause.event == reason && cause.from == cause.until)
+      cause = hazards.CauseOf(reason, cause.from, cause.node);
   }
 }
 

@@ -77,7 +77,9 @@ class HazardLog {
   std::string_view ForNode(Kinds kinds, uint32_t node, Instant at) const {
     return ForNode(kinds, node, at, at);
   }
-  Exemption LastWithReason(std::string_view reason) const;
+  // Returns the last hazard with that reason that has begun by the time of a case, preferring one
+  // of its node. Without any, it returns the case itself.
+  ExemptionCause CauseOf(std::string_view reason, Instant at, uint32_t node) const;
 
   uint64_t corrupt_messages() const { return corrupt_messages_; }
 
@@ -86,8 +88,8 @@ class HazardLog {
   uint64_t corrupt_messages_ = 0;
 };
 
-// Gives each exemption that has no cause yet the last hazard with its reason, if there is one.
-void AddCauses(const HazardLog& hazards, const Exemptions& exemptions, ExemptionCauses* causes);
+// Replaces each cause that only says where the first case was with the hazard behind it, if any.
+void AddCauses(const HazardLog& hazards, ExemptionCauses* causes);
 
 }  // namespace gossamer::sim
 

@@ -11,9 +11,13 @@ namespace {
 constexpr Duration kUsualSyncDelay = Seconds(5);
 
 std::vector<std::string_view> LimitsIn(const Sample& sample, const LimitCounts& before,
-                                       const NodeSettings& s, int64_t replicas) {
+                                       const NodeSettings& s,
+                                       ReachedLimits::CountReplicas replicas) {
   const LimitCounts& now = sample.limits;
-  const bool reconnects = now.syncs > before.syncs || (!sample.is_primary && !sample.link_up);
+  const auto reconnects = [&] {
+    return now.syncs > before.syncs ||
+           (sample.is_primary ? replicas().without_link > 0 : !sample.link_up);
+  };
   const Duration sync_time = s.full_sync_delay + s.delay_per_key * now.keys;
   // Only pings keep an idle link alive, and a cron sends them up to a second late.
   const Duration silence = std::max(s.replication_ping_period, sync_time) + Seconds(1);
@@ -25,12 +29,12 @@ std::vector<std::string_view> LimitsIn(const Sample& sample, const LimitCounts& 
       {s.max_memory_bytes > 0 && now.used_memory_bytes > s.max_memory_bytes / 2,
        "used more than half of maxmemory"},
       {now.used_memory_bytes > s.max_bulk_bytes, "had more data than proto-max-bulk-len"},
-      {reconnects && s.replication_timeout <= silence, "reconnected under a short repl-timeout"},
+      {s.replication_timeout <= silence && reconnects(), "reconnected under a short repl-timeout"},
       {s.delay_per_key * now.keys > kUsualSyncDelay ||
-           (reconnects && s.full_sync_delay > kUsualSyncDelay),
+           (s.full_sync_delay > kUsualSyncDelay && reconnects()),
        "had delays of more than 5 s for a full sync"},
       {!s.sync_eligible, "had sync-eligible no"},
-      {sample.is_primary && replicas < s.min_sync_replicas,
+      {sample.is_primary && s.min_sync_replicas > 0 && replicas().running < s.min_sync_replicas,
        "had fewer running replicas than min-sync-replicas"},
       {s.renames_needed_command, "had renamed a command that nodes or operators need"}};
   std::vector<std::string_view> reached;
@@ -45,7 +49,7 @@ std::vector<std::string_view> LimitsIn(const Sample& sample, const LimitCounts& 
 // A limit may have been reached at any time between the samples on both sides of those that show
 // it.
 void ReachedLimits::OnSample(Instant at, const Sample& sample, const NodeSettings& settings,
-                             int64_t replicas) {
+                             CountReplicas replicas) {
   Node& node = nodes_[sample.node];
   const Last last = std::exchange(node.last, {at, sample.limits});
   const std::map<std::string_view, size_t> were_open = std::exchange(node.open, {});

@@ -9,6 +9,7 @@
 #include <string_view>
 #include <vector>
 
+#include "absl/functional/function_ref.h"
 #include "sim/clients/client_result.h"
 #include "sim/judge/sample.h"
 #include "sim/scenario/types/node_settings.h"
@@ -20,9 +21,16 @@ inline constexpr char kReachedMaxClients[] = "reached maxclients";
 
 class ReachedLimits {
  public:
+  // The running replicas of a node's shard. Counting them is slow, and rarely needed.
+  struct Replicas {
+    int64_t running = 0;
+    int64_t without_link = 0;
+  };
+  using CountReplicas = absl::FunctionRef<Replicas()>;
+
   void OnStart(Instant at, uint32_t node) { nodes_[node].last = {at, {}}; }
-  // `replicas` counts the running ones of the node's shard.
-  void OnSample(Instant at, const Sample& sample, const NodeSettings& settings, int64_t replicas);
+  void OnSample(Instant at, const Sample& sample, const NodeSettings& settings,
+                CountReplicas replicas);
 
   // Returns a limit that the node, or any for ExemptionCause::kAllNodes, has reached in the period,
   // or null. The pointer is valid until the next sample.

@@ -133,12 +133,15 @@ void RunLog::AddSample(Instant at, const Sample& sample) {
   NodeStatus& status = nodes_[sample.node];
   const int64_t evicted_keys = evictions_.OnSample(at, sample.node, sample.eviction);
   const NodeSettings& settings = settings_.At(sample.node, at);
-  const auto replicates = [&](const NodeStatus& other) {
-    return other.running && !other.is_primary && other.shard == status.shard;
-  };
-  const int64_t replicas =
-      settings.min_sync_replicas > 0 ? std::ranges::count_if(nodes_, replicates) : 0;
-  limits_.OnSample(at, sample, settings, replicas);
+  limits_.OnSample(at, sample, settings, [&] {
+    ReachedLimits::Replicas replicas;
+    for (const NodeStatus& other : nodes_) {
+      if (!other.running || other.is_primary || other.shard != status.shard) continue;
+      ++replicas.running;
+      replicas.without_link += other.link_up ? 0 : 1;
+    }
+    return replicas;
+  });
   // A server may announce a role before its data plane has taken it.
   if (sample.is_primary != status.is_primary) return;
   status.link_up = sample.link_up;

@@ -32,8 +32,6 @@ void SettingsLog::Set(Instant at, uint32_t node, const Directives& changes) {
   n.periods.push_back({at, /*is_start=*/false, Change(changes, &n.running)});
 }
 
-void SettingsLog::Rewrite(uint32_t node) { EditFile(node, nodes_[node].running); }
-
 void SettingsLog::Start(Instant at, uint32_t node) {
   Node& n = nodes_[node];
   GOSSAMER_CHECK(n.periods.empty() || n.periods.back().from <= at);

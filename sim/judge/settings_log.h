@@ -31,9 +31,8 @@ class SettingsLog {
   explicit SettingsLog(const std::vector<Directives>& files);
 
   void EditFile(uint32_t node, const Directives& changes);
-  // These are CONFIG SET, CONFIG REWRITE and a new process.
+  // These are CONFIG SET and a new process. No host keeps the file of a CONFIG REWRITE.
   void Set(Instant at, uint32_t node, const Directives& changes);
-  void Rewrite(uint32_t node);
   void Start(Instant at, uint32_t node);
 
   const NodeSettings& At(uint32_t node, Instant at) const {

@@ -58,7 +58,7 @@ class DurabilityJudge {
     std::string_view exemption =
         missing ? ExemptionOf(version, missed ? at : kNever - Micros(1)) : "";
     if (missing && exemption.empty() && !readable && !missed) exemption = unreadable(write);
-    verdict.Count(exemption);
+    verdict.Count(at, write.node, exemption);
     if (!exemption.empty() || !missing) return;
     const char* const what =
         acknowledged ? "an acknowledged write is lost; " : "a read has seen a write that is lost; ";
@@ -133,7 +133,7 @@ class DurabilityJudge {
           absl::StrCat("a read is stale; it began at ", MillisAt(read.began), " ms, and node ",
                        read.node, " answered without ", WriteText(version)));
     }
-    verdict.Count(exemption);
+    verdict.Count(read.ended, read.node, exemption);
   }
 
   const WriteHistory& history_;

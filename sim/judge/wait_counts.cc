@@ -35,7 +35,7 @@ class WaitJudge {
   void Judge(uint32_t node, Instant sent, Instant answered, int64_t counted,
              const char* known_bug = "") {
     if (counted == 0 || node >= replicas_.size()) return;
-    if (reuses_addresses_) return verdict_.Count("address reused by another node");
+    if (reuses_addresses_) return verdict_.Count(answered, node, "address reused by another node");
     ++verdict_.judged;
     const int64_t possible = std::ranges::count_if(replicas_[node], [&](uint32_t replica) {
       return std::ranges::none_of(log_.faults(), [&](const Fault& fault) {

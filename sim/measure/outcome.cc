@@ -395,6 +395,7 @@ void AddLosses(const RunReport& run, Outcome* out) {
   }
   if (run.scenario.replication.write_bytes_per_s == 0) return;
   out->lost_bytes = 0;
+  out->may_lose_more_bytes = run.has_resumed_primary;
   for (const LostWrites& lost : run.lost_writes) {
     *out->lost_bytes += static_cast<uint64_t>(lost.bytes);
     if (lost.writes > out->lost_writes) note_loss(lost.from.value, lost.at, lost.at);

@@ -169,6 +169,8 @@ struct Outcome {
   Instant last_lost_write = {};
   bool failed_over = false;        // some replica was promoted
   Duration longest_downtime = {};  // the length of the period that starts at downtime_began
+  // A primary has restarted, and lost_bytes assumes that its persistence has kept every write.
+  bool may_lose_more_bytes = false;
 
   Duration downtime() const { return std::max(write_downtime, read_downtime); }
   // Says whether acknowledged writes are lost, of a workload or at a write_rate.

@@ -77,6 +77,7 @@ class DataChecks::ProcessChecks final : public Keyspace::Observer {
   }
 
   void AfterTurn() {
+    checks_.records_.AfterTurn(node_, process_);
     JudgeEviction();
     NoteImports();
     JudgeSync();

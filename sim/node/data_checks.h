@@ -37,6 +37,7 @@ class DataChecks final : public NodeObserver {
   void OnChangedFiles(uint32_t node, const FileChanges& changes) override {
     const auto record = changes.files.find(kSyncConfName);
     if (record != changes.files.end() && record->second) sync_.OnNewDisk(node);
+    if (changes.has_data) records_.OnDamagedData(node);
   }
   void OnLoaded(uint32_t node, server::DataNode* data) override;
   void AfterUpdate(uint32_t node, const server::ClusterUpdate& update) override;

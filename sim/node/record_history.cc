@@ -25,6 +25,13 @@ void RecordHistory::OnRequest(uint32_t node, const std::string& node_id, std::st
   }
 }
 
+void RecordHistory::AfterTurn(uint32_t node, const server::DataNode& process) {
+  if (!IsDamaged(node)) return;
+  if (process.data().replica ? process.data().primary.state == "connected"
+                             : process.sync_status().confirmed)
+    damaged_.erase(node);
+}
+
 void RecordHistory::Note(const sync_replication::Record& record, const Reach& more) {
   Shard& shard = shards_[record.shard];
   if (shard.confirmed && !IsNewer(record, *shard.confirmed)) return;

@@ -27,7 +27,11 @@ class RecordHistory {
   bool HasLaterRecord(const std::string& shard, const std::string& node_id, bool member) const;
   // Says whether the node's process still has the data set with which it answered as that copy.
   bool HoldsCopy(uint32_t node, uint64_t copy) const;
+  // Says whether the node has started from damaged data files, and has not synced or led since.
+  bool IsDamaged(uint32_t node) const { return damaged_.contains(node); }
 
+  void OnDamagedData(uint32_t node) { damaged_.insert(node); }
+  void AfterTurn(uint32_t node, const server::DataNode& process);
   // `data` is valid until OnStop.
   void OnLoaded(uint32_t node, const DataState* data) { processes_[node] = {data}; }
   void OnStop(uint32_t node) { processes_.erase(node); }
@@ -53,6 +57,7 @@ class RecordHistory {
 
   std::map<std::string, Shard> shards_;
   std::map<uint32_t, Process> processes_;
+  std::set<uint32_t> damaged_;
 };
 
 }  // namespace gossamer::sim

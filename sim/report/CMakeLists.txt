@@ -67,6 +67,8 @@ gossamer_layer(sim_report
     json/json_fields.cc
     json/json_fields.h
     json/json_report.cc
+    json/invariant_fields.cc
+    json/invariant_fields.h
     json/program_fields.cc
     json/program_fields.h
     json/schema_fields.cc

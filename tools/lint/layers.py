@@ -47,7 +47,7 @@ SIM: dict[str, tuple[str, ...]] = {
     "engine": (),
     "text": (),
     "scenario": ("text",),
-    "node": ("engine",),
+    "node": ("engine", "scenario"),
     "clients": ("engine", "scenario", "node"),
     "app": ("text", "clients"),
     "judge": ("scenario", "clients"),

@@ -37,15 +37,15 @@ void Checker::Report(Instant at, NodeIndex node, std::string text, std::string_v
   violations_.push_back({at, node, std::move(text), std::string(known_bug)});
 }
 
-void Checker::Exempt(std::string_view reason) {
+void Checker::Exempt(Instant at, NodeIndex node, std::string_view reason) {
   if (++cases_.exemptions[std::string(reason)] > 1) return;
-  if (const Exemption hazard = probe().hazards().LastWithReason(reason))
-    cases_.causes.emplace(reason, hazard.cause);
+  const uint32_t number = node == NodeIndex{} ? ExemptionCause::kAllNodes : node.value;
+  cases_.causes.emplace(reason, probe().hazards().CauseOf(reason, at, number));
 }
 
 void Checker::ReportUnless(std::string_view exemption, Instant at, NodeIndex node, std::string text,
                            std::string_view known_bug) {
-  exemption.empty() ? Report(at, node, std::move(text), known_bug) : Exempt(exemption);
+  exemption.empty() ? Report(at, node, std::move(text), known_bug) : Exempt(at, node, exemption);
 }
 
 std::string_view Checker::ClockStepBug(Instant at, NodeIndex node) const {
@@ -64,7 +64,7 @@ void Checker::Adopt(const HistoryVerdict& verdict) {
   cases_.judged = std::max(cases_.judged, verdict.judged);
   cases_.exemptions = verdict.exemptions;
   cases_.causes = verdict.causes;
-  AddCauses(probe().hazards(), cases_.exemptions, &cases_.causes);
+  AddCauses(probe().hazards(), &cases_.causes);
 }
 
 std::string_view Checker::OtherRules(NodeIndex node) const {

@@ -36,7 +36,7 @@ struct CaseCounts {
 
   uint64_t judged = 0;  // with or without a violation
   Exemptions exemptions;
-  ExemptionCauses causes = {};  // of the exemptions that an event has caused
+  ExemptionCauses causes = {};  // one for each reason
 };
 
 class Checker : public Observer {
@@ -83,7 +83,9 @@ class Checker : public Observer {
   // is ignored if the node runs Gossamer, which has none of them.
   void Report(Instant at, NodeIndex node, std::string text, std::string_view known_bug = {});
   // `reason` is a short phrase that is the same for all such cases: "corrupted message".
-  void Exempt(std::string_view reason);
+  void Exempt(Instant at, NodeIndex node, std::string_view reason);
+  // The same for a case of no particular time or node.
+  void Exempt(std::string_view reason) { Exempt({}, {}, reason); }
   // Calls Exempt, or Report if `exemption` is empty.
   void ReportUnless(std::string_view exemption, Instant at, NodeIndex node, std::string text,
                     std::string_view known_bug = {});

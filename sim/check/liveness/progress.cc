@@ -79,10 +79,11 @@ void ServiceProgress::Judge(Instant at) {
   const Assessment world = world_.Assess();
   const bool slots_lost = HasLostSlots(at, world);
   const auto is_synchronous = [this](NodeIndex node) { return !probe().sync_quorum(node).empty(); };
-  if (std::ranges::any_of(world.group, is_synchronous)) return Exempt("synchronous replication");
-  if (!world.has_majority) return Exempt("no sound majority of the primaries");
+  if (std::ranges::any_of(world.group, is_synchronous))
+    return Exempt(at, {}, "synchronous replication");
+  if (!world.has_majority) return Exempt(at, {}, "no sound majority of the primaries");
   if (slots_lost) return ReportOutage(at, {}, "slots have no owner", "no node claims them", world);
-  if (!world.unowned.empty()) Exempt("slots were left without an owner");
+  if (!world.unowned.empty()) Exempt(at, {}, "slots were left without an owner");
   if (!world.replacements.empty()) {
     const auto [owner, replica] = world.replacements.front();
     return ReportOutage(at, replica, "a lost primary is not replaced",

@@ -92,7 +92,8 @@ void Promptness::OnIncident(Instant at, const Incident& incident) {
   }
   calm_until_ = Instant{kLongAgo};
   if (!StopsProcess(item) || incident.victims.empty()) return;
-  was_calm ? BeginStop(at, incident) : Exempt("the cluster was not calm");
+  was_calm ? BeginStop(at, incident)
+           : Exempt(at, incident.victims.front(), "the cluster was not calm");
 }
 
 void Promptness::OnIncidentEnd(Instant at, const Incident& incident) {
@@ -196,12 +197,12 @@ void Promptness::NoteOrder(Instant at, const Incident& incident) {
     const Instant busy_until = std::exchange(busy_until_[primary], at + limit * 2);
     orders_.erase(primary);
     if (at < std::max(hindered_until_[primary], hindered_until_[replica])) {
-      Exempt("a command may delay replication");
+      Exempt(at, replica, "a command may delay replication");
     } else if (healthy && at > busy_until && limit > (exchanges_ + lag + Seconds(1)) * 2 &&
                world_.IsInSync(replica, at)) {
       orders_[primary] = replica;
     } else {
-      Exempt("a planned failover may not have enough time");
+      Exempt(at, replica, "a planned failover may not have enough time");
     }
   }
 }
@@ -245,7 +246,7 @@ void Promptness::BeginStop(Instant at, const Incident& incident) {
   const Assessment world = world_.Assess();
   const bool all_ran = world.group.size() + incident.victims.size() == calm_nodes_;
   if (!world.has_majority || !all_ran)
-    return Exempt("no majority is left, or a node was not running");
+    return Exempt(at, incident.victims.front(), "no majority is left, or a node was not running");
   const ClusterOptions& options = probe().options(world.owners.front());
   if (options.dead_node_timeout.us != 0) return;
   const Duration timeout = world_.timeout();

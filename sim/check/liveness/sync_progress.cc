@@ -69,15 +69,15 @@ void SyncProgress::OnClients(Instant at, const ClientResult& clients) {
   std::set<std::string> obstacles;
   for (const WriteStall& stall : clients.durability->stalls) {
     if (stall.repeated_at < deadline) continue;
+    const NodeIndex node = stall.node < probe().node_count() ? NodeIndex{stall.node} : NodeIndex{};
     // A retransmission can outlast sync-replica-timeout, at the end of a run as at any other time.
     const bool lossy = probe().scenario() != nullptr && probe().scenario()->loss.value != 0;
     const bool brief = lossy && at - stall.since < Seconds(2);
     if (const std::string exemption = brief ? "packet loss" : ExemptionOf(stall);
         !exemption.empty()) {
-      if (obstacles.insert(exemption).second) Exempt(exemption);
+      if (obstacles.insert(exemption).second) Exempt(stall.since, node, exemption);
       continue;
     }
-    const NodeIndex node = stall.node < probe().node_count() ? NodeIndex{stall.node} : NodeIndex{};
     Report(at, node,
            absl::StrCat("a shard that could serve acknowledges no writes; slot ", stall.slot,
                         " of ", NodeText(node), " since ", TimeText(stall.since),

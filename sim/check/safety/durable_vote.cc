@@ -17,7 +17,7 @@ void DurableVote::OnVoteSent(Instant at, NodeIndex from, NodeIndex to, const Mes
     // Valkey 9 saves the epoch one iteration of its event loop later. Only the votes have to be
     // durable for an epoch to have one winner.
     if (probe().runs_programs() && !message.header.Signals(signal_bit::kLeases))
-      return Exempt("vote request of Valkey or Redis");
+      return Exempt(at, from, "vote request of Valkey or Redis");
     Report(
         at, from,
         absl::StrCat(NodeText(from), " asked ", NodeText(to), " for a vote in epoch ", epoch.value,

@@ -17,8 +17,9 @@ void EpochOwner::OnEvent(Instant at, NodeIndex node, const Event& event) {
   const Win& first = found->second;
   if (added || first.node == node) return Pass();
   const size_t voters = VotersOf(epoch, node, first.node);
-  if (voters > probe().size(node)) return Exempt("a voter was replaced between the elections");
-  if (voters > first.voters) return Exempt("a winner knew only some of the voters");
+  if (voters > probe().size(node))
+    return Exempt(at, node, "a voter was replaced between the elections");
+  if (voters > first.voters) return Exempt(at, node, "a winner knew only some of the voters");
   Report(at, node,
          absl::StrCat(NodeText(node), " won epoch ", epoch, ", which ", NodeText(first.node),
                       " had won at ", TimeText(first.at)),

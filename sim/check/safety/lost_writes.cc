@@ -25,7 +25,8 @@ void LostWritesBound::OnProcess(Instant at, NodeIndex node, ProcessChange change
 
 void LostWritesBound::OnWritesLost(Instant at, const LostWrites& lost) {
   const Followed& followed = followed_[lost.successor.value];
-  if (followed.primary != lost.from) return Exempt("successor never seen in sync");
+  if (followed.primary != lost.from)
+    return Exempt(at, lost.successor, "successor never seen in sync");
   const Instant last_write = std::min(at, down_[lost.from.value]);
   const Duration apart = std::max(last_write - followed.at, Duration{});
   const Duration most = probe().replica_lag() + apart + kLagMargin;

@@ -122,7 +122,7 @@ void MinorityStops::OnSecond(Instant at) {
     const size_t reached = serves ? ReachedBy(i, voters) : 0;
     const bool minority = serves && reached < probe().size(node) / 2 + 1;
     const std::string_view exemption = minority ? ExemptionOf(at, node) : "";
-    if (!exemption.empty()) Exempt(exemption);
+    if (!exemption.empty()) Exempt(at, node, exemption);
     if (!minority || !exemption.empty()) {
       since_[i] = kNever;
       continue;

@@ -10,11 +10,12 @@ namespace gossamer::sim {
 
 void DataRuleChecker::OnSecond(Instant /*at*/) { ReportNewViolations(); }
 
-void DataRuleChecker::OnEnd(Instant /*at*/) {
+void DataRuleChecker::OnEnd(Instant at) {
   ReportNewViolations();
   const DataVerdict* const verdict = probe().data_verdict(rule_);
   if (verdict == nullptr) return;
-  for (uint64_t i = 0; i < verdict->overruled; ++i) Exempt("ACCEPT-LOSS, SYNC ENABLE or DISABLE");
+  for (uint64_t i = 0; i < verdict->overruled; ++i)
+    Exempt(at, {}, "ACCEPT-LOSS, SYNC ENABLE or DISABLE");
   for (uint64_t i = reported_ + verdict->overruled; i < verdict->judged; ++i) Pass();
 }
 

@@ -114,7 +114,7 @@ bool OneWriter::Judge(Instant at, Replacement* pair) {
   if (again.empty()) return false;
   if (pair->counted) RetractPass();
   if (const std::string_view exemption = ExemptionOf(at, *pair); !exemption.empty()) {
-    if (pair->counted) Exempt(exemption);
+    if (pair->counted) Exempt(at, pair->predecessor, exemption);
     return true;
   }
   const std::string predecessor = NodeText(pair->predecessor);
@@ -139,13 +139,13 @@ void OneWriter::NotePromotion(Instant at, NodeIndex node, NodeIndex predecessor)
   // It may have restarted as a replica, which is no event.
   std::erase_if(replacements_,
                 [node](const Replacement& pair) { return pair.predecessor == node; });
-  if (!n.has_leases) return Exempt(kWithoutLeases);
-  if (n.by_force) return Exempt(kForcedPromotion);
-  if (predecessor == NodeIndex{}) return Exempt("no known predecessor");
+  if (!n.has_leases) return Exempt(at, node, kWithoutLeases);
+  if (n.by_force) return Exempt(at, node, kForcedPromotion);
+  if (predecessor == NodeIndex{}) return Exempt(at, node, "no known predecessor");
   // The votes of such a voter do not bind it, even if it is upgraded later.
   const std::string_view unbound =
       probe().hazards().ForNode({Hazard::kVoterWithoutLeases}, HazardLog::kAnyNode, at);
-  if (!unbound.empty()) return Exempt(unbound);
+  if (!unbound.empty()) return Exempt(at, node, unbound);
   Pass();
   std::vector<NodeIndex> replaced = {predecessor};
   // Of two siblings that were both elected, the later epoch replaces the other one.

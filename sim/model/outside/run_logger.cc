@@ -470,7 +470,6 @@ void RunLogger::OnCommand(Instant at, NodeIndex node, std::span<const std::strin
   if (side_.lists || std::ranges::any_of(arguments, IsExpiringScript))
     NoteDeletions(at, node.value, arguments);
   if (IsCommand(arguments, "config resetstat")) SampleAll(at);
-  if (IsCommand(arguments, "config rewrite")) log_.settings().Rewrite(node.value);
   if (IsCommand(arguments, "cluster")) return OnClusterCommand(at, node.value, arguments);
   if (IsCommand(arguments, "save")) log_.Add(EntryKind::kSave, at, node.value);
   // Only a script that waits for the clock takes time, and only on a binary.

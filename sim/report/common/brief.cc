@@ -206,7 +206,7 @@ Tile WritesTile(const RunReport& run, const Outcome& o) {
             : o.application        ? "Needs a workload with clients"
                                    : "Needs a workload or a write_rate"};
   }
-  if (run.has_resumed_primary && o.lost_shards.empty()) {
+  if (o.may_lose_more_bytes && o.lost_shards.empty()) {
     const bool some = *o.lost_bytes > 0;
     return {title, some ? "At least " + BytesText(*o.lost_bytes) : "", some ? "" : "Not modeled",
             "A primary restarted; what its persistence keeps needs a workload"};
@@ -312,8 +312,10 @@ constexpr SeedMeasure kSeedMeasures[] = {
      [](const Outcome& o) { return HasUnknownWrites(o) ? Measured() : Measured(o.clients->lost); },
      AmountText, "unknown"},
     {"Acknowledged writes lost", 2, [](const Outcome& o) { return !o.clients && o.lost_bytes; },
-     [](const Outcome& o) { return Measured(*o.lost_bytes); },
-     [](int64_t bytes) { return BytesText(static_cast<uint64_t>(bytes)); }},
+     [](const Outcome& o) {
+       return o.may_lose_more_bytes && !o.loses_writes() ? Measured() : Measured(*o.lost_bytes);
+     },
+     [](int64_t bytes) { return BytesText(static_cast<uint64_t>(bytes)); }, "not modeled"},
     {"Recovery", 3, [](const Outcome&) { return true; },
      [](const Outcome& o) {
        return o.recovery_time && o.emptied_shards.empty() ? Measured(o.recovery_time->us)

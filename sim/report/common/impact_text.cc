@@ -265,7 +265,7 @@ bool LosesBytes(const Outcome& o) { return o.lost_bytes.value_or(0) > 0; }
 // Without keys the model cannot say what the disks of a lost shard hold.
 bool KeepsWrites(const Outcome& o) {
   const bool known = o.clients ? o.clients->out_of_reach + o.clients->unknown == 0
-                               : o.lost_bytes && o.lost_shards.empty();
+                               : o.lost_bytes && o.lost_shards.empty() && !o.may_lose_more_bytes;
   return known && !LosesWrites(o) && !LosesBytes(o) && o.emptied_shards.empty() &&
          o.unverified_shards.empty() && o.lost_initial_keys == 0;
 }

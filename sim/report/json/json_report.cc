@@ -14,6 +14,7 @@
 #include "sim/report/common/client_report.h"
 #include "sim/report/common/impact_text.h"
 #include "sim/report/common/processor_text.h"
+#include "sim/report/json/invariant_fields.h"
 #include "sim/report/json/json_fields.h"
 #include "sim/report/json/program_fields.h"
 #include "sim/report/json/report_schema.h"
@@ -402,33 +403,6 @@ void ViolationFields(const Violation& violation, JsonFields& out) {
   out.Add("invariant", violation.invariant, "name of the invariant");
   out.Add("at_us", violation.at, "time from the start of the run");
   out.Add("text", violation.text, "description of the violation");
-}
-
-void InvariantFields(const InvariantCases& invariant, JsonFields& out) {
-  out.Add("invariant", invariant.name, "name of the invariant");
-  out.Add("verdict", invariant.verdict(), "inconclusive if no case was checked");
-  out.Add("judged", invariant.cases.judged, "cases checked");
-  out.List("exemptions", invariant.cases.exemptions, "cases skipped",
-           [](const auto& exemption, JsonFields& one) {
-             one.Add("reason", exemption.first, "why the invariant did not apply");
-             one.Add("count", exemption.second, "cases with this reason");
-           });
-  out.List("exemption_causes", invariant.cases.causes,
-           "for each reason that an event has caused, that event in one of its cases",
-           [](const auto& entry, JsonFields& one) {
-             const ExemptionCause& cause = entry.second;
-             const bool all = cause.node == ExemptionCause::kAllNodes;
-             one.Add("reason", entry.first, "as in exemptions");
-             one.Add("node", all ? std::nullopt : std::optional(cause.node), "null: all nodes");
-             one.Add("from_us", std::max(cause.from, Instant{}) - Instant{},
-                     "time from the start of the run");
-             one.Add("until_us",
-                     cause.until == kNever
-                         ? std::nullopt
-                         : std::optional(std::max(cause.until, Instant{}) - Instant{}),
-                     "null: to the end");
-             one.Add("event", cause.event, "what was recorded");
-           });
 }
 
 // A run and a summary of seeds share these.

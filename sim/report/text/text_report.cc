@@ -192,7 +192,7 @@ std::string InvariantsText(const RunReport& report, const Paint& paint) {
     exempt += Wrap(
         absl::StrCat("exempt from ", invariant.name, ": ", ExemptionsText(cases.exemptions)), 2);
     for (const auto& [reason, cause] : cases.causes)
-      exempt += Wrap(absl::StrCat(reason, ": ", CauseText(cause)), 4);
+      exempt += Wrap((cause.event == reason ? "" : reason + ": ") + CauseText(cause), 4);
   }
   if (report.invariants.empty()) return {};
   return paint(Tone::kTitle, "Invariants") + "\n" +

@@ -36,8 +36,10 @@ void LoadName(const MapReader& root, Scenario* scenario) {
 // Warns of faults that come before a formed start has become a steady state.
 void WarnEarlyFault(const Scenario& scenario, DiagnosticSink* sink) {
   if (scenario.start != StartKind::kFormed && scenario.start != StartKind::kNodesConf) return;
-  const auto first = std::find_if(scenario.timeline.begin(), scenario.timeline.end(),
-                                  [](const TimelineItem& item) { return item.is_fault; });
+  // File damage has no effect before a restart.
+  const auto first = std::ranges::find_if(scenario.timeline, [](const TimelineItem& item) {
+    return item.is_fault && !item.Is(FaultKind::kFileDamage);
+  });
   const ClusterOptions options = OptionsOf(scenario.config);
   const Duration steady = SteadyFrom(scenario.node_count(), options, scenario.rules);
   if (first == scenario.timeline.end() || first->at >= steady) return;

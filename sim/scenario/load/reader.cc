@@ -20,7 +20,7 @@ constexpr size_t kMaxNumbers = 16384;
 constexpr size_t kMaxNameLength = 64;
 constexpr size_t kMaxTextLength = 2000;
 // Longer lists of words are not spelt out in a message.
-constexpr size_t kMaxListed = 22;
+constexpr size_t kMaxListed = 24;
 
 // These are words that others use, and the language's own.
 constexpr std::pair<std::string_view, std::string_view> kSynonyms[] = {

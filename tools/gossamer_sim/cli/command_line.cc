@@ -270,7 +270,6 @@ void AddSweep(CLI::App* app, Raw* raw, Arguments* out) {
   sweep
       ->add_option("--failures", out->sweep.failures,
                    "Write each run that fails into this directory, as a scenario file")
-      ->type_name("DIR")
       ->group("Output");
   sweep->add_flag("--fresh", out->sweep.fresh, "Discard the stored results and start again")
       ->group("Output");

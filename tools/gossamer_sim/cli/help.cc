@@ -134,6 +134,7 @@ constexpr std::pair<std::string_view, std::string_view> kValueNames[] = {
     {"--max-events", "N"},
     {"--node-log", "DIRECTORY"},
     {"--findings", "DIRECTORY"},
+    {"--failures", "DIRECTORY"},
     {"--only-nodes", "NODES"},
     {"--only-types", "TYPE,..."},
     {"--window", "A..B"},
