@@ -50,10 +50,11 @@ expect: [{invariant: all}, {invariant: saved_state}, {invariant: vote_once}, {in
   EXPECT_EQ(report.expectations[3].reason, "no case was judged; exempt: 1 (FORCE or TAKEOVER)");
   EXPECT_THAT(
       TextReport(report, Paint(false)),
-      HasSubstr("exempt from one_writer: 1 (FORCE or TAKEOVER)\n  no case judged: vote_once,"));
+      HasSubstr("exempt from one_writer: 1 (FORCE or TAKEOVER)\n    node 3, at 3.000 s: FORCE or TAKEOVER\n  no case judged: vote_once,"));
   EXPECT_THAT(JsonReport(report)["invariants"].dump(),
               HasSubstr(R"({"invariant":"one_writer","verdict":"inconclusive","judged":0,)"
-                        R"("exemptions":[{"reason":"FORCE or TAKEOVER","count":1}]})"));
+                        R"("exemptions":[{"reason":"FORCE or TAKEOVER","count":1}],)"
+                        R"("exemption_causes":[{"reason":"FORCE or TAKEOVER","node":3,)"));
 }
 
 TEST(ExemptionsTest, AnInvariantWithoutACaseIsAWarningIfAnotherExpectationPassed) {

@@ -5,11 +5,9 @@
 
 #include <string>
 #include <tuple>
-#include <utility>
-#include <vector>
 
 #include "sim/judge/replica_checks.h"
-#include "tests/sim/history/traffic_fixture.h"
+#include "tests/sim/history/story.h"
 
 namespace gossamer::sim::judge {
 namespace {
@@ -17,51 +15,6 @@ namespace {
 using enum LogEntry::Kind;
 
 constexpr char kUnsavedReason[] = "restart without the write on disk";
-
-Instant AtMs(int64_t ms) { return Instant{} + Millis(ms); }
-
-// Node 0 has the replica 1, and node 2 is another shard. Node 0 acknowledges a write at 10 s.
-struct Story {
-  explicit Story(const std::string& workload = "persistence: none", bool gossamer = false)
-      : guarantees(WithClients(workload, 60)),
-        log({{.running = true, .is_gossamer = gossamer},
-             {.running = true, .is_primary = false, .is_gossamer = gossamer, .primary = 0},
-             {.running = true, .is_gossamer = gossamer, .shard = 2}}) {}
-
-  void AddFault(Fault::Kind kind, std::vector<uint16_t> sides, int64_t from_ms, int64_t to_ms) {
-    log.AddFault({kind, std::move(sides), AtMs(from_ms), AtMs(to_ms)});
-  }
-  void Restart(LogEntry::Kind how, int64_t ms) {
-    log.Add(how == kPowerLoss ? kKill : how, AtMs(ms), 0);
-    if (how == kPowerLoss) log.Add(how, AtMs(ms), 0);
-    if (how != kExit) AddFault(Fault::Kind::kStopped, {1, 0, 0}, ms, ms + 500);
-    log.Add(kStart, AtMs(ms + 500), 0, log.status()[0].is_gossamer ? 1 : 0);
-  }
-  void Offsets(int64_t ms, int64_t primary, int64_t replica, const std::string& id = "a") {
-    log.AddSample(AtMs(ms),
-                  {.node = 0, .is_primary = true, .replication_id = id, .offset = primary});
-    log.AddSample(AtMs(ms), {.node = 1, .link_up = true, .replication_id = id, .offset = replica});
-  }
-  void CrashAndFailOver(int64_t ms) {
-    log.Add(kKill, AtMs(ms), 0);
-    AddFault(Fault::Kind::kStopped, {1, 0, 0}, ms, 99'000);
-    log.Add(kPromotionAfterFail, AtMs(ms + 2000), 1);
-  }
-  std::string MissingOn(uint32_t node, int64_t first_ms = 60'000) const {
-    const Ruling ruling = LossRules(log, hazards, guarantees, history)
-                              .OnMissing(write, {node, AtMs(first_ms)}, {node, AtMs(60'000)});
-    return ruling.permitted != nullptr ? ruling.permitted : "violation " + ruling.circumstance;
-  }
-  bool MayBeUnreadable() const {
-    return LossRules(log, hazards, guarantees, history).OnUnreadable(write) != nullptr;
-  }
-
-  Guarantees guarantees;
-  RunLog log;
-  HazardLog hazards;
-  WriteHistory history{1};
-  WriteHistory::Write write{.depth = 1, .run_at = AtMs(10'000), .acknowledged_at = AtMs(10'001)};
-};
 
 TEST(LossRulesTest, AFailoverMayLoseOnlyWhatTheReplicaCannotHave) {
   const auto after = [](int64_t ms, int64_t replica_offset, const char* workload = "wait: 0") {
@@ -111,7 +64,7 @@ TEST(LossRulesTest, ARestartKeepsWhatThePersistencePromises) {
 TEST(LossRulesTest, AStricterAppendfsyncCoversTheLaterWrites) {
   for (const int64_t ms : {9000, 10'100}) {
     Story story("persistence: aof-no");
-    story.log.AddConfigChange({AtMs(ms), 0, "appendfsync", "always"});
+    story.log.settings().Set(AtMs(ms), 0, {{"appendfsync", "always"}});
     story.Restart(kPowerLoss, 10'200);
     EXPECT_EQ(story.MissingOn(0), ms == 9000 ? "violation after a restart" : kUnsavedReason);
   }
@@ -214,17 +167,18 @@ TEST(LossRulesTest, DeletingOneKeyExcusesNoOther) {
   story.log.Add(kKeysDeleted, AtMs(11'000), 0, story.write.key);
   LossRules rules(story.log, story.hazards, story.guarantees, story.history);
   const Observation seen = {0, AtMs(20'000)};
-  EXPECT_STREQ(rules.OnMissing(story.write, seen, seen).permitted, WriteHistory::kDeleted);
+  EXPECT_STREQ(rules.OnMissing(story.write, seen, seen).permitted.reason, WriteHistory::kDeleted);
   ++story.write.key;
-  EXPECT_EQ(rules.OnMissing(story.write, seen, seen).permitted, nullptr);
+  EXPECT_EQ(rules.OnMissing(story.write, seen, seen).permitted.reason, nullptr);
 }
 
 TEST(LossRulesTest, AnEditedFileAffectsOnlyWhatThatNodeLoadsNext) {
   const auto after = [](const std::string& persistence, uint32_t node, const char* value,
                         int64_t ms) {
     Story story("persistence: " + persistence);
+    if (ms < 20'500) story.log.settings().EditFile(node, {{"appendonly", value}});
     story.Restart(kShutdown, 20'000);
-    story.log.AddConfigChange({AtMs(ms), node, "appendonly", value, /*in_file=*/true});
+    story.log.settings().EditFile(node, {{"appendonly", value}});
     return story.MissingOn(0) == kUnsavedReason;
   };
   EXPECT_TRUE(after("aof-always", 0, "no", 20'400));
@@ -248,12 +202,12 @@ TEST(LossRulesTest, EvictionExplainsAsManyKeysAsTheShardHasEvictedMeanwhile) {
   story.log.AddSample(AtMs(12'000), {.node = 2, .eviction = {50, true}});
   story.log.AddSample(AtMs(20'000), {.node = 0, .eviction = {1, true}});
   LossRules rules(story.log, story.hazards, story.guarantees, story.history);
-  EXPECT_EQ(rules.OnKeyGone(story.write, AtMs(11'000), true), nullptr);
-  EXPECT_STREQ(rules.OnKeyGone(story.write, AtMs(15'000), true), WriteHistory::kDeleted);
+  EXPECT_EQ(rules.OnKeyGone(story.write, AtMs(11'000), true).reason, nullptr);
+  EXPECT_STREQ(rules.OnKeyGone(story.write, AtMs(15'000), true).reason, WriteHistory::kDeleted);
   ++story.write.key;
-  EXPECT_EQ(rules.OnKeyGone(story.write, AtMs(15'000), true), nullptr);
+  EXPECT_EQ(rules.OnKeyGone(story.write, AtMs(15'000), true).reason, nullptr);
   story.write.run_at = AtMs(22'000);
-  EXPECT_STREQ(rules.OnKeyGone(story.write, AtMs(25'000), true), kMaybeEvicted);
+  EXPECT_STREQ(rules.OnKeyGone(story.write, AtMs(25'000), true).reason, kMaybeEvicted);
 }
 
 TEST(LossRulesTest, LaterEvictionsDoNotExplainAnEarlierLoss) {
@@ -261,9 +215,9 @@ TEST(LossRulesTest, LaterEvictionsDoNotExplainAnEarlierLoss) {
   story.log.AddSample(AtMs(20'000), {.node = 0, .eviction = {1, true}});
   story.log.AddSample(AtMs(30'000), {.node = 0, .eviction = {99, true}});
   LossRules rules(story.log, story.hazards, story.guarantees, story.history);
-  EXPECT_NE(rules.OnKeyGone(story.write, AtMs(15'000), true), nullptr);
+  EXPECT_NE(rules.OnKeyGone(story.write, AtMs(15'000), true).reason, nullptr);
   ++story.write.key;
-  EXPECT_EQ(rules.OnKeyGone(story.write, AtMs(15'000), true), nullptr);
+  EXPECT_EQ(rules.OnKeyGone(story.write, AtMs(15'000), true).reason, nullptr);
 }
 
 TEST(ReplicaChecksTest, APartialSyncMustNotContinueBeyondTheFailover) {

@@ -133,7 +133,10 @@ void ReadBack(const World& world, const std::map<Slot, std::set<uint32_t>>& serv
     const bool readable = std::any_of(answering.begin(), answering.end(), has);
     const bool in_memory = std::any_of(running.begin(), running.end(), has);
     const bool served = state->served.test(slot);
-    if (!readable) ++state->unreadable_at_least;
+    // The probe sends writes, and a node that refuses those may still answer reads.
+    const bool read_only = std::ranges::any_of(
+        running, [&](uint32_t node) { return !world.WriteRefusal({node}).empty() && has(node); });
+    if (!readable && !read_only) ++state->unreadable_at_least;
     if (served ? !readable : !in_memory && !disks_may_have_it) ++state->lost_at_least;
     const bool safe =
         answering.empty() ? in_memory : std::all_of(answering.begin(), answering.end(), has);

@@ -36,6 +36,18 @@ Scenario WrittenAndRead(const Scenario& scenario) {
   return LoadOperations(text.substr(text.find("seed: ")));
 }
 
+TEST(LoadOperationsTest, FileDamageIsWrittenAsItIsRead) {
+  const Scenario scenario = LoadOperations(R"(workload: {rate: 1}
+timeline:
+  - {at: 30s, fault: file-damage, target: {node: 0}, file: aof-base, damage: swap, copy_of: 1}
+  - {at: 31s, for: 1s, fault: kill, target: {node: 0}, torn_write: true}
+)");
+  EXPECT_EQ(scenario.timeline.at(0).damage,
+            (FileDamage{FileDamage::Kind::kSwap, FileDamage::Files::kAofBase}));
+  EXPECT_TRUE(scenario.timeline.at(1).pod.torn_write);
+  EXPECT_TRUE(WrittenAndRead(scenario) == scenario);
+}
+
 TEST(LoadOperationsTest, HostsAreCountedOrNamed) {
   EXPECT_EQ(LoadOperations("cluster: {hosts: 2}").hosts,
             (std::vector<HostSpec>{{"host-0", {}}, {"host-1", {}}}));

@@ -301,7 +301,8 @@ TEST(LoaderTest, EveryFaultAndActionInWords) {
     const std::string_view word = item.is_fault ? FaultName(item.fault) : ActionName(item.action);
     if (std::find(seen.begin(), seen.end(), word) == seen.end()) seen.push_back(word);
   }
-  EXPECT_EQ(seen.size(), FaultKinds().size() + ActionKinds().size() - 6) << "the next test has six";
+  EXPECT_EQ(seen.size(), FaultKinds().size() + ActionKinds().size() - 7)
+      << "the next test has seven";
 }
 
 TEST(LoaderTest, ItemsThatNeedAWorkloadInWords) {
@@ -312,14 +313,17 @@ TEST(LoaderTest, ItemsThatNeedAWorkloadInWords) {
       "  - {at: 42s, action: wait, target: {node: 1}, until: sync-off}\n"
       "  - {at: 43s, action: edit-config, target: {node: 1}, server: {appendonly: yes}}\n"
       "  - {at: 44s, action: copy-disk, target: {node: 1}}\n"
-      "  - {at: 45s, action: reconcile, target: {node: 1}, mode: retire}\n");
-  ASSERT_EQ(scenario.timeline.size(), 6U);
+      "  - {at: 45s, action: reconcile, target: {node: 1}, mode: retire}\n"
+      "  - {at: 46s, fault: file-damage, target: {node: 1}, file: aof, damage: truncate}\n"
+      "  - {at: 47s, action: restart, target: {node: 1}}\n");
+  ASSERT_EQ(scenario.timeline.size(), 8U);
   EXPECT_EQ(scenario.timeline[0].text, "stall node 1 (bus) for 1s");
   EXPECT_EQ(scenario.timeline[1].text, "command node 1 (SAVE)");
   EXPECT_EQ(scenario.timeline[2].text, "wait node 1 until sync-off");
   EXPECT_EQ(scenario.timeline[3].text, "edit-config node 1 (appendonly yes)");
   EXPECT_EQ(scenario.timeline[4].text, "copy-disk node 1");
   EXPECT_EQ(scenario.timeline[5].text, "reconcile node 1 (retire)");
+  EXPECT_EQ(scenario.timeline[6].text, "file-damage node 1 (truncate aof)");
 }
 
 TEST(LoaderTest, FieldsOfItemsReachTheModel) {

@@ -73,6 +73,25 @@ TEST(StudyTest, ValuesAndPartialScenariosReachTheCell) {
   EXPECT_NE(study->cells[1].hash, study->cells[2].hash);
 }
 
+TEST(StudyTest, EachAxisAddsItsItemsToTheTimeline) {
+  constexpr char kText[] = R"(version: 1
+name: added
+matrix:
+  first: {none: {}, kill: {add_to_timeline: [{at: 2s, fault: kill, target: {node: "${node}"}}]}}
+  second: {pause: {add_to_timeline: [{at: 3s, fault: pause, target: {node: 2}}]}}
+  node: [4]
+timeline: [{at: 1s, action: failover, target: {node: 3}}]
+)";
+  std::vector<Diagnostic> diagnostics;
+  const Study study = LoadStudy(kText, "", &diagnostics).value_or(Study());
+  ASSERT_EQ(study.cells.size(), 2u) << Render(diagnostics);
+  EXPECT_EQ(study.cells[0].scenario.timeline.size(), 2u);
+  const std::vector<TimelineItem>& items = study.cells[1].scenario.timeline;
+  ASSERT_EQ(items.size(), 3u);
+  EXPECT_TRUE(items[1].Is(FaultKind::kKill) && items[2].Is(FaultKind::kPause));
+  EXPECT_EQ(items[1].target.nodes, (std::vector<int64_t>{4}));
+}
+
 TEST(StudyTest, AnErrorOfOneCellStandsAtItsPlaceOnceAndNamesTheCell) {
   std::string text = kStudy;
   text.replace(text.find("5%"), 2, "5 ");

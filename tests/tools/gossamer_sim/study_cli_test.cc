@@ -50,6 +50,29 @@ TEST_F(StudyCliTest, TheSameTwiceIsIdentical) {
       << result.out;
 }
 
+TEST_F(StudyCliTest, ASweepSavesEachFailureAsAScenarioThatFails) {
+  const std::string file = Scenario("victims", R"(duration: 40s
+matrix: {victim: [0, 3]}
+timeline: [{at: 35s, fault: kill, target: {node: "${victim}"}}]
+expect: [{state: ok, by: end}, {metric: write-downtime, max: 1s}]
+)");
+  const fs::path failures = directory_ / "failures";
+  const Result swept = Run("sweep -q " + file + " --seeds 1..1 --failures " + failures.string() +
+                           " --out " + (directory_ / "runs.jsonl").string());
+  EXPECT_EQ(swept.code, 1) << swept.out << swept.err;
+  EXPECT_FALSE(fs::exists(failures / "3_1.yaml"));
+  EXPECT_EQ(Run("run -q " + (failures / "0_1.yaml").string()).code, 1);
+}
+
+TEST_F(StudyCliTest, ARestartWithoutAWorkloadClaimsNothingAboutItsWrites) {
+  const Result result = Run("run -q " + Scenario("restart", R"(duration: 50s
+replication: {write_rate: 1MB/s}
+timeline: [{at: 30s, for: 1s, fault: kill, target: {node: 0}}]
+)"));
+  EXPECT_THAT(result.out, ::testing::HasSubstr("Not modeled"));
+  EXPECT_THAT(result.out, ::testing::Not(::testing::HasSubstr("acknowledged write is lost")));
+}
+
 constexpr char kHarmStudy[] = R"(
 version: 1
 name: harm

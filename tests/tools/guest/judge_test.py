@@ -37,6 +37,16 @@ class Judge(Case):
                             replicas=0, persistence="aof-always")
         self.assertEqual(report["clients"]["lost"], report["clients"]["acknowledged"])
 
+    def test_damaged_files_lose_only_what_they_lack(self):
+        for file, damage, loses in (("data", "rollback", True), ("aof", "truncate", True), ("nodes.conf", "delete", False)):
+            node = {"node": 0 if loses else 1}
+            self.scenario({"at": "2s", "fault": "file-damage", "target": node, "file": file, "damage": damage},
+                          {"at": "4s", "fault": "kill", "target": node, "for": "200ms", "torn_write": True}, duration="7s",
+                          cluster={"shards": 1, "replicas_per_shard": 0 if loses else 1}, workload={**CLIENTS, "persistence": "aof-always"},
+                          expect=[{"invariant": "all"}])
+            report = self.report(REDIS)
+            self.assertEqual(report["clients"]["lost"] > 0, loses, file)
+
     def test_harmless_settings_and_commands_excuse_nothing(self):
         commands = [{"at": "1s", "action": "command", "target": {"all": True}, "command": command}
                     for command in ('EVAL "return redis.call(\'del\', KEYS[1])" 1 lock', "CONFIG SET maxclients 500")]
