@@ -79,4 +79,5 @@ exclude:
 cluster: {shards: 3, replicas_per_shard: 1, config: {cluster-node-timeout: 2s}}
 workload: {clients: 1, rate: 12, keys: 30, reads: 0%, timeout: 500ms, refresh_every: 2s, persistence: "${persistence}"}
 duration: 26s
-expect: [{invariant: all}]
+expect:
+  - {invariant: all}

@@ -1,9 +1,9 @@
 # yaml-language-server: $schema=../../tools/schema/scenario.schema.json
 # ctest-cell: history=none,stop=cluster_power,damage=all_deleted,damaged=0,order=together
 # Every way in which the two members of a synchronous shard, nodes 0 and 3, stop and return with at
-# most one damaged disk. The fault model says that no acknowledged write is lost and that the shard
-# serves again, so `invariant: all` is the only expectation. Other seeds vary the times of the
-# returns, and where a file is cut or flipped.
+# most one damaged disk. The fault model says that no acknowledged write is lost, and when the shard
+# has to serve again, so `invariant: all` is the only expectation. Other seeds vary the times of
+# the returns, and where a file is cut or flipped.
 #
 #   gossamer-sim sweep scenarios/restart_table/sync.yaml --failures failures
 version: 1
@@ -107,4 +107,5 @@ cluster: {shards: 3, replicas_per_shard: 1, config: {cluster-node-timeout: 2s}}
 workload:
   {clients: 1, rate: 12, keys: 30, reads: 0%, timeout: 500ms, refresh_every: 2s, persistence: aof-always, server: {sync-replication: "yes"}}
 duration: 26s
-expect: [{invariant: all}]
+expect:
+  - {invariant: all}

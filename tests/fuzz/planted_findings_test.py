@@ -32,7 +32,7 @@ def main():
             problems.append(f"{finding.name} fails again")
     for finding in sorted(pathlib.Path(__file__).with_name("open").glob("*.yaml")):
         invariant = re.search(r"about: .(\w+):", finding.read_text(encoding="utf-8"))[1]
-        if f" of {invariant} at" not in run(program, "run", "--json", finding)[1]:
+        if not re.search(rf'"invariant": "{invariant}",\s+"at_us"', run(program, "run", "--json", finding)[1]):
             problems.append(f"{finding.name} no longer violates {invariant}; if the server was fixed, move it to fixed/")
     print("\n".join(problems) or f"{len(findings)} findings")
     return 1 if problems else 0
