@@ -84,6 +84,7 @@ enum class DataEventType : uint8_t {
   kAofRewriteAborted,
   kAofTruncated,
   kAofCommandsSkipped,
+  kAofDamaged,
   kEmptyKeySkipped,
   kEmptyKeysCounted,
   kDataLoaded,

@@ -295,6 +295,7 @@ constexpr Directive kDataDirectives[] = {
     Choice<&C::sync, &SyncOptions::reads>("sync-reads", kSyncReadModes),
     Integer<&C::sync, &SyncOptions::replica_timeout_ms>("sync-replica-timeout", 10, INT32_MAX),
     Flag<&C::sync, &SyncOptions::enabled>("sync-replication"),
+    Flag<&C::sync, &SyncOptions::restarts_alone>("sync-restart-alone"),
     Integer<&C::sync, &SyncOptions::witnesses>("sync-witnesses", 0, 15),
     Integer<&C::data, &D::most_tracked_keys>("tracking-table-max-keys", 0, INT64_MAX),
     Integer<&C::data, &D::packed_sorted_members>("zset-max-listpack-entries", 0, INT64_MAX)

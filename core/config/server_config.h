@@ -220,9 +220,10 @@ struct ServerConfig : StorageOptions {
   bool claims_inherited_slots = true;
   // How many backups of discarded data are kept; 0: none is made.
   int64_t discard_backups = 3;
-  // A replica still connects to its primary's address after another node has answered there. No
-  // directive sets it; the simulator does for Valkey's rules.
+  // No directive sets these; the simulator does for Valkey's rules. A replica still connects to its
+  // primary's address after another node has answered there.
   bool dials_lost_address = false;
+  bool claims_slots_at_start = false;  // those unassigned ones in which a primary has loaded keys
 
   // Returns a node's address with the port of replication first, in place of that of the bus's
   // kind.
@@ -230,6 +231,7 @@ struct ServerConfig : StorageOptions {
     if (tls.replication != cluster.tls_cluster) address.port = address.pport;
     return address;
   }
+  bool is_cache() const { return save_points.empty() && !append_only; }
   uint16_t client_port(bool with_tls) const { return with_tls ? tls.port : port; }
   uint16_t cluster_client_port() const { return client_port(cluster.tls_cluster); }
   uint16_t actual_bus_port() const {

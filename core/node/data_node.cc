@@ -105,10 +105,16 @@ std::optional<Instant> DataNode::LoadSome() {
   return std::nullopt;
 }
 
+bool DataNode::HasDamagedFiles() const {
+  const std::string& own = sync_->participant().store().state().shard;
+  const bool foreign = !own.empty() && !loader_->shard().empty() && loader_->shard() != own;
+  return foreign || loader_->damaged() || loader_->skipped_writes();
+}
+
 // In a synchronous shard every write is in the stream, and the files must not be edited. Elsewhere
 // only the last process can vouch for them.
 bool DataNode::HasExactStream(const std::optional<ShutdownMarker>& marker) const {
-  if (!loader_->append_only() || loader_->skipped_writes()) return false;
+  if (!loader_->append_only() || HasDamagedFiles()) return false;
   const bool expects_record = config_.sync.enabled || sync_->was_on();
   if (sync_->has_copy() || (expects_record && !(marker && marker->asynchronous))) return true;
   if (!marker || !marker->aof_checksum) return false;
@@ -128,9 +134,8 @@ absl::Status DataNode::EndLoading() {
   const sync_replication::LoadedFiles files{
       // Files without a position have been cut.
       .append_only = loader_->append_only() && loader_->position(),
-      .truncated = loader_->truncated(),
       .position = loader_->position(),
-      .skipped_writes = loader_->skipped_writes(),
+      .damaged = HasDamagedFiles(),
       .exist = loader_->append_only() || loader_->dump() != nullptr,
       .asynchronous = marker && marker->owner && marker->asynchronous};
   if (files.append_only && !files.position->id.empty()) {
@@ -146,6 +151,8 @@ absl::Status DataNode::EndLoading() {
     ContinueOffset(*files.position, IdAfterRestart(files.position->id, env_.NewId()), &data_);
   }
   loaded_id_ = data_.log.id();
+  if (config_.is_cache() && loader_->dump() != nullptr && !loader_->dump()->is_own_save())
+    old_sync_offset_ = data_.log.end();
   // In a synchronous shard the record says which copy is complete.
   data_check_.OnLoaded(sync_->has_copy() ? std::nullopt : files.position, marker);
   if (sync_->has_copy()) data_check_.ProtectNewerReplicas(files.position);
@@ -154,12 +161,17 @@ absl::Status DataNode::EndLoading() {
   // What ran in the last process counts no more.
   data_.stats = {};
   std::fill(data_.stats_by_command.begin(), data_.stats_by_command.end(), CommandStats());
-  return append_only_.Begin();
+  absl::Status begun = append_only_.Begin(loader_->checksum());
+  // The next start must not find the same damage in files that have a new proof by then.
+  if (begun.ok() && files.damaged && sync_->has_copy()) append_only_.Rewrite(/*at_once=*/false);
+  return begun;
 }
 
 void DataNode::Open() {
   data_.loading = false;
   if (!sync_->has_copy() && HasOnlyForeignKeys(data_)) primary_.Follow(/*full_sync=*/true);
+  if (config_.claims_slots_at_start && !data_.replica && !OwnsSlots(*data_.routing))
+    claimable_slots_ = ClaimableSlots(data_);
   if (!config_.replica_of.empty()) commands_.FollowConfigured(&data_);
   if (config_.cluster_enabled && !data_.replica && data_.keys.size() != 0 &&
       !OwnsSlots(*data_.routing)) {
@@ -380,6 +392,8 @@ DataStatus DataNode::status() const {
   facts.has_keys = data_.keys.size() != 0 || data_.loading_sync;
   facts.has_functions = data_.scripting.libraries.function_count() != 0;
   facts.loaded = data_check_.loaded();
+  facts.from_old_sync = old_sync_offset_ == offset;
+  facts.files_replaced = data_check_.files_replaced();
   facts.copying = data_check_.copying();
   facts.link_up = primary_.up();
   facts.data_fresh = primary_.fresh();

@@ -109,6 +109,7 @@ class DataNode {
   // Loads a little of the files. Returns when it wants to go on; nothing once all is loaded.
   std::optional<Instant> LoadSome();
   // Says whether partial syncs may rely on the loaded append-only file.
+  bool HasDamagedFiles() const;
   bool HasExactStream(const std::optional<ShutdownMarker>& marker) const;
   absl::Status EndLoading();
   // To be called after the last save.
@@ -164,6 +165,7 @@ class DataNode {
   Instant next_cron_;
   Instant next_second_;
   std::optional<Instant> over_limit_at_;    // the last turn, if it left the data above maxmemory
+  std::optional<int64_t> old_sync_offset_;  // see DataFacts::from_old_sync
   std::optional<SlotSet> claimable_slots_;  // from a promotion until SettleSlots
   int64_t polled_until_ = 0;                // an offset in the replication stream
 };

@@ -1,4 +1,4 @@
 gossamer_layer(storage
-  SOURCES aof_files.cc append_only_file.cc outdated_aof.cc snapshot_header.cc start_loader.cc storage_options.cc
+  SOURCES aof_files.cc append_only_file.cc append_only_rewrite.cc outdated_aof.cc snapshot_header.cc start_loader.cc storage_options.cc
   HEADERS aof_files.h append_only_file.h outdated_aof.h snapshot_header.h start_loader.h storage.h storage_options.h
   DEPS gossamer::commands absl::statusor)

@@ -9,20 +9,6 @@
 #include "core/storage/outdated_aof.h"
 
 namespace gossamer {
-namespace {
-
-// Returns how long the next rewrite waits after so many that failed in a row.
-Duration DelayAfter(uint64_t failures) {
-  constexpr uint64_t kSoon = 3;
-  constexpr uint64_t kMaxDoublings = 6;
-  if (failures <= kSoon) return Seconds(5);
-  return Seconds(60) * (int64_t{1} << std::min(failures - kSoon - 1, kMaxDoublings));
-}
-
-// Returns a number that changes with the data.
-uint64_t ChangesOf(const DataState& data) { return data.stats.changes + data.data_sets; }
-
-}  // namespace
 
 AppendOnlyFile::AppendOnlyFile(const StorageOptions& options, DataState* data, Storage* storage)
     : options_(options), data_(*data), storage_(*storage), files_(options, storage) {}
@@ -69,13 +55,13 @@ absl::Status AppendOnlyFile::WriteEmptyBase(AofManifest* manifest) {
   return Explained(storage_.WriteAtomically(path, snapshot.Take()), "cannot write " + path);
 }
 
-absl::Status AppendOnlyFile::Begin() {
+absl::Status AppendOnlyFile::Begin(const AofChecksum& loaded) {
   keeps_obsolete_ = options_.aof_keeps_obsolete;
   on_ = options_.append_only;
   data_.aof.on = on_;
   begun_ = true;
   if (!on_) {
-    changes_in_files_ = ChangesOf(data_);
+    changes_in_files_ = changes();
     if (options_.aof_falls_back_to_dump) WatchForMissedWrites();
     if (!marker_.empty()) {
       storage_.Warning({DataEventType::kAofOutdated},
@@ -116,9 +102,16 @@ absl::Status AppendOnlyFile::Begin() {
   if (!bytes.ok()) return Explained(bytes.status(), "cannot read " + path);
   facts_.bytes = *bytes;
   GoOnIn(*std::move(file), facts_.bytes);
+  if (*bytes != 0) checksum_ = loaded;
   if (manifest.base) facts_.bytes += storage_.SizeOf(files_.PathOf(*manifest.base)).value_or(0);
   facts_.bytes_at_rewrite = facts_.bytes;
   return absl::OkStatus();
+}
+
+void AppendOnlyFile::SetShard(std::string_view shard) {
+  if (shard_ == shard) return;
+  shard_ = shard;
+  if (begun_) Write();
 }
 
 void AppendOnlyFile::Configure() {
@@ -132,7 +125,7 @@ void AppendOnlyFile::Configure() {
                     "The append-only file is enabled; its first rewrite is scheduled");
     return StartAnew();
   }
-  if (!anew_) changes_in_files_ = ChangesOf(data_);
+  if (!anew_) changes_in_files_ = changes();
   WatchForMissedWrites();
   if (file_ != nullptr) SyncInBackground();
   file_ = nullptr;
@@ -154,6 +147,7 @@ void AppendOnlyFile::End() {
 void AppendOnlyFile::GoOnIn(std::unique_ptr<Storage::File> file, uint64_t bytes) {
   file_ = std::move(file);
   file_bytes_ = bytes;
+  checksum_ = {};
   data_set_ = data_.data_sets;
   data_.log.Activate();
   data_.log.ForgetDatabase();
@@ -227,17 +221,22 @@ absl::Status AppendOnlyFile::BeginFilesWith(const std::string& base_path) {
 
 bool AppendOnlyFile::Append(std::string_view bytes) {
   GOSSAMER_CHECK(file_ != nullptr);
-  return EndAppend(file_->Append(bytes), bytes.size());
+  if (!EndAppend(file_->Append(bytes), bytes.size())) return false;
+  checksum_.Add(bytes);
+  return true;
 }
 
 // The log's blocks end within commands, so they are kept or removed together.
 bool AppendOnlyFile::AppendStream(int64_t end) {
   absl::Status written;
+  const uint64_t crc = checksum_.crc;
   for (int64_t at = position_; at < end && written.ok();) {
     const std::string_view piece = data_.log.From(at).substr(0, static_cast<size_t>(end - at));
     written = file_->Append(piece);
+    checksum_.Add(piece);
     at += std::ssize(piece);
   }
+  if (!written.ok()) checksum_.crc = crc;
   if (!EndAppend(written, static_cast<uint64_t>(end - position_))) return false;
   position_ = end;
   return true;
@@ -289,6 +288,20 @@ bool AppendOnlyFile::NoteLeftOut(int64_t end) {
   return !get_ack || (AppendPosition() && Append(std::string(kGetAckAnnotation) + "\r\n"));
 }
 
+bool AppendOnlyFile::AppendShard() {
+  if (checksum_.shard == shard_) return true;
+  if (!Append(std::string(kShardAnnotation) + shard_ + "\r\n")) return false;
+  checksum_ = {shard_};
+  return true;
+}
+
+bool AppendOnlyFile::AppendChecksum() {
+  if (!checksum_.unstated) return true;
+  if (!Append(checksum_.SumText() + "\r\n")) return false;
+  checksum_.unstated = false;
+  return true;
+}
+
 void AppendOnlyFile::Fail(DataEventType type, const std::string& what, const absl::Status& why) {
   const std::string cause(why.message());
   if (std::exchange(data_.aof.error, cause) != cause)
@@ -309,12 +322,14 @@ void AppendOnlyFile::GiveUpFiles() {
 }
 
 void AppendOnlyFile::Write() {
-  if (!marker_.empty() && ChangesOf(data_) != changes_in_files_) MarkIfOutdated();
+  if (!marker_.empty() && changes() != changes_in_files_) MarkIfOutdated();
   if (!on_) return;
   if (data_.data_sets != data_set_) StartAnew();
   // An error refuses all writes, so it has to be able to end without one.
   const bool retries = !data_.aof.error.empty() && file_ != nullptr && !damaged_;
-  if (!behind() && !retries) return;
+  const bool described = file_ == nullptr || (checksum_.shard == shard_ && !checksum_.unstated);
+  if (!behind() && !retries && described) return;
+  if (!AppendShard()) return;
   // After an error the file may end within a transaction.
   if (data_.aof.error.empty()) Stamp();
   if (!preface_.empty() && !Append(preface_)) return;
@@ -348,7 +363,7 @@ void AppendOnlyFile::Write() {
     if (!AppendPosition() || !AppendUncommitted() || !AppendStream(end)) return;
   }
   // Without it the file would seem to lack what it has left out at its end.
-  if (!AppendPosition()) return;
+  if (!AppendPosition() || !AppendChecksum()) return;
   if (!damaged_) data_.aof.error.clear();
   if (options_.append_fsync == AppendFsync::kAlways) SyncNow().IgnoreError();
 }
@@ -421,131 +436,7 @@ void AppendOnlyFile::RemoveObsolete() {
   });
 }
 
-// ---- Rewrites ----
-
-bool AppendOnlyFile::IsRewriteDue() const {
-  if (!on_ || rewrite_ != nullptr || options_.aof_rewrite_percentage == 0) return false;
-  const uint64_t before = std::max<uint64_t>(facts_.bytes_at_rewrite, 1);
-  const uint64_t grown = facts_.bytes - std::min(facts_.bytes, before);
-  return facts_.bytes > options_.aof_rewrite_min_bytes &&
-         grown * 100 / before >= static_cast<uint64_t>(options_.aof_rewrite_percentage);
-}
-
-bool AppendOnlyFile::Rewrite(bool at_once) {
-  facts_.scheduled = true;
-  rewrite_not_before_ = {};
-  if (at_once) Step();
-  return rewrite_ != nullptr;
-}
-
-absl::Status AppendOnlyFile::BeginIncrement() {
-  // What could not be written is missing in the files of now, which nothing may follow.
-  if (behind()) GiveUpFiles();
-  // Only the last increment may lose its end with the power.
-  if (!anew_) {
-    if (absl::Status synced = SyncNow(); !synced.ok()) return synced;
-  }
-  new_increment_ = files_.NextIncrement();
-  auto file = storage_.Open(files_.PathOf(new_increment_), Storage::Mode::kAppendToEmpty);
-  if (!file.ok()) return file.status();
-  // Other data's commands must not follow those that the manifest names.
-  if (!anew_) {
-    AofManifest manifest = files_.manifest();
-    manifest.increments.push_back(new_increment_);
-    if (absl::Status named = files_.Replace(std::move(manifest)); !named.ok()) {
-      if (files_.manifest().increments.back() != new_increment_) return named;
-      // It is unknown which of the two increments is the last one after a loss of power.
-      Fail(DataEventType::kAofManifestSyncFailed,
-           "cannot sync the manifest of the append-only file", named);
-      GiveUpFiles();
-      return named;
-    }
-  }
-  GoOnIn(*std::move(file), 0);
-  return absl::OkStatus();
-}
-
-absl::Status AppendOnlyFile::BeginRewrite() {
-  GOSSAMER_CHECK(rewrite_ == nullptr && !data_.snapshot_under_way);
-  Write();
-  absl::Status begun = files_.Read();
-  if (begun.ok()) begun = files_.MakeDirectory();
-  if (begun.ok() && on_) begun = BeginIncrement();
-  if (!begun.ok()) return begun;
-  // A base of commands has no position, and files without one count as complete after a restart.
-  if (on_ && !options_.aof_begins_with_dump && data_.keys.shape().by_slot &&
-      !data_.Has(Bug::kRewriteDropsPosition)) {
-    const bool has_preface = preface_.empty() || Append(preface_);
-    if (has_preface) preface_.clear();
-    if (!has_preface || !AppendPosition()) {
-      return absl::UnavailableError("cannot write the new incremental file: " + data_.aof.error);
-    }
-  }
-  facts_.scheduled = false;
-  if (!on_) changes_in_files_ = ChangesOf(data_);
-  new_base_ = files_.NextBase(options_.aof_begins_with_dump);
-  rewrite_ = storage_.BeginDump(files_.PathOf(new_base_), BaseOptions(), &data_,
-                                [this](const absl::Status& saved) { OnRewritten(saved); });
-  storage_.Notice({DataEventType::kAofRewriteStarted},
-                  "Background append only file rewriting started");
-  return absl::OkStatus();
-}
-
-bool AppendOnlyFile::Step() {
-  if (rewrite_ != nullptr) return rewrite_->Step();
-  const bool due = facts_.scheduled && data_.now.mono >= rewrite_not_before_;
-  if (!due || data_.snapshot_under_way || !data_.savable()) return false;
-  rewrite_began_ = data_.now.mono;
-  if (const absl::Status begun = BeginRewrite(); !begun.ok()) OnRewritten(begun);
-  return true;
-}
-
-void AppendOnlyFile::OnRewritten(absl::Status status) {
-  rewrite_ = nullptr;
-  facts_.last_seconds = (data_.now.mono - rewrite_began_).us / 1'000'000;
-  AofManifest manifest;
-  manifest.base = new_base_;
-  if (on_) manifest.increments = {new_increment_};
-  // From now on the increment counts, and may lack no more than the policy allows. It has the
-  // position for a base of commands.
-  const bool has_position = on_ && !options_.aof_begins_with_dump && data_.keys.shape().by_slot;
-  if (status.ok() && (anew_ || has_position)) status = SyncNow();
-  if (status.ok()) status = files_.Replace(std::move(manifest));
-  facts_.last_ok = status.ok();
-  if (status.ok()) {
-    ++facts_.rewrites;
-    facts_.failures = 0;
-    if (std::exchange(anew_, false)) data_.aof.synced = position_;
-    if (std::exchange(damaged_, false) && !behind()) data_.aof.error.clear();
-    facts_.bytes = storage_.SizeOf(files_.PathOf(new_base_)).value_or(0) + file_bytes_;
-    facts_.bytes_at_rewrite = facts_.bytes;
-    RemoveObsolete();
-    marker_.clear();
-    if (!on_) WatchForMissedWrites();
-    return storage_.Notice({DataEventType::kAofRewriteFinished},
-                           "Background AOF rewrite finished successfully");
-  }
-  data_.Mark(RarePath::kAofRewriteFailed);
-  storage_.Warning({DataEventType::kAofRewriteFailed, EventVariant(status.code())},
-                   "Background AOF rewrite failed: " + std::string(status.message()) +
-                       " (see runbook.md#data-cannot-be-saved)");
-  // While the file is off, a later attempt could replace the files of another server.
-  facts_.scheduled = on_;
-  ++facts_.failures;
-  // The files lack the data until a rewrite succeeds, so there is no backoff.
-  rewrite_not_before_ = data_.now.mono + DelayAfter(anew_ ? 1 : facts_.failures);
-  if (!anew_ || damaged_ || options_.append_fsync != AppendFsync::kAlways) return;
-  // No reply may say that a write is safe.
-  damaged_ = true;
-  data_.aof.error = std::string(status.message());
-}
-
-void AppendOnlyFile::BeforeFlush() {
-  if (rewrite_ == nullptr || !rewrite_->needs_keys()) return;
-  data_.Mark(RarePath::kAofRewriteRestartedByFlush);
-  rewrite_ = nullptr;
-  facts_.scheduled = true;
-}
+// ---- Facts ----
 
 absl::StatusOr<uint64_t> AppendOnlyFile::Checksum() const {
   const AofManifest& manifest = files_.manifest();

@@ -19,6 +19,7 @@
 #include "absl/status/status.h"
 #include "absl/status/statusor.h"
 #include "core/commands/state/data_state.h"
+#include "core/persistence/aof_checksum.h"
 #include "core/storage/aof_files.h"
 #include "core/storage/start_loader.h"
 #include "core/storage/storage.h"
@@ -54,8 +55,12 @@ class AppendOnlyFile {
   // If the RDB file is beyond `offset`, where the loaded append-only file ends, this warns and
   // gives it a second name, which the next save does not replace.
   void KeepSnapshotIfAhead(int64_t offset);
-  // Begins to write, if it is on. To be called once the files are loaded.
-  absl::Status Begin();
+  // Begins to write, if it is on. To be called once the files are loaded, with the checksum of the
+  // last one.
+  absl::Status Begin(const AofChecksum& loaded);
+  absl::Status Begin() { return Begin({}); }
+  // From now on, the file names that shard and has checksums; with an empty ID it has neither.
+  void SetShard(std::string_view shard);
   // Follows a change of the configuration.
   void Configure();
 
@@ -86,13 +91,15 @@ class AppendOnlyFile {
   // Says whether this process uses files in the directory.
   bool has_files() const { return on_ || !files_.empty() || rewrite_ != nullptr; }
   AofFacts Facts() const;
-  // Reads the files of commands, which have no checksum of their own, and returns their CRC-64.
+  // Reads the files of commands, and returns their CRC-64.
   absl::StatusOr<uint64_t> Checksum() const;
 
   // Returns a description of a broken invariant, or an empty string.
   std::string CheckInvariants() const;
 
  private:
+  // Returns a number that changes with the data.
+  uint64_t changes() const { return data_.stats.changes + data_.data_sets; }
   absl::Status ReplaceIfOutdated();
   // The files on disk are not continued, so the next change of the data outdates them.
   void WatchForMissedWrites();
@@ -114,6 +121,8 @@ class AppendOnlyFile {
   bool AppendUncommitted();
   // Lets a replay restore the stream from position_ to `end`, where that is safe to send again.
   bool NoteLeftOut(int64_t end);
+  bool AppendShard();
+  bool AppendChecksum();
   absl::Status SyncNow();
   void SyncInBackground();
   void OnSynced(int64_t position, const absl::Status& synced);
@@ -144,6 +153,8 @@ class AppendOnlyFile {
   int64_t stamped_s_ = 0;                // the last timestamp annotation
   std::string preface_;                  // bytes to write before the next command
   std::string stated_id_;                // the replication ID that the increment gave last
+  std::string shard_;                    // that the increment has to name
+  AofChecksum checksum_;                 // of file_
   bool position_due_ = false;
   bool uncommitted_due_ = false;
   bool syncing_ = false;  // in the background

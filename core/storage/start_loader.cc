@@ -138,6 +138,7 @@ absl::Status StartLoader::End(const StartFile& file) {
                          " writes failed and were skipped. The first was " +
                          replay_->first_failure() + " (see runbook.md#writes-may-be-missing)");
   }
+  NoteChecksum(file);
   if (replay_ && (replay_->commands() != 0 || replay_->stream_position())) {
     position_ = replay_->stream_position();
     tail_in_replay_ = true;
@@ -146,6 +147,18 @@ absl::Status StartLoader::End(const StartFile& file) {
   file_ = nullptr;
   ++at_;
   return absl::OkStatus();
+}
+
+void StartLoader::NoteChecksum(const StartFile& file) {
+  checksum_ = replay_ && file.kind == Kind::kIncrement ? replay_->checksum() : AofChecksum();
+  if (!checksum_.shard.empty()) shard_ = checksum_.shard;
+  const std::optional<uint64_t> wrong_at = replay_ ? replay_->wrong_checksum_at() : std::nullopt;
+  if (!wrong_at || std::exchange(damaged_, true)) return;
+  storage_.Warning({DataEventType::kAofDamaged},
+                   file.path + ": the bytes before offset " +
+                       std::to_string(replay_from_ + *wrong_at) +
+                       " do not match their checksum, so the file was damaged or edited"
+                       " (see runbook.md#writes-may-be-missing)");
 }
 
 absl::StatusOr<bool> StartLoader::Step() {

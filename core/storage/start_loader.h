@@ -84,12 +84,19 @@ class StartLoader {
   bool truncated() const { return truncated_; }
   // Some writes of an append-only file have failed.
   bool skipped_writes() const { return skipped_writes_; }
+  // A file does not match its checksums.
+  bool damaged() const { return damaged_; }
+  // That of the last file, as far as it was kept.
+  const AofChecksum& checksum() const { return checksum_; }
+  // The last shard that any file has named, or an empty string.
+  const std::string& shard() const { return shard_; }
 
  private:
   absl::Status Open(const StartFile& file);
   absl::Status ReadSome(const StartFile& file);
   absl::Status Take(std::string_view bytes);
   absl::Status End(const StartFile& file);
+  void NoteChecksum(const StartFile& file);
   void TellOfEmptyKeys();
 
   const StorageOptions& options_;
@@ -102,6 +109,9 @@ class StartLoader {
   uint64_t read_bytes_ = 0;
   bool truncated_ = false;
   bool skipped_writes_ = false;
+  bool damaged_ = false;
+  AofChecksum checksum_;
+  std::string shard_;
   bool keeps_libraries_ = false;
   bool replaces_libraries_ = false;
 

@@ -60,6 +60,16 @@ void Participant::GiveUpCopy() {
   if (!store_.state().shard.empty()) store_.NewCopy(std::string(store_.state().shard));
 }
 
+// The seats forget the committed offset in the next term, so the copy ID has to go at once.
+void Participant::EndCopyIfShort() {
+  if (!facts_.restart || !facts_.data.complete || !facts_.in_sync() || !facts_.LacksCommitted())
+    return;
+  host_.Notice(
+      {DataEventType::kFilesOlderThanRecord, EventVariant(true)},
+      "This node's files end before a committed write, so they were shortened or restored");
+  GiveUpCopy();
+}
+
 bool Participant::IsConcerned(std::string_view shard) const {
   return mode_.IsPending(shard) || !store_.state().shard.empty() || store_.Find(shard) != nullptr;
 }
@@ -106,6 +116,7 @@ void Participant::Step(const DataView& data, Instant now) {
   if (mode_.Step()) OnRecordCreated();
   const std::string_view shard = facts_.has_record() ? std::string_view(view().shard) : "";
   if (!SameId(store_.state().shard, shard)) store_.NewCopy(std::string(shard));
+  EndCopyIfShort();
   EndTermIfLost();
   if (auto* const replica = std::get_if<Follower>(&role_)) replica->Step();
   if (candidate() != nullptr && candidate()->Step()) BeginTerm();
@@ -156,6 +167,7 @@ void Participant::OnRecordCreated() {
 
 bool Participant::Learn(const Record& other) {
   if (facts_.IsOfOtherOwner(other)) return false;
+  EndCopyIfShort();
   const bool is_new = record() == nullptr || IsNewer(other, *record());
   // A primary saves each record before it sends it.
   if (facts_.restart && is_new && other.primary == view().myself && facts_.IsCopyIn(other)) {
@@ -397,6 +409,7 @@ Status Participant::status() const {
   Status status{
       .role = role(), .seat = facts_.seat().id, .copy = facts_.copy().id, .in_sync = in_sync()};
   status.compared_offset = facts_.log_end;
+  status.restarted = facts_.restart.has_value();
   if (const Entry* const own = facts_.entry()) {
     status.record = own->record;
     status.term = own->term;
@@ -442,11 +455,11 @@ uint64_t Participant::StatusVariant() const {
   }
   const auto better = BetterCopy(facts_);
   const bool electing = std::visit([](const auto& role) { return role.electing(); }, role_);
-  return EventVariant(facts_.PrimaryLacksMode(), MayLead(facts_).obstacle, electing,
-                      facts_.restart.has_value(), better.has_value(),
-                      better && better->rank.in_sync, UnrankedMember(facts_) != nullptr,
-                      follower() != nullptr && facts_.cut_off(), facts_.LacksReplicas(),
-                      facts_.options.eligible, view().may_fail_over);
+  return EventVariant(
+      facts_.PrimaryLacksMode(), MayLead(facts_).obstacle, electing, facts_.restart.has_value(),
+      better.has_value(), better && better->rank.in_sync, UnrankedMember(facts_) != nullptr,
+      follower() != nullptr && facts_.cut_off(), facts_.LacksReplicas(), facts_.options.eligible,
+      view().may_fail_over, facts_.LacksSecondMember() && !facts_.options.restarts_alone);
 }
 
 std::string Participant::CheckInvariants() const {

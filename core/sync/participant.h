@@ -138,6 +138,7 @@ class Participant {
   void EndTermIfLost();
   void OnRecordCreated();
 
+  void EndCopyIfShort();
   void ReviewContacts();
   // Stores a record that another node has sent. Returns false if it cannot.
   bool Learn(const Record& other);

@@ -18,7 +18,8 @@ bool operator==(const DataFacts& a, const DataFacts& b) {
   return a.repl_offset == b.repl_offset && a.link_up == b.link_up && a.data_fresh == b.data_fresh &&
          a.has_keys == b.has_keys && a.writes_paused == b.writes_paused &&
          a.has_functions == b.has_functions && a.loaded == b.loaded && a.copying == b.copying &&
-         a.sync_term == b.sync_term;
+         a.sync_term == b.sync_term && a.files_replaced == b.files_replaced &&
+         a.from_old_sync == b.from_old_sync;
 }
 
 proto::InputLogHeader HeaderOf(const RecordedNode::Start& start, uint64_t salt, Now now) {
@@ -293,6 +294,8 @@ void RecordedNode::OnData(const DataFacts& facts) {
   out->set_loaded(static_cast<uint32_t>(facts.loaded));
   out->set_copying(facts.copying);
   out->set_sync_term(static_cast<uint32_t>(facts.sync_term));
+  out->set_files_replaced(facts.files_replaced);
+  out->set_from_old_sync(facts.from_old_sync);
   log_->Write(*input);
 }
 

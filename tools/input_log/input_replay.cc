@@ -55,7 +55,9 @@ DataFacts FactsOf(const proto::InputFacts& in) {
           in.has_functions(),
           static_cast<LoadedData>(loaded),
           in.copying(),
-          static_cast<SyncTerm>(term)};
+          static_cast<SyncTerm>(term),
+          in.files_replaced(),
+          in.from_old_sync()};
 }
 
 // Says whether a host can have had these times after `before`; no sum of such ones overflows.

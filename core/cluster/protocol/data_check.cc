@@ -50,7 +50,7 @@ bool HasReported(const State& s, const CheckedReplica& replica) {
 bool IsNewer(const State& s, const CheckedReplica& replica) {
   if (!replica.heard || (replica.status & status_bit::kUnsynced) != 0) return false;
   const bool empty = (replica.status & status_bit::kEmpty) != 0;
-  if (empty && IsEmpty(s.data)) return false;
+  if (empty && (IsEmpty(s.data) || s.data.files_replaced)) return false;
   const bool needs_proof = WasShutDown(s) || WasRequested(s, replica, true);
   if (needs_proof && !WasRequested(s, replica, false)) return false;
   if (s.peers.repl_offset(replica.node) > s.data.repl_offset) return true;
@@ -294,7 +294,8 @@ bool AcceptsReplicas(const State& s) {
 
 uint8_t ReplicaDataStatus(const DataFacts& data) {
   // Without a sync in this process, an offset without data may be that of another shard.
-  const bool unsynced = !data.has_synced() && (data.repl_offset == 0 || IsEmpty(data));
+  const bool unsynced =
+      !data.has_synced() && (data.repl_offset == 0 || IsEmpty(data) || data.from_old_sync);
   return (IsEmpty(data) ? status_bit::kEmpty : 0) | (unsynced ? status_bit::kUnsynced : 0);
 }
 

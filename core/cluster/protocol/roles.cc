@@ -138,7 +138,9 @@ void RepairLostPromotion(Turn& t, const Header& header) {
   State& s = t.s;
   // A process that has synced did not start from such a file.
   if (s.data.has_synced()) return BroadcastFail(t, s.myself);
-  bool behind = s.data.repl_offset == 0 || header.repl_offset > s.data.repl_offset;
+  // A first full sync leaves a replica with data at offset 0.
+  const bool has_data = (header.status & status_bit::kUnsynced) == 0;
+  bool behind = has_data && (s.data.repl_offset == 0 || header.repl_offset > s.data.repl_offset);
   bool unheard = false;
   for (const NodeKey node : s.peers.order()) {
     if (node == s.myself || node == header.sender || !s.SameShard(node, s.myself)) continue;

@@ -80,6 +80,9 @@ struct DataFacts {
   LoadedData loaded = LoadedData::kLatest;
   bool copying = false;  // a primary is receiving the data of ClusterNode::copy_source()
   SyncTerm sync_term = SyncTerm::kNone;
+  bool files_replaced = false;  // since a clean shutdown, which only an operator does
+  // The node has no persistence, and has only what it has loaded from the file of a full sync.
+  bool from_old_sync = false;
 
   // True once this process has been in sync with a primary.
   bool has_synced() const { return data_fresh.us > kLongAgo / 2; }

@@ -59,6 +59,8 @@ class DumpLoader final : public RdbSink {
     return stored_position_.value_or(StoredPosition{position_.offset, position_.id});
   }
   // These return kFormerIdField and kBacklogField, or nothing.
+  // True if a Gossamer cluster node has saved the file, as opposed to streaming it to a replica.
+  bool is_own_save() const { return has_time_ && stored_position_.has_value(); }
   const std::string& former_id() const { return former_id_; }
   const std::string& backlog() const { return backlog_; }
   // The database that is selected in the replication stream at that offset.
@@ -97,6 +99,7 @@ class DumpLoader final : public RdbSink {
   std::vector<std::string> empty_names_;
   std::vector<std::string> functions_;
   std::vector<PendingImport> imports_;
+  bool has_time_ = false;
   std::string former_id_;
   std::string backlog_;
 };

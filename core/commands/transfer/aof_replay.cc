@@ -44,16 +44,31 @@ absl::Status AofReplay::Feed(std::string_view bytes) {
       stream_.Feed(bytes, [this](std::span<const std::string_view> words, std::string_view taken) {
         // Empty lines belong to the command behind them.
         skipped_ += taken.size();
+        Verify(words.empty() ? std::string_view() : words[0], taken);
         if (words.empty()) return absl::OkStatus();
         if (absl::Status ran = Run(words); !ran.ok()) return ran;
         CountInStream(words[0], taken);
         position_ += std::exchange(skipped_, 0);
-        if (!session_.transaction.open()) whole_bytes_ = position_;
+        if (session_.transaction.open()) return absl::OkStatus();
+        whole_bytes_ = position_;
+        whole_crc_ = checksum_.crc;
         return absl::OkStatus();
       });
   if (read.ok()) return read;
   return absl::Status(read.code(),
                       "byte " + std::to_string(position_) + ": " + std::string(read.message()));
+}
+
+void AofReplay::Verify(std::string_view word, std::string_view bytes) {
+  if (word.starts_with(kShardAnnotation)) {
+    checksum_ = {std::string(word.substr(kShardAnnotation.size()))};
+    return;
+  }
+  const bool states = word.starts_with(kSumAnnotation);
+  if (states && !wrong_checksum_at_ && (checksum_.shard.empty() || word != checksum_.SumText()))
+    wrong_checksum_at_ = position_;
+  checksum_.Add(bytes);
+  if (states) checksum_.unstated = false;
 }
 
 void AofReplay::CountInStream(std::string_view word, std::string_view bytes) {
@@ -78,7 +93,8 @@ void AofReplay::CountInStream(std::string_view word, std::string_view bytes) {
   }
   // A SELECT at the end may be the file's own, whose annotation was never written.
   const bool complete = !session_.transaction.open() && !IsWord(word, "select") &&
-                        !word.starts_with("#TS") && !word.starts_with(kUncommittedAnnotation);
+                        (!word.starts_with('#') || word.starts_with(kPositionAnnotation) ||
+                         word == kGetAckAnnotation);
   if (stream_position_ && complete) whole_offset_ = stream_position_->offset;
 }
 

@@ -17,6 +17,7 @@
 #include "core/commands/state/data_state.h"
 #include "core/commands/state/session.h"
 #include "core/commands/util/command_stream.h"
+#include "core/persistence/aof_checksum.h"
 
 namespace gossamer {
 
@@ -53,10 +54,14 @@ class AofReplay {
   // How many writes or transactions failed and were skipped, and the first one with its error.
   uint64_t failures() const { return failures_; }
   const std::string& first_failure() const { return first_failure_; }
+  // The checksum at whole_bytes(), and the offset of the first line that states a wrong one.
+  AofChecksum checksum() const { return {checksum_.shard, whole_crc_, checksum_.unstated}; }
+  std::optional<uint64_t> wrong_checksum_at() const { return wrong_checksum_at_; }
 
  private:
   absl::Status Run(std::span<const std::string_view> words);
   void CountInStream(std::string_view word, std::string_view bytes);
+  void Verify(std::string_view word, std::string_view bytes);
 
   DataState& data_;
   CommandHost& host_;
@@ -74,6 +79,9 @@ class AofReplay {
   uint64_t commands_ = 0;
   uint64_t failures_ = 0;
   std::string first_failure_;
+  AofChecksum checksum_;
+  uint64_t whole_crc_ = 0;
+  std::optional<uint64_t> wrong_checksum_at_;
 };
 
 }  // namespace gossamer

@@ -223,7 +223,8 @@ void HostCommands::Reload(Call& call) {
   const absl::Status loaded = loader.Finish();
   reloads_for_.reset();
   call.data.loading = was_loading;
-  const bool damaged = !loaded.ok() || loader.truncated() || loader.skipped_writes();
+  const bool damaged =
+      !loaded.ok() || loader.truncated() || loader.skipped_writes() || loader.damaged();
   if (outdated || damaged) parts_.sync->OnDataReplaced();
   loaded.ok() ? call.reply.Simple("OK") : RefuseReload(call, loaded);
 }

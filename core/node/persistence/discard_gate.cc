@@ -38,7 +38,7 @@ bool DiscardGate::MayDiscard(DiscardReason reason, bool saved, std::string_view 
 // With rdb-del-sync-files, the operator wants no data on the disk of a cache.
 bool DiscardGate::IsEnabled() const {
   return config_.cluster_enabled && config_.discard_backups > 0 &&
-         !(IsCache() && config_.deletes_sync_files && !acknowledged_);
+         !(config_.is_cache() && config_.deletes_sync_files && !acknowledged_);
 }
 
 // ---- All data ----
@@ -149,7 +149,7 @@ void DiscardGate::BeginBackup(std::string_view cause) {
 
 void DiscardGate::EndBackup(const std::string& path, std::string_view cause,
                             const std::string& error) {
-  const bool gives_up = IsCache() && !acknowledged_;
+  const bool gives_up = config_.is_cache() && !acknowledged_;
   if (error.empty() || gives_up) saved_ = saving_;
   // Two backups must not get the same name.
   next_attempt_ = data_.now.mono + (error.empty() ? Millis(10) : Seconds(5));

@@ -65,7 +65,6 @@ class DiscardGate {
     return reason == DiscardReason::kNone && IsEnabled();
   }
   bool IsEnabled() const;
-  bool IsCache() const { return config_.save_points.empty() && !config_.append_only; }
   DataVersion version() const { return {data_.data_sets, data_.log.end()}; }
   SlotSet WithKeys(SlotSet slots) const;
   SlotSet MigratedSlots() const;

@@ -22,6 +22,7 @@ void DataCheckHost::OnLoaded(const std::optional<StoredPosition>& position,
     data_.unchecked_position = marker->position.end;
     return;
   }
+  files_replaced_ = marker && marker->owner && !config_.is_cache();
   loaded_ = *position == StoredPosition{} ? LoadedData::kUnreplicated : LoadedData::kAtOffset;
   data_.unchecked_position = position;
 }

@@ -51,6 +51,8 @@ class DataCheckHost {
   // Says whether a shutdown now would leave data that need no wait for absent replicas.
   bool verified() const { return ended_ || loaded_ == LoadedData::kShutDown; }
   LoadedData loaded() const { return loaded_; }
+  // True if the loaded files are not those of the last clean shutdown.
+  bool files_replaced() const { return files_replaced_; }
   bool copying() const {
     return copied_ ||
            (source_.valid() && (link_.loading() || link_.queued() || link_.peer_loading()));
@@ -77,6 +79,7 @@ class DataCheckHost {
   const Environment& env_;
   Log& log_;
   LoadedData loaded_ = LoadedData::kLatest;
+  bool files_replaced_ = false;
   bool ended_ = false;
   bool copied_ = false;  // the copy has arrived, and its keys are being loaded
   NodeKey source_;       // the replica being copied

@@ -20,7 +20,7 @@ void ReceivedSnapshot::PassTo(PrimaryStream* sink, MayReplace may_replace) {
 }
 
 bool ReceivedSnapshot::KeepsNoFile() const {
-  return config_.deletes_sync_files && config_.save_points.empty() && !config_.append_only;
+  return config_.deletes_sync_files && config_.is_cache();
 }
 
 bool ReceivedSnapshot::HasRoomForTwo() const {

@@ -54,6 +54,7 @@ absl::Status SyncHost::OnLoaded(sync_replication::LoadedFiles loaded) {
       !keeper_.was_member() && !has_copy() && (loaded.exist || !config_.sync.enabled);
   participant_.OnLoaded(loaded, data_.now.mono);
   if (!has_copy()) return absl::OkStatus();
+  parts_.append_only->SetShard(participant_.store().state().shard);
   // The data files name one replication ID, and another copy may have stopped under the other.
   const StoredPosition joined = keeper_.joined();
   data_.log.Equate(joined.id, joined.former_id, joined.offset);
@@ -260,6 +261,7 @@ sync_replication::DataView SyncHost::ViewOfData() {
 
 void SyncHost::Advance() {
   participant_.Step(ViewOfData(), data_.now.mono);
+  parts_.append_only->SetShard(participant_.store().state().shard);
   UpdateGate();
   data_.commit.needed = participant_.IsNeeded();
   KeepUncommitted();

@@ -100,6 +100,11 @@ std::string Candidate::Missing() const {
            "have forgotten it";
   if (IsReplaced()) return "another member has become the primary, and takes this node's slots";
   if (election_ || !facts_.restart) return ExplainElection(facts_);
+  if (facts_.LacksSecondMember() && !facts_.options.restarts_alone && !facts_.LacksReplicas()) {
+    return "this node has restarted, and waits until another member confirms its data: " +
+           facts_.Named(facts_.record()->copies) +
+           ". If none can return, CONFIG SET sync-restart-alone yes lets it serve";
+  }
   return facts_.LacksReplicas()
              ? kTooFewReplicas
              : "this primary has restarted, and is comparing its data with the other copies";

@@ -43,7 +43,9 @@ std::string ExplainIncompleteData(const ShardFacts& facts, Obstacle obstacle) {
            ". Make it a replica, or start a new shard with CLUSTER RESET HARD";
   }
   std::string lack = "this node may lack acknowledged writes, so it cannot take over. ";
-  if (obstacle == Obstacle::kLacksCommitted) lack += "Its files were shortened or restored. ";
+  if (facts.restart && facts.data.complete && facts.LacksCommitted() &&
+      ContainsNode(facts.record()->copies, facts.view.myself))
+    lack += "Its files were shortened or restored. ";
   const auto better = BetterCopy(facts);
   if (better && better->rank.in_sync)
     return lack + facts.Named(better->node) + " has a complete copy";
@@ -117,7 +119,6 @@ std::string Explain(const ShardFacts& facts, const Eligibility& eligibility) {
       return "sync-replication is set, but this node has no record of its shard. If the shard is "
              "changing to this mode, run CLUSTER SYNC ENABLE on its primary";
     case kOutsideSet:
-    case kLacksCommitted:
     case kMaybeDropped:
       return ExplainIncompleteData(facts, eligibility.obstacle);
     case kMemberAhead:

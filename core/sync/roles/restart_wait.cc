@@ -12,6 +12,9 @@ bool RestartWait::AwaitsOffsets(const ShardFacts& facts, const NodeView* ahead) 
     since_ = facts.now;
   }
   const Duration waited = facts.now - since_;
+  if (facts.LacksSecondMember() &&
+      (!facts.options.restarts_alone || waited < facts.view.data_check_timeout))
+    return true;
   const bool verified = facts.HearsRunningCopy();
   const auto is_awaited = [&](const std::string& id) {
     // Release 0.4.0 omits its data from the answer to the request that brings it the record.

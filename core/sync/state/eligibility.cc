@@ -30,7 +30,10 @@ bool Supersedes(LogEnd member, bool by_itself, const std::string& holder, LogEnd
   const bool of_this_term = (member.stream_term != 0 && member.stream_term == record.term) ||
                             (member.seeks_term && member.stream == held.term_stream);
   if (of_this_term) return by_itself || holder == record.primary;
-  return by_itself && member.stream == held.stream;
+  // A primary keeps its predecessor's replication ID until its first write. What a member has
+  // beyond it from an earlier term was never acknowledged, and reads may have missed it.
+  const bool outdated = member.stream_term != 0 && member.stream_term < held.stream_term;
+  return by_itself && member.stream == held.stream && !outdated;
 }
 
 // Says whether a member would ask for a term without an operator if it had the best data.
@@ -77,10 +80,8 @@ Obstacle DataObstacle(const ShardFacts& facts) {
   if (facts.InOtherOwnersShard()) return kSharedShardId;
   if (!facts.has_record()) return kNoRecord;
   if (facts.bugs.Has(Bug::kSyncInSet)) return kNone;
-  const bool too_short =
-      std::cmp_less(std::max<int64_t>(facts.log_end, 0), facts.entry()->committed);
-  if (!facts.in_sync()) return too_short || Sponsor(facts) == nullptr ? kOutsideSet : kNone;
-  if (too_short && facts.restart && facts.data.complete) return kLacksCommitted;
+  if (!facts.in_sync())
+    return facts.LacksCommitted() || Sponsor(facts) == nullptr ? kOutsideSet : kNone;
   return MayBeDropped(facts) ? kMaybeDropped : kNone;
 }
 

@@ -18,10 +18,9 @@ enum class Obstacle : uint8_t {
   kAofFails,
   kSharedShardId,  // the record may be that of an unrelated shard with the same ID
   kNoRecord,
-  kOutsideSet,      // its copy is not in the in-sync set, and has no sponsor
-  kLacksCommitted,  // its files end before an offset that is known to be committed
-  kMaybeDropped,    // a newer record drops its copy, and may have been confirmed
-  kMemberAhead,     // after a restart, another member has more data
+  kOutsideSet,    // its copy is not in the in-sync set, and has no sponsor
+  kMaybeDropped,  // a newer record drops its copy, and may have been confirmed
+  kMemberAhead,   // after a restart, another member has more data
 };
 
 struct Eligibility {

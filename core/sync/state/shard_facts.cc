@@ -1,6 +1,7 @@
 #include "core/sync/state/shard_facts.h"
 
 #include <algorithm>
+#include <utility>
 
 #include "core/base/check.h"
 
@@ -31,6 +32,10 @@ bool ShardFacts::in_sync() const {
   return IsInForce(own) && (IsCopyIn(*own) || bugs.Has(Bug::kSyncInSet));
 }
 
+bool ShardFacts::LacksCommitted() const {
+  return std::cmp_less(std::max<int64_t>(log_end, 0), entry()->committed);
+}
+
 bool ShardFacts::cut_off() const {
   return has_record() && !HasMajority(record()->seats, peers.SeatsDown(*record()).size());
 }
@@ -59,6 +64,17 @@ bool ShardFacts::HearsRunningCopy() const {
     const Answer* const answer = peers.AnswerOf(other);
     return answer != nullptr && !answer->restarted;
   });
+}
+
+bool ShardFacts::LacksSecondMember() const {
+  bool awaits = false;
+  for (const Holder& other : record()->copies) {
+    const NodeView* const node = view.Find(other.node);
+    if (other.node == view.myself || node == nullptr) continue;
+    if (peers.AnswerOf(other.node) != nullptr) return false;
+    awaits = awaits || !(node->host.empty() || node->foreign);
+  }
+  return restart && awaits;
 }
 
 bool ShardFacts::LacksReplicas() const {

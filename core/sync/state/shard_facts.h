@@ -41,6 +41,8 @@ struct ShardFacts {
   }
   bool IsCopyIn(const Record& other) const;
   bool in_sync() const;
+  // True if its log ends before an offset that is known to be committed. REQUIRES: record().
+  bool LacksCommitted() const;
   bool owes_lease() const { return promise.IsRunning(now); }
   bool disk_fails() const { return store.failing() || data.aof_fails; }
   // True if so many seats are known to be unreachable that no majority is left.
@@ -57,6 +59,9 @@ struct ShardFacts {
 
   // True if an in-sync copy answers that has not restarted. REQUIRES: record().
   bool HearsRunningCopy() const;
+  // True if this node has restarted, and the set has other members of which none has answered. One
+  // that is forgotten, or whose address has a new node, is not awaited. REQUIRES: record().
+  bool LacksSecondMember() const;
   // True if that node has answered for less than kReconnectTime, so that it may not have reached
   // this node and the seats yet.
   bool IsNewContact(const std::string& node) const;

@@ -90,7 +90,7 @@ absl::StatusOr<DataTerm> ParseDataTerm(std::string_view text) {
 }
 
 bool Proves(const CopyProof& proof, const LoadedFiles& loaded) {
-  if (loaded.skipped_writes) return false;
+  if (loaded.damaged) return false;
   if (proof.shutdown && loaded.position) {
     if (HasAllWrites(*loaded.position, *proof.shutdown)) return true;
     // The files are older than the node's last write, whatever else speaks for them.
@@ -101,8 +101,6 @@ bool Proves(const CopyProof& proof, const LoadedFiles& loaded) {
     return false;
   }
   const bool same_kernel = !proof.boot_id.empty() && proof.boot_id == loaded.boot_id;
-  // Only a loss of power is likely to cut a write short, and then it was not synced.
-  if (loaded.truncated && same_kernel) return false;
   return proof.durability == Durability::kSynced ||
          (proof.durability == Durability::kWritten && same_kernel);
 }

@@ -37,13 +37,13 @@ struct CopyProof {
 // What a process finds when it starts.
 struct LoadedFiles {
   bool append_only = false;  // the data are from an append-only file
-  bool truncated = false;    // that file ended within a command
   std::optional<StoredPosition> position = {};
   std::string boot_id = {};
   uint64_t aof_name = 0;
-  bool skipped_writes = false;  // some writes failed during the replay
-  bool exist = false;           // there was a file to load
-  bool asynchronous = false;    // the node was serving without a record when it shut down
+  // Some writes failed during the replay, a checksum is wrong, or the files are another shard's.
+  bool damaged = false;
+  bool exist = false;         // there was a file to load
+  bool asynchronous = false;  // the node was serving without a record when it shut down
   SavedMode mode = {};
 };
 bool Proves(const CopyProof& proof, const LoadedFiles& loaded);

@@ -47,6 +47,29 @@ TEST(AofReplay, ReportsTheLengthOfTheValidPrefix) {
   EXPECT_EQ(rig("MGET a b"), R"(["2", "2"])");
 }
 
+TEST(AofReplay, ChecksumsShowEveryFlippedBitOfAValueAndContinueAfterATornWrite) {
+  const std::string set = Encoded({"SET", "a", "balance=1000"});
+  AofChecksum written{"shard"};
+  written.Add(set);
+  const std::string file = "#SHARD:shard\r\n" + set + written.SumText() + "\r\n";
+  written.Add(written.SumText() + "\r\n");
+  for (size_t bit = 0; bit < size_t{8} * 12; ++bit) {
+    std::string flipped = file;
+    char& byte = flipped[file.find("balance") + bit / 8];
+    byte = static_cast<char>(byte ^ (1 << (bit % 8)));
+    CommandRig rig;
+    AofReplay replay(&rig.data, &rig);
+    ASSERT_TRUE(replay.Feed(flipped).ok());
+    EXPECT_EQ(replay.wrong_checksum_at(), file.find("#SUM")) << bit;
+  }
+  CommandRig rig;
+  AofReplay replay(&rig.data, &rig);
+  ASSERT_TRUE(replay.Feed(file + Encoded({"MULTI"}) + set.substr(0, 9)).ok());
+  EXPECT_EQ(replay.wrong_checksum_at(), std::nullopt);
+  EXPECT_EQ(replay.checksum().shard, "shard");
+  EXPECT_EQ(replay.checksum().crc, written.crc);
+}
+
 TEST(AofReplay, KeepsTheEndOfTheStreamSinceItsLastGap) {
   const std::string set = Encoded({"SET", "a", "1"});
   CommandRig rig;

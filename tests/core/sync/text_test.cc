@@ -110,12 +110,10 @@ TEST(SyncTextTest, FilesProveACopyOnlyIfNothingCanBeMissing) {
   EXPECT_FALSE(Proves({Durability::kWritten, ""}, {.append_only = true}));
   EXPECT_TRUE(Proves({Durability::kSynced, "x"}, rebooted));
   EXPECT_FALSE(Proves({Durability::kSynced, "x"}, {.boot_id = "x"}));
-  EXPECT_FALSE(Proves({Durability::kSynced, "x"}, {true, /*truncated=*/true, {}, "x"}));
-  EXPECT_TRUE(Proves({Durability::kSynced, "x"}, {true, /*truncated=*/true, {}, "y"}));
   const CopyProof named{.durability = Durability::kSynced, .aof_name = 5};
   EXPECT_TRUE(Proves(named, {.append_only = true, .aof_name = 5}));
   EXPECT_FALSE(Proves(named, {.append_only = true, .aof_name = 6}));
-  EXPECT_FALSE(Proves(named, {.append_only = true, .aof_name = 5, .skipped_writes = true}));
+  EXPECT_FALSE(Proves(named, {.append_only = true, .aof_name = 5, .damaged = true}));
   const CopyProof shutdown{.shutdown = ShutdownPosition{{120, id}, 100}};
   EXPECT_TRUE(Proves(shutdown, {.position = StoredPosition{100, id}}));
   EXPECT_FALSE(Proves(shutdown, {.position = StoredPosition{99, id}}));
