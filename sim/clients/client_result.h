@@ -259,6 +259,8 @@ struct ClientResult {
   LossWindow widest_loss_window = {};
   // It takes a final read, and is too costly for a cluster of more than 100 nodes.
   std::optional<WriteCoverage> coverage = std::nullopt;
+  // By simulated node: the first error with which it has refused files that a fault has damaged.
+  std::map<uint32_t, std::string> refused_starts = {};
 
   uint64_t failed() const {
     uint64_t all = 0;

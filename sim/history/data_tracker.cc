@@ -126,6 +126,7 @@ void DataTracker::OnStop(uint32_t node) {
 void DataTracker::Update(uint32_t node, Cause cause) {
   Process& p = *processes_[node];
   latest_time_ = std::max(latest_time_, Expiry{p.data.now.wall.ms()});
+  clock_skew_ms_ = std::max(clock_skew_ms_, latest_time_.unix_ms - p.data.now.wall.ms());
   const bool replaced = p.data_sets != p.data.data_sets;
   if (replaced) p.OnChangeOfAll();
   const std::shared_ptr<const DataSet> before = p.data_set;
@@ -259,6 +260,8 @@ void DataTracker::CheckStatus(uint32_t node) {
           "shows a replica at an offset that none has reached:", follower.acknowledged);
   }
   if (!p.data.complete && !p.data.primary.error.empty() && !std::exchange(p.differs, true)) {
+    if (machines_.servers().error_rates(node).of_disk())
+      return verdicts_.Exempt(HistoryRule::kReplicaData, now(), node, "disk error during a sync");
     verdicts_.Report(HistoryRule::kReplicaData, now(), node,
                      absl::StrCat("node ", node, " is out of sync; ", p.data.primary.error));
   }

@@ -70,6 +70,8 @@ class DataTracker {
   Values& values() { return values_; }
   // Returns the latest time that any node's clock has shown.
   Expiry latest_time() const { return latest_time_; }
+  // Returns the most by which a clock has been behind that.
+  int64_t clock_skew_ms() const { return clock_skew_ms_; }
 
  private:
   class Process;
@@ -121,6 +123,7 @@ class DataTracker {
   std::vector<std::map<std::pair<uint32_t, uint32_t>, Progress>> progress_;
   uint64_t started_ = 0;
   Expiry latest_time_;
+  int64_t clock_skew_ms_ = 0;
 };
 
 }  // namespace gossamer::sim::traffic

@@ -260,7 +260,7 @@ void HistoryChecks::Specify(Operation* operation, std::vector<Arguments> command
     if (term == 0) break;
     order_.Add(Access{operation, key, term, before[key], (*tracker_.data_set(node))[key],
                       tracker_.latest_time(), IsOpen(*data.routing, SlotOfTag(TagOf(key))),
-                      data.routing->allow_reads_when_down});
+                      data.routing->allow_reads_when_down, tracker_.clock_skew_ms()});
   }
   if (IsUnspecified(node, keys, reply))
     return verdicts_.Exempt(HistoryRule::kLinearizable, now(), node,

@@ -46,6 +46,7 @@ class Judgement {
   }
 
   void operator()(const Access& access) {
+    clock_skew_ms_ = access.clock_skew_ms;
     KeyState& key = keys_[access.key];
     const Operation& operation = *access.operation;
     const Sight sight = {
@@ -176,8 +177,10 @@ class Judgement {
 
   bool Fits(ValueId value, const Sight& sight) const {
     const bool moved = keys_[sight.key].moved || (!policy_.strict() && HasChangedTerm(sight));
-    // MIGRATE sends the time that is left, so an expiry moves by the time in transit.
-    return values_.Matches(value, sight.value, sight.now) ||
+    // MIGRATE sends the time that is left, so an expiry moves by the time in transit, and by
+    // the difference of the two clocks.
+    const Expiry now{sight.now.unix_ms + (keys_[sight.key].moved ? clock_skew_ms_ : 0)};
+    return values_.Matches(value, sight.value, now) ||
            (moved && values_.DifferOnlyInExpiry(value, sight.value));
   }
 
@@ -318,6 +321,7 @@ class Judgement {
   Verdicts& verdicts_;
   std::vector<TagState> tags_;
   std::vector<KeyState> keys_;
+  int64_t clock_skew_ms_ = 0;
   std::map<size_t, Fate> fates_;      // by acknowledged write
   std::map<size_t, Effect> effects_;  // by operation: the first that was seen
   HistoryVerdict lost_;

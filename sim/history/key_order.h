@@ -31,9 +31,10 @@ struct Access {
   uint32_t term = 0;
   ValueId before = kAbsent;
   ValueId after = kAbsent;
-  Expiry now;                // the latest that any node's clock has shown
-  bool open = false;         // its slot is being moved key by key, so that both ends take writes
-  bool stale_reads = false;  // cluster-allow-reads-when-down
+  Expiry now;                 // the latest that any node's clock has shown
+  bool open = false;          // its slot is being moved key by key, so that both ends take writes
+  bool stale_reads = false;   // cluster-allow-reads-when-down
+  int64_t clock_skew_ms = 0;  // the greatest so far
 };
 // An eviction or an operator has given a key this value.
 struct Overwrite {

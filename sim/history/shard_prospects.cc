@@ -187,6 +187,13 @@ std::string ShardProspects::PrimaryObstacle(const Running& primary,
     });
   };
   if (!IsMajority(record.seats, answers)) return "no majority of the committee runs";
+  const auto confirms = [&](const Running& node) {
+    return &node != &primary && ContainsNode(record.copies, MyNodeId(*node.routing)) &&
+           CanUse(primary, node);
+  };
+  if (primary.status.restarted && !primary.config->sync.restarts_alone &&
+      record.copies.size() > 1 && std::ranges::none_of(running_, confirms))
+    return "a restarted copy waits for a second member";
   int64_t copies = 0;  // that are in the in-sync set, or may join it
   int64_t wanted = replicas_for_write_;
   for (const Running* member : MembersOf(record.shard)) {

@@ -100,6 +100,7 @@ void WriteAudit::AfterCommands(uint32_t node) { processes_[node]->Resolve(); }
 
 void WriteAudit::OnLoaded(uint32_t node, server::DataNode* data) {
   damaged_.erase(node);
+  killed_.erase(node);
   processes_[node] = std::make_unique<Process>(this, node, &data->data());
   data->Observe(processes_[node].get());
 }
@@ -109,10 +110,17 @@ void WriteAudit::OnLoadFailed(uint32_t node, std::string_view why) {
   const bool injected =
       servers.error_rates(node).of_disk() &&
       (why.find("Input/output error") != std::string_view::npos || why.starts_with("cannot save "));
-  if (!servers.disk_full(node) && !injected && !damaged_.contains(node))
+  const bool torn =
+      killed_.contains(node) && why.find("set aof-load-truncated yes") != std::string_view::npos;
+  if (damaged_.contains(node) || torn) {
+    refusals_.try_emplace(node, why);
+  } else if (!servers.disk_full(node) && !injected) {
     unreadable_.emplace_back(node, why);
+  }
 }
 
-void WriteAudit::OnStop(uint32_t node, bool /*orderly*/) { processes_[node] = nullptr; }
+void WriteAudit::OnStop(uint32_t node, bool orderly) {
+  if (std::exchange(processes_[node], nullptr) != nullptr && !orderly) killed_.insert(node);
+}
 
 }  // namespace gossamer::sim

@@ -5,6 +5,7 @@
 #define GOSSAMER_SIM_HISTORY_WRITE_AUDIT_H_
 
 #include <cstdint>
+#include <map>
 #include <memory>
 #include <set>
 #include <string>
@@ -29,6 +30,8 @@ class WriteAudit final : public NodeObserver {
   uint32_t VersionOf(const Entry& entry) const;
   // Nodes that could not start from their own files, with the error.
   const std::vector<std::pair<uint32_t, std::string>>& unreadable() const { return unreadable_; }
+  // The same for nodes whose files a fault has damaged or cut short.
+  const std::map<uint32_t, std::string>& refusals() const { return refusals_; }
 
   void OnChangedFiles(uint32_t node, const FileChanges& /*changes*/) override {
     damaged_.insert(node);
@@ -54,6 +57,8 @@ class WriteAudit final : public NodeObserver {
   std::vector<std::unique_ptr<Process>> processes_;  // null unless one runs and has loaded
   std::vector<uint32_t> before_operator_;            // by key: its version when that command began
   std::vector<std::pair<uint32_t, std::string>> unreadable_;
+  std::map<uint32_t, std::string> refusals_;
+  std::set<uint32_t> killed_;   // nodes whose last process that ran has not shut down
   std::set<uint32_t> damaged_;  // nodes that have not started since their files were damaged
 };
 

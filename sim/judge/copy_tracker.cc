@@ -254,7 +254,7 @@ bool CopyTracker::CanRecoverFrom(uint32_t replica, size_t end) const {
     const LogEntry& entry = log_.entries()[i];
     if (entry.node != replica || entry.kind != LogEntry::Kind::kStart) continue;
     status = entry.status;
-    has_it = HasLoaded(i);
+    has_it = HasLoaded(i) && !log_.settings().At(replica, entry.at).is_cache;
     both_run = entry.at;
   }
   return has_it && status.running && status.is_gossamer &&

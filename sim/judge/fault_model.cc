@@ -37,10 +37,14 @@ std::optional<HazardLog::Entry> WhyNotCovered(const RunLog& log, const InSyncCop
         other.at > repaired_at || !copies.DestroysCopy(other) ||
         copies.RepairedAt(other.at) <= stopped_at)
       continue;
-    HazardLog::Entry entry = explained(Hazard::kTwoCopiesDamaged, other.AsCause(other.at));
-    entry.from = entry.until = std::max(damage.at, other.at);
-    return entry;
+    if (other.at <= damage.at) return explained(Hazard::kTwoCopiesDamaged, other.AsCause(other.at));
+    const std::string event =
+        absl::StrCat(other.AsCause(other.at).event, "; ", CauseText(damage.AsCause(damage.at)));
+    return HazardLog::Entry{
+        Hazard::kTwoCopiesDamaged, other.node, other.at, other.at, slots, event};
   }
+  if (const auto silence = copies.WhyMayServeAlone(damage.node, damage.at))
+    return explained(Hazard::kIntactCopyLate, *silence);
   return std::nullopt;
 }
 

@@ -20,7 +20,7 @@ namespace gossamer::sim::judge {
 inline constexpr Hazard kOutsideSynchronousModel[] = {
     Hazard::kAcceptedLoss,      Hazard::kSyncDisabled,    Hazard::kManualSlots,
     Hazard::kCorruptMessage,    Hazard::kOnlyCopyDamaged, Hazard::kTwoCopiesDamaged,
-    Hazard::kWitnessRolledBack, Hazard::kModeForgotten};
+    Hazard::kWitnessRolledBack, Hazard::kModeForgotten,   Hazard::kIntactCopyLate};
 inline constexpr Hazard kOutsideAsynchronousModel[] = {
     Hazard::kAcceptedLoss, Hazard::kPrimaryForgotten, Hazard::kManualSlots,
     Hazard::kManualEpoch,  Hazard::kCorruptMessage,   Hazard::kAlteredData};

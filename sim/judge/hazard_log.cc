@@ -30,8 +30,9 @@ constexpr std::string_view kHazardReasons[] = {
     "a witness's sync.conf was rolled back",
     "no file or directive had the synchronous mode",
     "data files were altered",
+    "the intact copy was silent for longer than a restarted one waits",
 };
-static_assert(std::size(kHazardReasons) == static_cast<size_t>(Hazard::kAlteredData) + 1);
+static_assert(std::size(kHazardReasons) == static_cast<size_t>(Hazard::kIntactCopyLate) + 1);
 
 bool Overlaps(const HazardLog::Entry& entry, std::span<const Hazard> kinds, Instant from,
               Instant to) {

@@ -42,6 +42,7 @@ enum class Hazard : uint8_t {
   kWitnessRolledBack,  // it may have forgotten a change of the shard's record
   kModeForgotten,      // neither its files nor a directive say that the shard is synchronous
   kAlteredData,        // its data files have bytes that it never wrote
+  kIntactCopyLate,     // the damaged member has waited as long as it is configured to
 };
 
 // Returns the reason that reports show for an exemption.

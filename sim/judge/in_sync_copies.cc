@@ -21,8 +21,10 @@ uint32_t FirstNodeOf(const Fault& fault) {
 
 // SOURCE: tools/manual/server/sync_replication.md, "Restarts".
 bool InSyncCopies::DestroysCopy(const LogEntry& entry) const {
+  if (const DamagedFiles* const files = entry.damage.get())
+    return files->data || files->sync_conf || files->may_mislead();
   if (!entry.IsOneOf({kKill, kShutdown, kPowerLoss}))
-    return entry.IsOneOf({kDataDeleted, kStateDeleted, kFilesDamaged});
+    return entry.IsOneOf({kDataDeleted, kStateDeleted});
   const auto damages_files = [&](const Fault& fault) {
     return fault.damages_files && fault.Affects(entry.node, entry.node) && fault.from <= entry.at &&
            entry.at - guarantees_.RepairTime() <= fault.until;
@@ -155,6 +157,46 @@ std::optional<ExemptionCause> InSyncCopies::WhyMayBeAlone(uint32_t node, Instant
     if (other == node || log_.ShardAt(other, at) != log_.ShardAt(node, at) || !IsMember(other, at))
       continue;
     why = may_drop_all ? WhyMayBeOutOfSet(other, at) : std::nullopt;
+  }
+  return why;
+}
+
+std::optional<ExemptionCause> InSyncCopies::FindSilence(uint32_t node, uint32_t other, Instant from,
+                                                        Instant to, Duration length) const {
+  // A node needs that long to start, connect and answer.
+  const Duration reconnect = Seconds(2) + guarantees_.step * 4;
+  std::optional<ExemptionCause> silence;
+  for (const Fault& fault : log_.faults()) {
+    const bool of_own_process = fault.kind == Fault::Kind::kStopped && !fault.Affects(other, other);
+    if (!fault.Affects(node, other) || of_own_process || fault.EffectEnd() < from) continue;
+    if (!silence || fault.from > silence->until + reconnect) {
+      if (fault.from > to) break;
+      silence = fault.CauseAt(other);
+      silence->from = std::max(fault.from, from);
+    }
+    silence->until = std::max(silence->until, fault.EffectEnd());
+    if (silence->until == kNever || silence->until + reconnect >= silence->from + length)
+      return silence;
+  }
+  return std::nullopt;
+}
+
+std::optional<ExemptionCause> InSyncCopies::WhyMayServeAlone(uint32_t node, Instant at) const {
+  const Instant repaired_at = RepairedAt(at);
+  Duration wait = kEndless;
+  for (const SettingsLog::Period& period : log_.settings().Between(node, at, repaired_at))
+    wait = std::min(wait, period.values->restart_wait);
+  if (wait == kEndless) return std::nullopt;
+  std::optional<ExemptionCause> why;
+  for (uint32_t other = 0; other < log_.status().size(); ++other) {
+    if (other == node || log_.ShardAt(other, at) != log_.ShardAt(node, at) || !IsMember(other, at))
+      continue;
+    const Exemption starved = guarantees_.WhyMayStarve(log_, node, other, at, repaired_at);
+    if (auto silence = starved ? starved.cause : FindSilence(node, other, at, repaired_at, wait)) {
+      why = std::move(silence);
+    } else if (IsInSet(other, at - guarantees_.RepairTime())) {
+      return std::nullopt;
+    }
   }
   return why;
 }

@@ -33,8 +33,13 @@ class InSyncCopies {
   bool IsInSet(uint32_t member, Instant at) const { return !WhyMayBeOutOfSet(member, at); }
   // Returns why the node may have had the only complete copy at that time.
   std::optional<ExemptionCause> WhyMayBeAlone(uint32_t node, Instant at) const;
+  // Returns why a node that starts then may hear of no other member until its wait has ended.
+  std::optional<ExemptionCause> WhyMayServeAlone(uint32_t node, Instant at) const;
 
  private:
+  // Returns faults that keep the two nodes apart for that long, beginning in the period.
+  std::optional<ExemptionCause> FindSilence(uint32_t node, uint32_t other, Instant from, Instant to,
+                                            Duration length) const;
   // Returns the node's status just before that time.
   NodeStatus StatusBefore(uint32_t node, Instant at) const;
   // Says whether the node can be a copy of its shard then.

@@ -90,6 +90,9 @@ void OutageRules::FindShardsWithoutCopy(const WriteHistory& history) {
   }
   const bool needs_replicas =
       log_.settings().Ever([](const NodeSettings& s) { return s.min_sync_replicas > 0; });
+  const bool needs_members = needs_replicas || log_.settings().Ever([](const NodeSettings& s) {
+    return s.restart_wait == kEndless;
+  });
   std::vector<NodeStatus> nodes = log_.first_status();
   std::vector<const LogEntry*> last_as_primary(nodes.size());
   for (const LogEntry& entry : log_.changes()) {
@@ -100,7 +103,7 @@ void OutageRules::FindShardsWithoutCopy(const WriteHistory& history) {
       without_copy_.try_emplace(entry.other, &entry);
     if (!copies_.DestroysCopy(entry)) continue;
     const bool had_last_write = last != nullptr && last->at >= last_write[before.shard];
-    if ((entry.kind == kStateDeleted && needs_replicas) ||
+    if ((entry.kind == kStateDeleted && needs_members) ||
         (had_last_write && !HasInSyncSurvivor(entry.node, copies_.StopBefore(*last))))
       without_copy_.try_emplace(before.shard, &entry);
   }

@@ -49,6 +49,10 @@ void ReplicaChecks::Compare(Instant at, std::span<const Sample> samples) {
            fault->CauseAt(fault->sides[primary.node] != 0 ? primary.node : replica.node)});
       continue;
     }
+    if (const LogEntry* damage = log_.FindAlteredData(replica.node, at)) {
+      data_.CountCase({kAlteredFiles, damage->AsCause(at)});
+      continue;
+    }
     ++data_.judged;
     const auto key = static_cast<size_t>(
         std::ranges::mismatch(primary.digests, replica.digests).in1 - primary.digests.begin());
@@ -105,6 +109,11 @@ Exemption ReplicaChecks::WhyMayLag(uint32_t replica, Progress expected) const {
           log_.FindFault(replica, primary, healed_by, kNever, {kStopped, kSlowed, kDisk, kLocked}))
     return {"fault cannot be healed",
             fault->CauseAt(fault->sides[primary] != 0 ? primary : replica)};
+  for (const Fault& fault : log_.faults()) {
+    if (fault.of_links() && fault.Affects(replica, primary) && fault.until != kNever &&
+        fault.until > healed_by)
+      return {"a slow link has not delivered its backlog", fault.CauseAt(replica)};
+  }
   for (const uint32_t shard : {log_.status()[primary].shard, log_.ShardAt(primary, {})}) {
     if (const LogEntry* lost = log_.LostMember(shard))
       return {"node replaced", lost->AsCause(kNever)};

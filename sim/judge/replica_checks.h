@@ -19,6 +19,7 @@
 namespace gossamer::sim::judge {
 
 // The reason of an exemption from `replica_data` and `restored_data`.
+inline constexpr char kAlteredFiles[] = "data files were altered";
 inline constexpr char kUnreplicatedChanges[] = "unreplicated changes by an operator";
 
 // What a scenario's machines let one expect of a replica.

@@ -191,6 +191,14 @@ const Fault* RunLog::FindFault(uint32_t a, uint32_t b, Instant from, Instant to,
   return found == faults_.end() ? nullptr : &*found;
 }
 
+const LogEntry* RunLog::FindAlteredData(uint32_t node, Instant at) const {
+  const auto found = std::ranges::find_if(changes_, [&](const LogEntry& one) {
+    return one.at <= at && one.damage && one.damage->data && one.damage->is_altered() &&
+           one.status.shard == ShardAt(node, at) && !settings_.At(one.node, {}).sync_replication;
+  });
+  return found == changes_.end() ? nullptr : &*found;
+}
+
 const LogEntry* RunLog::LostMember(uint32_t shard) const {
   const auto found = std::ranges::find_if(changes_, [shard](const LogEntry& entry) {
     return entry.kind == LogEntry::Kind::kStateDeleted && entry.status.shard == shard &&

@@ -193,6 +193,9 @@ class RunLog {
   // kNoNode. The first returns the last of them, or null.
   const LogEntry* FindChange(LogEntry::Kinds kinds, uint32_t node, Instant from, Instant to) const;
   size_t Count(LogEntry::Kinds kinds, uint32_t node, Instant from, Instant to) const;
+  // Returns a damage by that time that has altered the data files of a member of the node's shard,
+  // or null. An asynchronous shard has no checksum that would show it.
+  const LogEntry* FindAlteredData(uint32_t node, Instant at) const;
   // Returns a kStateDeleted of a member of the shard, other than a removed one, or null.
   const LogEntry* LostMember(uint32_t shard) const;
   // Says whether the node served with synchronous replication just before that time.

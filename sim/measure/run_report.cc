@@ -145,6 +145,12 @@ void DropRepeatedCrash(RunReport* report) {
   if (reported) std::erase(report->reasons, CrashReason(*first));
 }
 
+void AddRefusedStarts(RunReport* report) {
+  if (report->result.clients == nullptr) return;
+  for (const auto& [node, error] : report->result.clients->refused_starts)
+    report->warnings.push_back(absl::StrCat("node ", node, " does not start: ", error));
+}
+
 // Real programs fail in ways that no expectation asks about.
 void AddProgramWarnings(RunReport* report) {
   for (const ProgramFailure& exit : report->result.program_failures) {
@@ -248,6 +254,7 @@ void DecideVerdict(bool complete, RunReport* report) {
     AddProgramWarnings(report);
   } else {
     AddModelWarnings(report);
+    AddRefusedStarts(report);
   }
   if (failed) return;
   for (const std::string& problem : ProblemsOf(OutcomeOf(*report))) {

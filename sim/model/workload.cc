@@ -177,6 +177,7 @@ ClientResult Workload::Stop(const HazardLog& hazards) {
   for (const auto& [node, error] : data_.audit().unreadable()) {
     result.broken_promises.push_back({node, "cannot start from its own files: " + error});
   }
+  result.refused_starts = data_.audit().refusals();
   if (mixed_clients_ == nullptr) return result;
   mixed_clients_->Stop();
   const MixedResult& mixed =

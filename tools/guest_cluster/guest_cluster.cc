@@ -249,6 +249,8 @@ void GuestCluster::OnRestart(uint32_t node, bool with_disk) {
   if (std::exchange(h.saves_no_data, false)) disk.ClearHome({kNodesConfPath, kSyncConfPath});
   const bool has_loaded = n.watch && !n.watch->starting();
   n.has_damaged_files = !h.file_changes.files.empty() || (n.has_damaged_files && !has_loaded);
+  if (has_loaded) n.was_killed = !n.has_exited;
+  n.has_exited = false;
   ChangeNodeFiles(std::exchange(h.file_changes, {}), &disk);
   if (n.found_corrupt_file) disk.Install(kNodesConfPath, "damaged\n");
   for (const auto& [name, value] : h.edited_directives) directives_[node][name] = value;
@@ -457,7 +459,8 @@ void GuestCluster::TrackEmptied(uint32_t node) {
 
 void GuestCluster::OnExit(uint32_t node, int wait_status) {
   WhileRunning(node, now(), [this, node] { world_.hosts->Kill(node); });
-  const Node& n = nodes_[node];
+  Node& n = nodes_[node];
+  n.has_exited = true;
   // A shutdown can come before the program has installed its signal handler.
   if (wait_status == 0 || (wait_status == SIGTERM && n.watch->starting())) return;
   std::string text = n.crash.Text(wait_status);
@@ -480,6 +483,10 @@ std::string GuestCluster::WhyMayExit(uint32_t node, const std::string& text) con
   const Node& n = nodes_[node];
   if (n.found_corrupt_file) return "damaged nodes.conf";
   if (n.has_damaged_files && n.watch->starting()) return "damaged files";
+  const bool is_strict = text.find("set the 'aof-load-truncated'") != std::string::npos ||
+                         text.find("set aof-load-truncated yes") != std::string::npos;
+  if (n.was_killed && n.watch->starting() && is_strict)
+    return "torn write with aof-load-truncated no";
   // See replica-ignore-disk-write-errors.
   const bool cannot_append = text.find("unable to write command to disk") != std::string::npos;
   if (n.crash.has_crashed() && !cannot_append) return "";
@@ -493,7 +500,8 @@ std::string GuestCluster::WhyMayExit(uint32_t node, const std::string& text) con
 }
 
 void GuestCluster::OnFailure(uint32_t node, const Failure& failure) {
-  if (failure.kind == Failure::Kind::kTornWrite) return OnExit(node, /*wait_status=*/0);
+  if (failure.kind == Failure::Kind::kTornWrite)
+    return WhileRunning(node, now(), [this, node] { world_.hosts->Kill(node); });
   // A crash report may use calls that the program otherwise does not.
   if (nodes_[node].crash.has_crashed()) return OnExit(node, SIGABRT);
   WhileRunning(node, now(), [this, node] { world_.hosts->Pause(node, kPausedByHang); });

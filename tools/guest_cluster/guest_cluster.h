@@ -83,6 +83,8 @@ class GuestCluster final : public sim::Guests, private Environment {
     sim::BlockedInterval last_blocked;  // before that
 
     bool has_damaged_files = false;  // no process has loaded them yet
+    bool has_exited = false;         // by itself
+    bool was_killed = false;         // the last process that had loaded its files
     Machine machine;
   };
 

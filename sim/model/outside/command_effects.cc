@@ -64,8 +64,17 @@ constexpr std::string_view kReadingCommands[] = {"acl getuser",
 constexpr std::string_view kLimits[] = {
     "client-output-buffer-limit", "client-query-buffer-limit", "maxclients",  "maxmemory",
     "maxmemory-clients",          "proto-max-bulk-len",        "repl-timeout"};
-constexpr std::string_view kLockingDirectives[] = {
-    "masteruser", "primaryuser", "port", "bind", "protected-mode", "tls-replication"};
+// These keep no client or node out, unlike the other subcommands of DEBUG.
+constexpr std::string_view kBenignDebugCommands[] = {"debug dict-resizing",
+                                                     "debug error",
+                                                     "debug htstats",
+                                                     "debug htstats-key",
+                                                     "debug listpack",
+                                                     "debug log",
+                                                     "debug quicklist-packed-threshold",
+                                                     "debug sdslen",
+                                                     "debug set-active-expire",
+                                                     "debug stringmatch-len"};
 constexpr std::string_view kDeletingCommands[] = {"flushall", "flushdb", "cluster flushslot",
                                                   "debug reload nosave"};
 
@@ -111,9 +120,15 @@ bool IsHarmless(CommandArguments arguments) {
 }
 
 bool MayLock(CommandArguments arguments) {
-  return std::ranges::any_of(DirectivesSetBy(arguments), [](const auto& one) {
-    return std::ranges::count(kLockingDirectives, one.first) > 0;
-  });
+  const auto locks = [](const auto& one) {
+    const auto& [name, value] = one;
+    if (name == "protected-mode" || name == "tls-replication") return IsWord(value, "yes");
+    if (name == "masteruser" || name == "primaryuser") return !value.empty() && value != "default";
+    return name == "port" || name == "bind";
+  };
+  return std::ranges::any_of(DirectivesSetBy(arguments), locks) ||
+         (IsCommand(arguments, "debug") && !IsHarmless(arguments) &&
+          !IsAnyCommand(arguments, kBenignDebugCommands));
 }
 
 bool MayDiverge(CommandArguments arguments) {

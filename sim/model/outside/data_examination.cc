@@ -38,9 +38,12 @@ void ExemptUnreplicatedChanges(const judge::RunLog& log, HistoryVerdict* verdict
   std::erase_if(verdict->violations, [&](const auto& one) {
     const judge::Fault* const fault =
         log.FindFault(one.node, one.node, one.at, one.at, {judge::Fault::Kind::kDiverging});
-    if (fault == nullptr) return false;
+    const judge::LogEntry* const damage = log.FindAlteredData(one.node, one.at);
+    if (fault == nullptr && damage == nullptr) return false;
     --verdict->judged;
-    verdict->CountCase({judge::kUnreplicatedChanges, fault->CauseAt(one.node)});
+    verdict->CountCase(fault != nullptr
+                           ? Exemption{judge::kUnreplicatedChanges, fault->CauseAt(one.node)}
+                           : Exemption{judge::kAlteredFiles, damage->AsCause(one.at)});
     return true;
   });
 }

@@ -245,6 +245,11 @@ void RunLogger::ReadPasswords(uint32_t node) {
   passwords_.OnStart(node, std::move(directives));
 }
 
+void RunLogger::LockProcess(Instant at, uint32_t node, const std::string& command) {
+  nodes_[node].process_faults.push_back(
+      AddNodeFault(LoggedFault::kLocked, node, at, kNever, command));
+}
+
 void RunLogger::UpdateLocks(Instant at) {
   for (uint32_t node = 0; node < nodes_.size(); ++node) {
     std::optional<size_t>& fault = nodes_[node].locked;
@@ -345,6 +350,14 @@ void RunLogger::OnIncidentEnd(Instant at, const Incident& incident) {
     if (incident.item->fault == FaultKind::kDiskStall)
       end = std::max(end, at + hosts_.host(node.value).disk.SyncTime(at));
   }
+  if (const uint64_t rate = incident.item->rate_bytes_per_s; rate != 0) {
+    // What the sockets have accepted still arrives at that rate.
+    const WorkloadSpec& spec = *scenario_.workload;
+    const int64_t written_bytes = (at - incident.at).ms() * spec.rate / 1000 * spec.value_bytes;
+    const Duration backlog =
+        Seconds(std::min(written_bytes, spec.socket_buffer_bytes) / static_cast<int64_t>(rate));
+    if (backlog > judge::ReplicaChecks::kLongestAftereffect) end = at + backlog;
+  }
   log_.EndFault(faults_.at(incident.number), end);
 }
 
@@ -389,9 +402,6 @@ void RunLogger::OnFileDamage(Instant at, NodeIndex node, const DamagedFiles& fil
   nodes_[node.value].has_damaged_files = true;
   if (files.nodes_conf && files.kind != FileDamage::Kind::kRollback)
     log_.Add(EntryKind::kStateDeleted, at, node.value);
-  // Valkey's format has no checksum. Only synchronous replication promises to notice such a change.
-  if (files.data && files.is_altered() && !StartsWithSyncReplication(scenario_))
-    AddNodeFault(LoggedFault::kDiverging, node.value, at, kNever, files.text);
 }
 
 // What a known crash loses is no further finding.
@@ -419,6 +429,10 @@ void RunLogger::OnProcess(Instant at, NodeIndex node, ProcessChange change) {
   if (change == ProcessChange::kHostLost) log_.Add(EntryKind::kPowerLoss, at, node.value);
   // Only an operator can bring it back.
   if (refuses_files) log_.Add(EntryKind::kStateDeleted, at, node.value);
+  for (const size_t fault : std::exchange(n.process_faults, {})) log_.EndFault(fault, at);
+  // With that setting, a write that a fault has cut short keeps the next process from starting.
+  if (kind == EntryKind::kKill && !log_.settings().AtNextStart(node.value, at).loads_truncated_aof)
+    n.has_damaged_files = true;
   passwords_.OnStop(node.value);
   if (kind != EntryKind::kExit) SetDown(at, node.value, true);
 }
@@ -449,8 +463,8 @@ void RunLogger::OnCommandSent(Instant at, const Incident& incident) {
     if (IsCommand(arguments, "debug sleep") && arguments.size() > 2) {
       AddNodeFault(LoggedFault::kLocked, node.value, at,
                    at + Seconds(int64_t{VersionIn(arguments[2])} + 2), text);
-    } else if (IsCommand(arguments, "debug")) {
-      AddNodeFault(LoggedFault::kLocked, node.value, at, kNever, text);
+    } else if (IsCommand(arguments, "debug") && MayLock(arguments)) {
+      LockProcess(at, node.value, text);
     } else if (IsCommand(arguments, "shutdown") && !IsCommand(arguments, "shutdown abort") &&
                hosts_.running(node.value)) {
       NoteStop(at, node.value,
@@ -483,7 +497,7 @@ void RunLogger::OnCommand(Instant at, NodeIndex node, std::span<const std::strin
   }
   passwords_.OnCommand(node.value, arguments);
   UpdateLocks(at);
-  if (MayLock(arguments)) AddNodeFault(LoggedFault::kLocked, node.value, at, kNever, text);
+  if (!set.empty() && MayLock(arguments)) LockProcess(at, node.value, text);
 }
 
 void RunLogger::NoteDeletions(Instant at, uint32_t node, std::span<const std::string> arguments) {

@@ -56,7 +56,8 @@ class RunLogger final : public Observer {
     std::optional<size_t> locked;               // likewise, while passwords do not match
     // A command of the timeline that may have run although no reply has arrived.
     const Incident* unanswered = nullptr;
-    bool has_damaged_files = false;  // and has not answered since
+    bool has_damaged_files = false;           // and has not answered since
+    std::vector<size_t> process_faults = {};  // that end with its process
   };
 
   const State& StateOf(uint32_t node) const { return hosts_.host(node).node->state(); }
@@ -66,6 +67,7 @@ class RunLogger final : public Observer {
                       std::string event);
   void SetDown(Instant at, uint32_t node, bool down);
   void ReadPasswords(uint32_t node);
+  void LockProcess(Instant at, uint32_t node, const std::string& command);
   void UpdateLocks(Instant at);
   void UpdateRole(Instant at, uint32_t node);
   void OnCommandSent(Instant at, const Incident& incident);

@@ -87,7 +87,10 @@ NodeSettings ParseSettings(const Directives& directives) {
           .renames_needed_command = std::ranges::any_of(kNeededCommands, is_renamed),
           .node_timeout = config.cluster.node_timeout,
           .failover_timeout = config.cluster.manual_failover_timeout,
-          .checks_data = config.cluster.data_check_timeout >= usual.cluster.data_check_timeout};
+          .checks_data = config.cluster.data_check_timeout >= usual.cluster.data_check_timeout,
+          .restart_wait = config.sync.restarts_alone ? config.cluster.data_check_timeout : kEndless,
+          .loads_truncated_aof = config.aof_load_truncated,
+          .is_cache = config.is_cache()};
 }
 
 }  // namespace gossamer::sim

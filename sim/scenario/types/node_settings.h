@@ -45,6 +45,10 @@ struct NodeSettings {
   Duration node_timeout;
   Duration failover_timeout;
   bool checks_data = false;  // Gossamer's data check has at least its default timeout
+  // How long a restarted member of a synchronous shard waits for another one; may be kEndless.
+  Duration restart_wait;
+  bool loads_truncated_aof = true;
+  bool is_cache = false;  // it has neither save points nor an append-only file
 };
 
 // Returns the directives that a server needs for this workload.

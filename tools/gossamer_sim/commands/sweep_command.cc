@@ -10,11 +10,13 @@
 #include <fstream>
 #include <map>
 #include <optional>
+#include <set>
 #include <string>
 #include <utility>
 #include <vector>
 
 #include "absl/status/statusor.h"
+#include "absl/strings/str_cat.h"
 #include "absl/strings/str_format.h"
 #include "absl/strings/str_join.h"
 #include "core/base/hash.h"
@@ -380,6 +382,7 @@ class Sweep : public RunListener {
     std::error_code error;
     std::filesystem::create_directories(directory, error);
     uint64_t files = 0;
+    std::set<std::string> names;
     for (size_t c = 0; c < cells_.size(); ++c) {
       for (const SweepLine* line : cells_[c].Lines()) {
         if (!chosen_[c] || line->verdict != "fail") continue;
@@ -390,8 +393,10 @@ class Sweep : public RunListener {
         scenario.about = sim::CellText(study_.axes, CellOf(c).labels);
         std::vector<std::string> parts = CellOf(c).labels;
         if (parts.empty()) parts.push_back(study_.name);
-        const std::string path = absl::StrFormat("%s/%s_%d.yaml", directory,
-                                                 FileNameOf(absl::StrJoin(parts, "-")), line->seed);
+        std::string name = absl::StrCat(FileNameOf(absl::StrJoin(parts, "-")), "_", line->seed);
+        // Different labels can give the same name.
+        if (!names.insert(name).second) absl::StrAppend(&name, "_cell", c);
+        const std::string path = absl::StrCat(directory, "/", name, ".yaml");
         std::ofstream out(path, std::ios::trunc);
         if (!(out << sim::ScenarioText(scenario)).flush())
           return Fail(ExitCode::kEnvironment, "cannot write " + path);
@@ -401,6 +406,9 @@ class Sweep : public RunListener {
     if (files > 0)
       std::printf("\nThe failures are in %s, as %s.\n", directory.c_str(),
                   sim::Plural(files, "scenario file").c_str());
+    if (files > 0 &&
+        (arguments_.binary.programs() != nullptr || arguments_.app.loaded[0] != nullptr))
+      std::printf("Run them with the --binary, --config-file and --app options of this sweep.\n");
     return ExitCode::kPass;
   }
 
