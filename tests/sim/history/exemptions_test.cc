@@ -48,9 +48,9 @@ expect: [{invariant: all}, {invariant: saved_state}, {invariant: vote_once}, {in
   EXPECT_EQ(report.expectations[1].verdict, Verdict::kPass);
   EXPECT_EQ(report.expectations[2].verdict, Verdict::kInconclusive);
   EXPECT_EQ(report.expectations[3].reason, "no case was judged; exempt: 1 (FORCE or TAKEOVER)");
-  EXPECT_THAT(
-      TextReport(report, Paint(false)),
-      HasSubstr("exempt from one_writer: 1 (FORCE or TAKEOVER)\n    node 3, at 3.000 s: FORCE or TAKEOVER\n  no case judged: vote_once,"));
+  EXPECT_THAT(TextReport(report, Paint(false)),
+              HasSubstr("exempt from one_writer: 1 (FORCE or TAKEOVER)\n    node 3, at 3.000 s: "
+                        "FORCE or TAKEOVER\n  no case judged: vote_once,"));
   EXPECT_THAT(JsonReport(report)["invariants"].dump(),
               HasSubstr(R"({"invariant":"one_writer","verdict":"inconclusive","judged":0,)"
                         R"("exemptions":[{"reason":"FORCE or TAKEOVER","count":1}],)"

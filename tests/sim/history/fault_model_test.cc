@@ -51,6 +51,29 @@ TEST(FaultModelTest, ASecondDamageIsOutsideOnlyUntilTheFirstCanHaveBeenRepaired)
   }
 }
 
+TEST(FaultModelTest, ADeletedMarkerFileIsNoSecondDamage) {
+  const DamagedFiles data = DataDamage(Damage::kRollback);
+  const DamagedFiles marker = {.kind = Damage::kDelete, .markers = true, .text = "marker"};
+  Story story(kSynchronous, /*gossamer=*/true);
+  story.Restart(kKill, 20'000, 1, &data);
+  story.Restart(kKill, 21'000, 0, &marker);
+  EXPECT_EQ(story.MissingOn(0), kViolation);
+}
+
+TEST(FaultModelTest, TheIntactCopyMayBeLateOnlyIfTheDamagedOneDoesNotServeAlone) {
+  const DamagedFiles damage = DataDamage(Damage::kRollback);
+  for (const std::string alone : {"yes", "no"}) {
+    for (const int64_t return_ms : {30'000, 40'000}) {
+      Story story("persistence: aof-always, server: {sync-replication: yes, sync-restart-alone: " +
+                      alone + "}",
+                  /*gossamer=*/true);
+      story.AddFault(Fault::Kind::kStopped, {0, 1, 0}, 20'000, return_ms);
+      story.Restart(kKill, 20'000, 0, &damage);
+      EXPECT_EQ(IsInside(story), alone == "no" || return_ms == 30'000);
+    }
+  }
+}
+
 TEST(FaultModelTest, APowerLossWithoutFsyncIsTheSecondDamage) {
   const DamagedFiles damage = DataDamage(Damage::kTruncate);
   Story story("persistence: aof-everysec, server: {sync-replication: yes}", /*gossamer=*/true);

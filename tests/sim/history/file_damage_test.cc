@@ -96,6 +96,57 @@ TEST(FileDamageTest, ATornWriteLosesNoAcknowledgedWrite) {
   EXPECT_GT(run.errors[static_cast<size_t>(ClientError::kConnection)], 0U);
 }
 
+TEST(FileDamageTest, ANodeMayRefuseATornWriteIfItIsConfiguredTo) {
+  const ClientResult run =
+      ClientsOf("gossamer", "persistence: aof-always, server: {aof-load-truncated: no}",
+                "{at: 3s, for: 1s, fault: kill, target: {node: 0}, torn_write: true}");
+  EXPECT_THAT(run.broken_promises, testing::IsEmpty());
+  EXPECT_THAT(run.refused_starts, ElementsAre(Key(0U)));
+}
+
+TEST(FileDamageTest, NeitherAHarmlessCommandNorAnEarlierFlipExcusesALoss) {
+  for (const std::string earlier : {"action: command, command: CONFIG SET protected-mode no",
+                                    "action: command, command: DEBUG SET-ACTIVE-EXPIRE 1",
+                                    "action: command, command: CONFIG SET masteruser nobody",
+                                    "fault: file-damage, file: rdb, damage: flip-bit"}) {
+    const Scenario scenario = WithClients(
+        "rate: 10, persistence: aof-no", 130,
+        "{at: 1s, action: command, target: {node: 3}, command: SAVE}, {at: 2s, target: {node: "
+        "3}, " +
+            earlier +
+            "}, {at: 3s, action: restart, target: {node: 3}}, "
+            "{at: 115s, fault: file-damage, target: {node: 0}, file: data, damage: delete}, "
+            "{at: 120s, for: 100ms, fault: kill, target: {node: 0}}");
+    RunOptions options;
+    options.bugs = {Bug::kRestartUnchecked};
+    EXPECT_THAT(World(scenario, options, {}).Run().clients->broken_promises,
+                testing::Not(testing::IsEmpty()))
+        << earlier;
+  }
+}
+
+TEST(RestartTest, ACacheDoesNotServeTheFileOfAnOldFullSync) {
+  const ClientResult run = ClientsOf("gossamer", "persistence: none",
+                                     "{at: 2s, action: restart, target: {node: 3}}, "
+                                     "{at: 6s, for: 200ms, fault: shutdown, target: {shard: 0}}");
+  EXPECT_LT(run.first_lost, Instant{} + Seconds(1));
+}
+
+TEST(RestartTest, ADamagedPrimaryWaitsForItsReplicaOnlyAsLongAsItIsConfiguredTo) {
+  for (const std::string alone : {"yes", "no"}) {
+    const Scenario scenario = WithClients(
+        "rate: 10, persistence: aof-always, server: {sync-replication: yes, sync-restart-alone: " +
+            alone + "}",
+        40,
+        "{at: 3s, fault: file-damage, target: {node: 0}, file: data, damage: rollback}, "
+        "{at: 8s, for: 1s, fault: host-loss, target: {node: [0, 1, 2, 4, 5]}}, "
+        "{at: 8s, for: 25s, fault: host-loss, target: {node: 3}}");
+    const RunResult run = World(scenario, {}, {}).Run();
+    EXPECT_EQ(run.clients->lost > 0, alone == "yes");
+    EXPECT_THAT(run.clients->broken_promises, testing::IsEmpty());
+  }
+}
+
 TEST(ValkeyRulesTest, TurningOnAppendonlyAtARestartLosesTheKeysOfTheSnapshot) {
   const std::string timeline =
       "{at: 3s, action: edit-config, target: {all: true}, server: {appendonly: yes}}, "

@@ -47,6 +47,12 @@ class Judge(Case):
             report = self.report(REDIS)
             self.assertEqual(report["clients"]["lost"] > 0, loses, file)
 
+    def test_a_server_may_refuse_a_torn_write_if_it_is_configured_to(self):
+        self.scenario({"at": "3s", "fault": "kill", "target": {"node": 1}, "for": "1500ms", "torn_write": True}, duration="7s",
+                      cluster={"shards": 1, "replicas_per_shard": 1}, expect=[{"invariant": "all"}],
+                      workload={**CLIENTS, "persistence": "aof-always", "server": {"aof-load-truncated": "no"}})
+        self.assertIn("aof-load-truncated", str(self.report(REDIS)["warnings"]))
+
     def test_harmless_settings_and_commands_excuse_nothing(self):
         commands = [{"at": "1s", "action": "command", "target": {"all": True}, "command": command}
                     for command in ('EVAL "return redis.call(\'del\', KEYS[1])" 1 lock', "CONFIG SET maxclients 500")]
