@@ -13,6 +13,7 @@ struct HeaderSink final : RdbSink {
     if (name == "ctime") header.created_s = ParseInteger(value).value_or(0);
     if (name == "repl-offset") header.offset = ParseInteger(value).value_or(0);
     if (name == kBesideAofField) header.is_beside_aof = true;
+    if (name == kBackupField) header.is_backup = true;
   }
   absl::Status OnString(DatabaseId, std::string_view, std::string_view,
                         const RdbKeyFacts&) override {

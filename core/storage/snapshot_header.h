@@ -11,11 +11,14 @@ namespace gossamer {
 
 // An auxiliary field of the snapshots that a standalone server saves while its AOF is on.
 inline constexpr char kBesideAofField[] = "gossamer-beside-aof";
+// That of the backups that count against cluster-discard-backups.
+inline constexpr char kBackupField[] = "gossamer-backup";
 
 struct SnapshotHeader {
   int64_t created_s = 0;
   int64_t offset = 0;  // of the replication stream
   bool is_beside_aof = false;
+  bool is_backup = false;
 };
 
 // `head` is the beginning of the file; 4 KiB are enough.

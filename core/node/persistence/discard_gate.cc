@@ -1,11 +1,13 @@
 #include "core/node/persistence/discard_gate.h"
 
 #include <algorithm>
+#include <array>
 #include <vector>
 
 #include "absl/strings/str_cat.h"
 #include "core/base/integer_text.h"
 #include "core/commands/dispatch/data_orders.h"
+#include "core/storage/snapshot_header.h"
 
 namespace gossamer::server {
 namespace {
@@ -21,6 +23,13 @@ std::string GlobLiteral(std::string_view text) {
     pattern += c;
   }
   return pattern;
+}
+
+bool IsMarkedAsBackup(Storage* storage, const std::string& path) {
+  std::array<char, 4096> head;
+  const auto file = storage->Open(path, Storage::Mode::kRead);
+  const size_t bytes = file.ok() ? (*file)->Read(head).value_or(0) : 0;
+  return ReadSnapshotHeader({head.data(), bytes}).is_backup;
 }
 
 }  // namespace
@@ -175,9 +184,10 @@ void DiscardGate::RemoveOldBackups(const std::string& newest) {
   const auto saved_at_ms = [](const std::string& path) {
     return ParseInteger(path.substr(path.rfind(kBackupInfix) + sizeof(kBackupInfix) - 1));
   };
-  // A file that an operator has renamed stays.
-  std::erase_if(older,
-                [&](const std::string& path) { return path == newest || !saved_at_ms(path); });
+  // A file that an operator has renamed stays. So does one of a release that has promised that.
+  std::erase_if(older, [&](const std::string& path) {
+    return path == newest || !saved_at_ms(path) || !IsMarkedAsBackup(&env_.disk, path);
+  });
   while (config_.discard_backups > 0 && std::ssize(older) >= config_.discard_backups) {
     // The first file of an incident has the most data.
     constexpr Duration kIncident = Seconds(86'400);

@@ -5,6 +5,7 @@
 
 #include "core/base/strings.h"
 #include "core/commands/dispatch/data_orders.h"
+#include "core/storage/snapshot_header.h"
 
 namespace gossamer::server {
 namespace {
@@ -29,8 +30,10 @@ void DumpSaver::BeginAt(const std::string& path, std::function<void(const std::s
                            .temporary = DumpPath(config_) + suffix,
                            .incremental_sync = config_.rdb_incremental_sync,
                            .on_done = std::move(on_done)};
-  dump_ = std::make_unique<BackgroundDump>(std::move(file), DumpOptions(config_, data_), &data_,
-                                           &env_.disk, &env_.clock);
+  Snapshot::Options options = DumpOptions(config_, data_);
+  if (path != DumpPath(config_)) options.facts.insert(options.facts.begin(), {kBackupField, "1"});
+  dump_ = std::make_unique<BackgroundDump>(std::move(file), std::move(options), &data_, &env_.disk,
+                                           &env_.clock);
 }
 
 void DumpSaver::Begin() {

@@ -230,8 +230,11 @@ bool ConfStore::ApplyFileChange(uint32_t node) {
   const std::string text = change->second.value_or("");
   if (text.empty()) return false;
   absl::StatusOr<NodesConf> conf = ParseNodesConf(text);
-  if (conf.ok()) h.restored_conf = std::make_shared<const NodesConf>(*std::move(conf));
-  if (!conf.ok()) h.disk.SetCorrupt();
+  if (conf.ok()) {
+    h.restored_conf = std::make_shared<const NodesConf>(*std::move(conf));
+  } else {
+    h.disk.SetCorrupt();
+  }
   return true;
 }
 

@@ -269,7 +269,7 @@ std::optional<ExemptionCause> RunLogger::FindDisturbance(const std::string& proc
   const Instant began = (*std::ranges::find_if(incidents_, is_step))->at;
   const judge::Guarantees guarantees(scenario_, log_.settings());
   const judge::InSyncCopies copies(log_, guarantees);
-  using enum EntryKind;
+  using enum judge::LogEntry::Kind;
   const bool has_changed = log_.Count({kExit, kPromotion, kPromotionAfterFail, kStateDeleted,
                                        kNewAddress, kReusedAddress},
                                       judge::kNoNode, {}, began) > 0;

@@ -84,6 +84,24 @@ TEST(DiscardGateTest, AReplicaSavesItsDataBeforeItCopiesAnEmptyPrimaryAndKeepsTh
   shard.Run();
 }
 
+TEST(DiscardGateTest, TheFileOfAnEarlierReleaseIsNotRemoved) {
+  Shard shard;
+  shard.Set("cluster-discard-backups", "1");
+  shard.Configure(0, "cluster-data-check-timeout", "0");
+  shard.Write(1);
+  shard.Inspect([&shard] {
+    Machines& machines = shard.rig.machines();
+    const std::string path = DumpPath(machines.process(3)->config()) + ".newer-1";
+    ASSERT_TRUE(const_cast<SimulatedStorage&>(machines.files(3))
+                    .WriteAtomically(path, "REDIS0010" + NodeRig::Key("1"))
+                    .ok());
+  });
+  shard.Start({0});
+  shard.Wait(Seconds(15));
+  ExpectBackups(&shard, 3, 2);
+  shard.Run();
+}
+
 TEST(DiscardGateTest, AReplicaSavesWhenItLeavesAPrimaryThatHasJustDied) {
   Shard shard;
   shard.Write(10);
