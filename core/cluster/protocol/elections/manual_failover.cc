@@ -175,7 +175,9 @@ void ManualFailoverStep(Turn& t) {
   if (mf.deferred) RequestPause(t);
   if (!mf.active() || mf.can_start || mf.primary_offset < 0) return;
   if (mf.primary_offset == 0 && t.s.rules.bugs.Has(Bug::kPausedOffsetUnknown)) return;
-  if (t.s.data.repl_offset == mf.primary_offset && ConfirmHandover(t)) {
+  // A primary counts no writes before its first replica, so offset 0 proves nothing without a link.
+  const bool unproven = mf.primary_offset == 0 && t.s.rules.data_check && !t.s.data.link_up;
+  if (t.s.data.repl_offset == mf.primary_offset && !unproven && ConfirmHandover(t)) {
     BecomeReady(t);
   } else {
     t.Todo(todo::kManualFailover);  // looked at again in every batch
