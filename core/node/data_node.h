@@ -108,8 +108,9 @@ class DataNode {
  private:
   // Loads a little of the files. Returns when it wants to go on; nothing once all is loaded.
   std::optional<Instant> LoadSome();
-  // Says whether partial syncs may rely on the loaded append-only file.
+  // Says whether the loaded files have a wrong checksum or failed writes, or are another shard's.
   bool HasDamagedFiles() const;
+  // Says whether partial syncs may rely on the loaded append-only file.
   bool HasExactStream(const std::optional<ShutdownMarker>& marker) const;
   absl::Status EndLoading();
   // To be called after the last save.

@@ -86,7 +86,8 @@ bool ApplyDemotion(Turn& t, NodeKey sender, NodeKey primary, Epoch epoch, bool f
     // Since 9.0, a replica whose nodes.conf predates its promotion takes its role back here.
     if (s.rules.promoted_by_demotion && !stale && primary == s.myself && sender == s.my_primary())
       PromoteMyself(t, epoch);
-    // DEVIATION: earlier releases would make this node a primary without slots.
+    // DEVIATION: under other rules, no message changes this node's own role here. Releases before
+    // 9.0 would make it a primary.
     const bool news = !(primary == s.myself) && !stale && !MayCloseRing(s, sender, primary) &&
                       (s.peers.IsReplica(primary) || back || !s.rules.drop_stale_demotion);
     if (news) SwapRoles(t, sender, primary, epoch);

@@ -58,9 +58,9 @@ class DumpLoader final : public RdbSink {
   StoredPosition stored_position() const {
     return stored_position_.value_or(StoredPosition{position_.offset, position_.id});
   }
-  // These return kFormerIdField and kBacklogField, or nothing.
   // True if a Gossamer cluster node has saved the file, as opposed to streaming it to a replica.
   bool is_own_save() const { return has_time_ && stored_position_.has_value(); }
+  // These return kFormerIdField and kBacklogField, or nothing.
   const std::string& former_id() const { return former_id_; }
   const std::string& backlog() const { return backlog_; }
   // The database that is selected in the replication stream at that offset.
