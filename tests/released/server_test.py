@@ -92,7 +92,7 @@ class Released(case.Case):
         self.assertEqual(contents(server, databases), json.loads(data.with_suffix(".json").read_text()))
         return server
 
-    def restart_sync_cluster(self, data, appendfsync):
+    def restart_sync_cluster(self, data, **persistence):
         """The stored boot IDs are zeros, so the nodes start as after a reboot."""
         expected = json.loads(data.with_suffix(".json").read_text())
         ports = servers.free_ports(len(expected["ports"]))
@@ -101,8 +101,8 @@ class Released(case.Case):
         for i, port in enumerate(ports):
             table = self.copy(data / str(i)) / "nodes.conf"
             table.write_text(re.sub(r":(\d+)@\d+", lambda old: addresses[old[1]], table.read_text()))
-            nodes.append(self.fleet.ours(port=port, dir=table.parent, save="", appendonly="yes", appendfsync=appendfsync,
-                                         sync_replication="yes", sync_replica_timeout=servers.PATIENCE_MS))
+            nodes.append(self.fleet.ours(port=port, dir=table.parent, sync_replication="yes", sync_replica_timeout=servers.PATIENCE_MS,
+                                         **{"save": "", **persistence}))
         servers.until(lambda: all(map(is_in_sync, nodes)), lambda: f"all copies to be in sync: {list(map(sync_info, nodes))}")
         servers.until_ok(nodes)
         for i in range(100):
@@ -153,11 +153,20 @@ class Released(case.Case):
 
     @for_each("data/sync-stopped")
     def test_stopped_sync_cluster(self, data):
-        self.restart_sync_cluster(data, "everysec")
+        self.restart_sync_cluster(data, appendonly="yes", appendfsync="everysec")
 
     @for_each("data/sync-killed")
     def test_killed_sync_cluster(self, data):
-        self.restart_sync_cluster(data, "always")
+        self.restart_sync_cluster(data, appendonly="yes", appendfsync="always")
+
+    @for_each("data/sync-failed-over")
+    def test_killed_sync_cluster_after_failovers(self, data):
+        """One shard has writes of three terms. The other has none of its current term."""
+        self.restart_sync_cluster(data, appendonly="yes", appendfsync="always")
+
+    @for_each("data/sync-snapshots")
+    def test_stopped_sync_cluster_with_only_rdb_files(self, data):
+        self.restart_sync_cluster(data, save=("86400", "1"))
 
     @for_each("stored/backups")
     def test_backup(self, backups):
