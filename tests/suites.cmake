@@ -65,4 +65,5 @@ set(GOSSAMER_SUITE_long
   kubernetes_kubelet
   package_bare_debian
   package_fetch_content
-  package_git_clone)
+  package_git_clone
+  released_upgrade)

@@ -16,6 +16,11 @@ if(NOT GOSSAMER_COVERAGE AND NOT GOSSAMER_FUZZ)
     COMMAND "${CMAKE_COMMAND}" -E env "PYTHONPATH=${PROJECT_SOURCE_DIR}/tests/interop"
       "${Python3_EXECUTABLE}" "${CMAKE_CURRENT_SOURCE_DIR}/server_test.py" $<TARGET_FILE:gossamer-server> $<TARGET_FILE:gossamer-sim>
     LABELS interop)
+  # It may have to build an earlier release, so the label long keeps it out of CI.
+  gossamer_add_ctest(released_upgrade
+    COMMAND "${CMAKE_COMMAND}" -E env "PYTHONPATH=${PROJECT_SOURCE_DIR}/tests/interop"
+      "${Python3_EXECUTABLE}" "${CMAKE_CURRENT_SOURCE_DIR}/upgrade_test.py" $<TARGET_FILE:gossamer-server> $<TARGET_FILE:gossamer-sim>
+    LABELS interop slow TIMEOUT 3600)
 endif()
 
 # The C++ API; see API.md.
