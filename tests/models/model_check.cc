@@ -79,7 +79,8 @@ bool ParseBound(std::string_view argument, ShardBounds& bounds) {
                                                       {"fixed-wait", &bounds.fixed_wait},
                                                       {"store-on-grant", &bounds.store_on_grant},
                                                       {"disable", &bounds.disable},
-                                                      {"sponsors", &bounds.sponsors}};
+                                                      {"compares", &bounds.compares},
+                                                      {"damage", &bounds.damage}};
   return ParseNumber(argument, numbers, switches);
 }
 

@@ -27,9 +27,8 @@ REMOVALS = [
     ("shard restarts=0 terms=2 records=3 disable=1", LATE_READ, "confirm-disable keep-phase keep-disabled"),
     ("shard restarts=0 terms=2 records=3 disable=1", "write lost in disabling", "disabled-no-copy"),
     ("shard restarts=0 terms=2 records=3 disable=1 lease=1", LATE_READ, "wait-before-disable"),
-    ("shard restarts=0 terms=2 records=2 sponsors=1 outside=1", STALE_READ, "sponsor-vote sponsor-offset"),
-    ("shard restarts=0 terms=3 records=3 sponsors=1 writes=2", "write lost", "sponsor-stream"),
-    (f"shard restarts=0 terms=2 records=2 sponsors=1 {THREE} outside=1 lease=1", STALE_READ, "sponsor-lease"),
+    ("shard terms=2 records=2 compares=1 damage=1", STALE_READ, "second-answer best-log catch-up"),
+    ("shard terms=3 records=3 compares=1 writes=3", "write lost", "log-term"),
     ("migration", "two owners", "commit-release no-timeout"),
     ("migration", "keys lost", "commit-answer keep-keys"),
     ("mode", "record with an open slot", "check-at-transition"),
@@ -74,7 +73,7 @@ class SmallBounds(Case):
 
     def test_the_same_bounds_are_safe_with_all_safeguards(self):
         # These take seconds, and FullBounds includes them.
-        large = {"wait-before-grow", "seat-after-confirm", "floor-for-all", "sibling-fence"}
+        large = {"log-term", "wait-before-grow", "seat-after-confirm", "floor-for-all", "sibling-fence"}
         for arguments in sorted({arguments for arguments, _, safeguards in REMOVALS if safeguards not in large}):
             self.assert_safe(arguments)
 
@@ -132,11 +131,10 @@ class FullBounds(Case):
                        "moves=1 terms=2 store-on-grant=1"):
             self.assert_safe(f"shard disable=1 {bounds}", "0 disables", "1 disables")
 
-    def test_safe_with_sponsors(self):
-        for bounds in ("records=4 writes=2 wipes=1", f"{THREE} records=4 writes=2 outside=1 restarts=0",
-                       f"{THREE} records=3 outside=1 lease=1 restarts=0", "terms=4 records=4 writes=2 outside=1 restarts=0",
-                       "terms=2 records=4 wipes=1 disable=1 lease=1"):
-            self.assert_safe(f"shard sponsors=1 {bounds}", "0 acknowledges", "1 acknowledges")
+    def test_safe_with_one_damaged_member(self):
+        for bounds in ("records=3 writes=2 damage=1", "records=3 writes=2 wipes=1", "records=4 writes=3", "records=4 damage=1 lease=1",
+                       f"{THREE} terms=2 records=3 damage=1", f"{THREE} terms=2 records=3 outside=1 damage=1"):
+            self.assert_safe(f"shard compares=1 {bounds}", "0 acknowledges", "1 acknowledges")
 
     def test_leases_allow_one_writer(self):
         for bounds in ("221 elections=3", "221 gossip=1", "221 deletes=1 restarts=1", "311 elections=3", "311 restarts=1", "311 deletes=1",

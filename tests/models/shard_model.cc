@@ -6,10 +6,13 @@
 #include <cstdint>
 #include <optional>
 #include <string_view>
+#include <utility>
 
 #include "tests/models/explorer.h"
+#include "tests/models/shard_updates.h"
 
 namespace gossamer::models {
+namespace shard {
 namespace {
 
 using enum Safeguard;
@@ -41,71 +44,13 @@ constexpr auto kShardSafeguardNames = std::to_array<std::string_view>({
     "wait-before-disable",
     "disabled-no-copy",
     "keep-disabled",
-    "sponsor-vote",
-    "sponsor-stream",
-    "sponsor-offset",
-    "sponsor-lease",
+    "second-answer",
+    "best-log",
+    "log-term",
+    "catch-up",
+    "term-before-ack",
 });
-static_assert(kShardSafeguardNames.size() == static_cast<size_t>(kSponsorLease));
-
-uint8_t Byte(int value) { return static_cast<uint8_t>(value); }
-uint8_t Bit(int number) { return Byte(1 << number); }
-bool Has(uint8_t set, int number) { return (set & Bit(number)) != 0; }
-uint8_t Minus(uint8_t set, uint8_t other) { return Byte(set & ~other); }
-bool Includes(uint8_t set, uint8_t part) { return Minus(part, set) == 0; }
-
-bool IsMajority(NodeSet answers, NodeSet committee) {
-  return 2 * std::popcount(Byte(answers & committee)) > std::popcount(committee);
-}
-
-bool IsPrefix(Log part, Log whole) { return (whole & ((1 << std::bit_width(part)) - 1)) == part; }
-Log WithoutLastWrite(Log log) { return Minus(log, std::bit_floor(log)); }
-
-int Rank(const Record& record) { return record.term * 16 + record.version; }
-const Record& RecordOf(const ShardState& s, int node) { return s.records[s.record[node]]; }
-int CopyOf(const ShardState& s, int node) { return 2 * node + s.member[node].incarnation; }
-bool Leads(const Member& member) { return member.role >= Role::kElected; }
-
-// Ends whatever the node was doing, and the streams to and from it.
-void StepDown(ShardState& s, int node) {
-  if (node >= kMaxMembers) return;
-  Member& m = s.member[node];
-  m = {.incarnation = m.incarnation, .log = m.log, .stream = m.stream, .timer_runs = m.timer_runs};
-  for (Member& other : s.member) {
-    if (other.link == node + 1) other.link = 0;
-  }
-}
-
-void RaiseTerm(ShardState& s, int node, int term) {
-  if (term <= s.term[node]) return;
-  s.term[node] = Byte(term);
-  StepDown(s, node);
-}
-
-// The node's entry is as if it had never heard of the shard: every candidate is ahead of it.
-void ForgetEntry(ShardState& s, int node) {
-  s.record[node] = 0;
-  s.term[node] = 1;
-}
-
-void StoreDisabled(ShardState& s, int node) {
-  StepDown(s, node);
-  ForgetEntry(s, node);
-  s.disabled |= Bit(node);
-}
-
-// The primary writes a record and begins to collect confirmations.
-void Propose(ShardState& s, int primary, const Record& record) {
-  int at = s.record_count++;
-  for (; at > 0 && Rank(s.records[at - 1]) > Rank(record); --at) s.records[at] = s.records[at - 1];
-  s.records[at] = record;
-  for (uint8_t& index : s.record) {
-    if (index >= at) ++index;
-  }
-  s.record[primary] = Byte(at);
-  s.member[primary].unconfirmed = true;
-  s.member[primary].answers = Bit(primary);
-}
+static_assert(kShardSafeguardNames.size() == static_cast<size_t>(kTermBeforeAck));
 
 // The steps that are possible in one state. Each function makes its successor `t` from `s_`.
 class ShardSteps {
@@ -122,6 +67,7 @@ class ShardSteps {
         continue;
       }
       Restart(node);
+      if (bounds_.compares) Restore(node);
       EndTimer(node);
       Stand(node);
       if (s_.member[node].role == Role::kCandidate) Campaign(node);
@@ -220,7 +166,8 @@ class ShardSteps {
     const Member& m = s_.member[node];
     ShardState down = s_;
     StepDown(down, node);
-    if (bounds_.restarts && (m.role != Role::kFollower || m.link != 0)) {
+    down.member[node].restarted = bounds_.compares;
+    if (bounds_.restarts && (m.role != Role::kFollower || m.link != 0 || bounds_.compares)) {
       visit_(down, {"$0 restarts with all its data", node});
     }
     if (bounds_.restarts && Leads(m) && m.log != m.commit) {
@@ -228,7 +175,7 @@ class ShardSteps {
       t.member[node].log = m.commit;
       visit_(t, {"$0 restarts without its uncommitted writes", node});
     }
-    if (s_.wipes >= bounds_.wipes || m.incarnation != 0) return;
+    if (s_.wipes >= bounds_.wipes || m.incarnation != 0 || bounds_.compares) return;
     for (Log log = m.log;; log = WithoutLastWrite(log)) {
       ShardState t = down;
       ++t.wipes;
@@ -237,6 +184,39 @@ class ShardSteps {
       visit_(t, {"$0 restarts without proof of its data, with log $1", node, log});
       if (log == 0) break;
     }
+  }
+
+  // The fault model allows damage only while each set with that copy has another one.
+  bool MayBeDamaged(int node) const {
+    const CopySet own = Bit(CopyOf(s_, node));
+    return bounds_.damage && !s_.damaged && s_.wipes == 0 &&
+           std::ranges::count(s_.records, own, &Record::in_sync) == 0;
+  }
+
+  void Restore(int node) const {
+    const Member& m = s_.member[node];
+    const bool wipes = s_.wipes < bounds_.wipes && m.incarnation == 0 && !s_.damaged;
+    if (!wipes && !MayBeDamaged(node)) return;
+    const Files present{Byte(node), m.log, m.log_term};
+    if (s_.backup.log_term == 0) {
+      ShardState t = s_;
+      t.backup = present;
+      visit_(t, {"the files of $0 are backed up", node});
+    }
+    if (s_.backup.log_term == 0 || s_.backup.node != node) return;
+    ShardState t = s_;
+    StepDown(t, node);
+    t.member[node] = {.log = s_.backup.log,
+                      .log_term = s_.backup.log_term,
+                      .restarted = true,
+                      .timer_runs = m.timer_runs};
+    t.backup = {};
+    t.damaged = true;
+    if (MayBeDamaged(node)) visit_(t, {"$0 restarts from the backup, unaware of it", node});
+    t.damaged = false;
+    ++t.wipes;
+    t.member[node].incarnation = 1;
+    if (wipes) visit_(t, {"$0 restarts from the backup without proof of its data", node});
   }
 
   // A primary counts a promise from when it sent the round, so the promise ends before the timer.
@@ -249,7 +229,7 @@ class ShardSteps {
 
   void Stand(int node) const {
     if (s_.term[node] >= bounds_.terms || !HasRoom()) return;
-    if (!IsInSet(node) && !bounds_.sponsors) return;
+    if (!IsInSet(node)) return;
     ShardState t = s_;
     RaiseTerm(t, node, s_.term[node] + 1);
     t.member[node].role = Role::kCandidate;
@@ -272,9 +252,10 @@ class ShardSteps {
       visit_(t, {"$0 grants the term to $1", seat, candidate});
     }
     const Member& m = s_.member[candidate];
-    if (!IsInSet(candidate) && m.sponsor == 0) return FindSponsor(candidate);
-    if (IsInSet(candidate)) TakeTail(candidate);
-    if (IsPromised(m.sponsor) && Keeps(kSponsorLease)) return;
+    TakeTail(candidate);
+    if (m.restarted) Compare(candidate);
+    const bool alone = Includes(Byte(3 << 2 * candidate), record.in_sync);
+    if (m.restarted && !m.heard && !alone && Keeps(kSecondAnswer)) return;
     if (HasRoom() && IsMajority(m.answers, record.committee)) Win(candidate);
   }
 
@@ -291,19 +272,22 @@ class ShardSteps {
     }
   }
 
-  // Nodes cannot compare logs, only their lengths and the terms of their streams.
-  void FindSponsor(int candidate) const {
-    const Record& record = RecordOf(s_, candidate);
-    const Member& m = s_.member[candidate];
+  // Nodes cannot compare logs, only their terms and lengths.
+  void Compare(int candidate) const {
+    const auto position = [this](const Member& one) {
+      return std::pair(Keeps(kLogTerm) ? one.log_term : 0, std::popcount(one.log));
+    };
     for (int node = 0; node < bounds_.members; ++node) {
+      if (node == candidate || !TakesPart(node)) continue;
       const Member& other = s_.member[node];
-      if (!TakesPart(node) || !Has(record.in_sync, CopyOf(s_, node))) continue;
-      if (s_.term[node] != s_.term[candidate] && Keeps(kSponsorVote)) continue;
-      if (m.stream != record.term && m.stream != other.stream && Keeps(kSponsorStream)) continue;
-      if (std::popcount(m.log) < std::popcount(other.log) && Keeps(kSponsorOffset)) continue;
       ShardState t = s_;
-      t.member[candidate].sponsor = Bit(CopyOf(s_, node));
-      visit_(t, {"$0 sponsors $1", node, candidate});
+      Member& m = t.member[candidate];
+      m.heard = m.heard || (RecordOf(s_, candidate).in_sync & 3 << 2 * node) != 0;
+      if (position(other) > position(m) && Keeps(kBestLog)) {
+        m.log = other.log;
+        m.log_term = other.log_term;
+      }
+      visit_(t, {"$0 compares its log with that of $1, and takes the better", candidate, node});
     }
   }
 
@@ -324,8 +308,8 @@ class ShardSteps {
       m.role = Keeps(kConfirmFirst) ? Role::kElected : Role::kServing;
       m.awaited = set;
       m.commit = m.log;
-      m.sponsor = 0;
-      if (bounds_.sponsors) m.stream = s_.term[winner];
+      m.restarted = m.heard = false;
+      if (bounds_.compares) m.log_term = s_.term[winner];
       visit_(t, {"$0 wins and proposes the set $1", winner, set});
     }
   }
@@ -345,6 +329,7 @@ class ShardSteps {
         Stream(primary, replica);
       } else {
         Synchronize(primary, replica);
+        if (bounds_.compares) Continue(primary, replica);
       }
     }
     EndPromises(primary);
@@ -434,10 +419,38 @@ class ShardSteps {
     Member& m = t.member[primary];
     t.member[replica].link = Byte(primary + 1);
     t.member[replica].log = m.log;
-    t.member[replica].stream = m.stream;
+    t.member[replica].log_term = m.log_term;
+    t.member[replica].restarted = false;
     m.acknowledged[CopyOf(s_, replica)] = m.log;
     m.attached |= Bit(CopyOf(s_, replica));
     visit_(t, {"$0 syncs from $1", replica, primary});
+  }
+
+  // A partial sync.
+  void Continue(int primary, int replica) const {
+    const Member& m = s_.member[primary];
+    if (s_.term[replica] != s_.term[primary] || RecordOf(s_, replica).term != s_.term[primary] ||
+        !IsPrefix(s_.member[replica].log, m.log))
+      return;
+    ShardState t = s_;
+    StepDown(t, replica);
+    t.member[replica].link = Byte(primary + 1);
+    const bool complete = IsInSet(replica) && !s_.member[replica].restarted;
+    if (!complete && Keeps(kCatchUp)) t.member[replica].goal = m.log;
+    Acknowledge(t, primary, replica);
+    visit_(t, {"$0 continues its log from $1", replica, primary});
+  }
+
+  void Acknowledge(ShardState& t, int primary, int replica) const {
+    Member& m = t.member[replica];
+    if (bounds_.compares && Includes(m.log, m.goal)) {
+      m.log_term = s_.term[primary];
+      m.restarted = false;
+      m.goal = 0;
+    }
+    if (m.log_term != t.member[primary].log_term && Keeps(kTermBeforeAck)) return;
+    t.member[primary].acknowledged[CopyOf(s_, replica)] = m.log;
+    t.member[primary].attached |= Bit(CopyOf(s_, replica));
   }
 
   void Stream(int primary, int replica) const {
@@ -445,7 +458,7 @@ class ShardSteps {
     if (const Log lacks = Minus(s_.member[primary].log, s_.member[replica].log); lacks != 0) {
       ShardState t = s_;
       t.member[replica].log |= Bit(std::countr_zero(lacks));
-      t.member[primary].acknowledged[copy] = t.member[replica].log;
+      Acknowledge(t, primary, replica);
       visit_(t, {"$0 takes a write from $1", replica, primary});
     }
     ShardState t = s_;
@@ -525,17 +538,18 @@ class ShardSteps {
 };
 
 }  // namespace
+}  // namespace shard
 
 std::optional<Safeguard> ShardSafeguardNamed(std::string_view name) {
-  const auto* found = std::ranges::find(kShardSafeguardNames, name);
-  if (found == kShardSafeguardNames.end()) return std::nullopt;
-  return static_cast<Safeguard>(found - kShardSafeguardNames.begin() + 1);
+  const auto* found = std::ranges::find(shard::kShardSafeguardNames, name);
+  if (found == shard::kShardSafeguardNames.end()) return std::nullopt;
+  return static_cast<Safeguard>(found - shard::kShardSafeguardNames.begin() + 1);
 }
 
 bool ShardBounds::Valid() const {
   return std::min({witnesses, spares, outside, writes, wipes}) >= 0 && outside < members &&
          members <= kMaxMembers && nodes() <= kMaxNodes && terms >= 1 && terms <= UINT8_MAX &&
-         records >= 1 && records <= kMaxRecords && writes <= kMaxWrites;
+         records >= 1 && records <= kMaxRecords && writes <= kMaxWrites && (compares || !damage);
 }
 
 ShardState ShardModel::Initial() const {
@@ -543,19 +557,19 @@ ShardState ShardModel::Initial() const {
   Record& record = state.records[0];
   record.term = 1;
   for (int node = 0; node < bounds_.members - bounds_.outside; ++node) {
-    record.in_sync |= Bit(CopyOf(state, node));
+    record.in_sync |= shard::Bit(shard::CopyOf(state, node));
   }
-  record.committee = Byte(Bit(bounds_.members + bounds_.witnesses) - 1);
+  record.committee = shard::Byte(shard::Bit(bounds_.members + bounds_.witnesses) - 1);
   state.record_count = 1;
   state.term.fill(1);
-  for (Member& member : state.member) member.stream = bounds_.sponsors ? 1 : 0;
+  for (Member& member : state.member) member.log_term = bounds_.compares ? 1 : 0;
   state.member[0].role = Role::kServing;
   state.member[0].awaited = record.in_sync;
   return state;
 }
 
 void ShardModel::ForEachStep(const State& state, const Visitor<State>& visit) const {
-  ShardSteps(bounds_, state, visit).VisitAll();
+  shard::ShardSteps(bounds_, state, visit).VisitAll();
 }
 
 }  // namespace gossamer::models

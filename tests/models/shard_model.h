@@ -49,10 +49,11 @@ enum class Safeguard : uint8_t {
   kWaitBeforeDisable,
   kDisabledNoCopy,
   kKeepDisabled,
-  kSponsorVote,
-  kSponsorStream,
-  kSponsorOffset,
-  kSponsorLease,
+  kSecondAnswer,
+  kBestLog,
+  kLogTerm,
+  kCatchUp,
+  kTermBeforeAck,
 };
 
 // The safeguard with a name such as "in-set", if there is one.
@@ -76,7 +77,8 @@ struct ShardBounds {
   bool fixed_wait = false;      // A winner waits on its own timer, which outlasts its promises.
   bool store_on_grant = false;  // A seat that grants a term stores the candidate's record.
   bool disable = false;         // The operator turns the mode off.
-  bool sponsors = false;        // A member outside the set stands if it has the data of one inside.
+  bool compares = false;        // A restarted member compares its log with those of the others.
+  bool damage = false;          // With `compares`: one member restarts with earlier files, unaware.
   Safeguard without = Safeguard::kNone;
 
   int nodes() const { return members + witnesses + spares; }
@@ -107,20 +109,29 @@ struct Member {
   // These outlast a step down.
   uint8_t incarnation = 0;
   Log log = 0;
-  uint8_t stream = 0;       // With sponsors: the term of the primary whose log this is a part of.
+  uint8_t log_term = 0;     // With `compares`: the last term in which it has caught up.
+  bool restarted = false;   // With `compares`: it has neither led nor caught up since its start.
   bool timer_runs = false;  // With fixed_wait: it answered a round less than a lease ago.
 
   Role role = Role::kFollower;
   uint8_t link = 0;          // 1 + the node whose stream it takes; 0 for none.
   Log commit = 0;            // What it inherited, or has told clients of in this term.
   NodeSet answers = 0;       // Grants of its term, or confirmations of its newest record.
-  CopySet sponsor = 0;       // The copy whose data this candidate has.
+  Log goal = 0;              // Its primary's log when the link was made.
+  bool heard = false;        // Another member of the set has answered this candidate.
   bool unconfirmed = false;  // Its newest record.
   CopySet awaited = 0;       // Copies for which replies wait.
   CopySet probed = 0;        // Copies that have answered since a read began that would be stale.
   CopySet promised = 0;      // Copies whose lease promise to this primary still runs.
   CopySet attached = 0;      // Copies that have acknowledged something in this term,
   std::array<Log, 2 * kMaxMembers> acknowledged = {};  // and what.
+};
+
+// A member's data files at one time. A file that is cut is also that of an earlier time.
+struct Files {
+  uint8_t node = 0;
+  Log log = 0;
+  uint8_t log_term = 0;  // 0: there are none
 };
 
 struct ShardState {
@@ -132,6 +143,8 @@ struct ShardState {
   std::array<Member, kMaxMembers> member = {};
   uint8_t writes = 0;
   uint8_t wipes = 0;
+  Files backup;
+  bool damaged = false;
 
   // What the properties need; no node sees it.
   Log told = 0;         // The longest log of which a client has been told,
