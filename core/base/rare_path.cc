@@ -45,7 +45,7 @@ constexpr std::string_view kRarePathNames[] = {
     "sync-leader-superseded",
     "sync-seat-has-higher-term",
     "sync-proposal-unsaved",
-    "sync-sponsored-term",
+    "sync-log-copied",
     "sync-restarted-behind",
     "sync-log-tail-taken",
     "sync-doubtful-record-ignored",

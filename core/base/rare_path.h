@@ -58,7 +58,7 @@ enum class RarePath : uint8_t {
   kSyncLeaderSuperseded,   // while gossip still calls it the primary
   kSyncSeatHasHigherTerm,  // a seat's term exceeds the leader's
   kSyncProposalUnsaved,
-  kSyncSponsoredTerm,    // won by a node outside the in-sync set
+  kSyncLogCopied,        // by a full sync, before a term
   kSyncRestartedBehind,  // another member has more data
   kSyncLogTailTaken,
   kSyncDoubtfulRecordIgnored,

@@ -107,7 +107,8 @@ std::optional<Instant> DataNode::LoadSome() {
 
 bool DataNode::HasDamagedFiles() const {
   const std::string& own = sync_->participant().store().state().shard;
-  const bool foreign = !own.empty() && !loader_->shard().empty() && loader_->shard() != own;
+  const std::string& stated = loader_->log_term().shard;
+  const bool foreign = !own.empty() && !stated.empty() && stated != own;
   return foreign || loader_->damaged() || loader_->skipped_writes();
 }
 
@@ -151,6 +152,7 @@ absl::Status DataNode::EndLoading() {
     ContinueOffset(*files.position, IdAfterRestart(files.position->id, env_.NewId()), &data_);
   }
   loaded_id_ = data_.log.id();
+  if (env_.member != nullptr) data_.log_term = loader_->log_term();
   if (config_.is_cache() && loader_->dump() != nullptr && !loader_->dump()->is_own_save())
     old_sync_offset_ = data_.log.end();
   // In a synchronous shard the record says which copy is complete.

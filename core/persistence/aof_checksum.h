@@ -1,7 +1,7 @@
 // An AofChecksum follows the bytes of one file of commands. In a synchronous shard, the file has a
-// line `#SHARD:<ID>`, and after each batch a line `#SUM:<hex>` with the CRC-64 of all bytes since
-// that first line. An empty ID ends the checksums. Other servers skip both lines as comments.
-// Thread safety: values.
+// line `#SHARD:<LogTerm>`, and after each batch a line `#SUM:<hex>` with the CRC-64 of all bytes
+// from the last line of the first kind on. An empty LogTerm ends the checksums. Other servers skip
+// both lines as comments. Thread safety: values.
 #ifndef GOSSAMER_CORE_PERSISTENCE_AOF_CHECKSUM_H_
 #define GOSSAMER_CORE_PERSISTENCE_AOF_CHECKSUM_H_
 
@@ -13,13 +13,12 @@
 
 namespace gossamer {
 
-inline constexpr std::string_view kShardAnnotation = "#SHARD:";
 inline constexpr std::string_view kSumAnnotation = "#SUM:";
 
 struct AofChecksum {
-  // Adds bytes that the file has next. A line with a shard is not added, but begins a new checksum.
+  // Adds bytes that the file has next.
   void Add(std::string_view bytes) {
-    if (shard.empty() || bytes.empty()) return;
+    if (!on || bytes.empty()) return;
     crc = Crc64(crc, bytes);
     unstated = true;
   }
@@ -30,7 +29,7 @@ struct AofChecksum {
     return text;
   }
 
-  std::string shard = {};  // empty: the bytes have no checksum
+  bool on = false;
   uint64_t crc = 0;
   bool unstated = false;  // bytes follow the last line with a checksum
 };

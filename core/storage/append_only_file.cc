@@ -108,12 +108,6 @@ absl::Status AppendOnlyFile::Begin(const AofChecksum& loaded) {
   return absl::OkStatus();
 }
 
-void AppendOnlyFile::SetShard(std::string_view shard) {
-  if (shard_ == shard) return;
-  shard_ = shard;
-  if (begun_) Write();
-}
-
 void AppendOnlyFile::Configure() {
   if (data_.loading) return;
   if (std::exchange(keeps_obsolete_, options_.aof_keeps_obsolete)) RemoveObsolete();
@@ -148,6 +142,8 @@ void AppendOnlyFile::GoOnIn(std::unique_ptr<Storage::File> file, uint64_t bytes)
   file_ = std::move(file);
   file_bytes_ = bytes;
   checksum_ = {};
+  stated_term_ = {};
+  due_term_ = data_.log_term;
   data_set_ = data_.data_sets;
   data_.log.Activate();
   data_.log.ForgetDatabase();
@@ -288,10 +284,13 @@ bool AppendOnlyFile::NoteLeftOut(int64_t end) {
   return !get_ack || (AppendPosition() && Append(std::string(kGetAckAnnotation) + "\r\n"));
 }
 
-bool AppendOnlyFile::AppendShard() {
-  if (checksum_.shard == shard_) return true;
-  if (!Append(std::string(kShardAnnotation) + shard_ + "\r\n")) return false;
-  checksum_ = {shard_};
+bool AppendOnlyFile::AppendTerm() {
+  if (States(due_term_)) return true;
+  const std::string line = std::string(kShardAnnotation) + LogTermText(due_term_) + "\r\n";
+  if (!AppendChecksum() || !Append(line)) return false;
+  stated_term_ = due_term_;
+  checksum_ = {.on = !due_term_.shard.empty()};
+  checksum_.Add(line);
   return true;
 }
 
@@ -327,12 +326,19 @@ void AppendOnlyFile::Write() {
   if (data_.data_sets != data_set_) StartAnew();
   // An error refuses all writes, so it has to be able to end without one.
   const bool retries = !data_.aof.error.empty() && file_ != nullptr && !damaged_;
-  const bool described = file_ == nullptr || (checksum_.shard == shard_ && !checksum_.unstated);
-  if (!behind() && !retries && described) return;
-  if (!AppendShard()) return;
+  if (!behind() && !retries && (file_ == nullptr || !checksum_.unstated)) return;
+  if (!AppendTerm() || !AppendLog()) return;
+  // A term follows the writes that it stands for, so that no cut leaves it without them.
+  due_term_ = data_.log_term;
+  if (!AppendTerm() || !AppendChecksum()) return;
+  if (!damaged_) data_.aof.error.clear();
+  if (options_.append_fsync == AppendFsync::kAlways) SyncNow().IgnoreError();
+}
+
+bool AppendOnlyFile::AppendLog() {
   // After an error the file may end within a transaction.
   if (data_.aof.error.empty()) Stamp();
-  if (!preface_.empty() && !Append(preface_)) return;
+  if (!preface_.empty() && !Append(preface_)) return false;
   preface_.clear();
   while (position_ != data_.log.end()) {
     // A batch that an error has interrupted is finished under its own replication ID. The next one
@@ -345,7 +351,7 @@ void AppendOnlyFile::Write() {
     auto& left_out = data_.aof.left_out;
     auto& added = data_.aof.added;
     if (!added.empty() && added.front().first == position_) {
-      if (!Append(added.front().second)) return;
+      if (!Append(added.front().second)) return false;
       added.pop_front();
       position_due_ = true;
       continue;
@@ -354,18 +360,16 @@ void AppendOnlyFile::Write() {
     if (!left_out.empty()) end = std::min(end, left_out.front().first);
     if (!added.empty()) end = std::min(end, added.front().first);
     if (end == position_) {
-      if (!NoteLeftOut(left_out.front().second)) return;
+      if (!NoteLeftOut(left_out.front().second)) return false;
       position_ = left_out.front().second;
       left_out.pop_front();
       position_due_ = true;
       continue;
     }
-    if (!AppendPosition() || !AppendUncommitted() || !AppendStream(end)) return;
+    if (!AppendPosition() || !AppendUncommitted() || !AppendStream(end)) return false;
   }
   // Without it the file would seem to lack what it has left out at its end.
-  if (!AppendPosition() || !AppendChecksum()) return;
-  if (!damaged_) data_.aof.error.clear();
-  if (options_.append_fsync == AppendFsync::kAlways) SyncNow().IgnoreError();
+  return AppendPosition();
 }
 
 // ---- The disk ----

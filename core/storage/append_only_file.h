@@ -59,13 +59,13 @@ class AppendOnlyFile {
   // last one.
   absl::Status Begin(const AofChecksum& loaded);
   absl::Status Begin() { return Begin({}); }
-  // From now on, the file names that shard and has checksums; with an empty ID it has neither.
-  void SetShard(std::string_view shard);
   // Follows a change of the configuration.
   void Configure();
 
-  // Says whether the log has something for Write.
-  bool behind() const { return needed() < data_.log.end(); }
+  // Says whether the log, or a change of its term, has something for Write.
+  bool behind() const {
+    return needed() < data_.log.end() || (file_ != nullptr && !States(data_.log_term));
+  }
   // Returns whether a restart now would recover the current data.
   bool current() const { return on_ && !anew_ && data_set_ == data_.data_sets && !behind(); }
   // Writes what the log has got. To be called before replies go out.
@@ -121,7 +121,12 @@ class AppendOnlyFile {
   bool AppendUncommitted();
   // Lets a replay restore the stream from position_ to `end`, where that is safe to send again.
   bool NoteLeftOut(int64_t end);
-  bool AppendShard();
+  // A file that is continued has checksums if it has stated a term, which may no longer hold.
+  bool States(const LogTerm& term) const {
+    return term == stated_term_ && checksum_.on != term.shard.empty();
+  }
+  bool AppendTerm();
+  bool AppendLog();
   bool AppendChecksum();
   absl::Status SyncNow();
   void SyncInBackground();
@@ -153,7 +158,8 @@ class AppendOnlyFile {
   int64_t stamped_s_ = 0;                // the last timestamp annotation
   std::string preface_;                  // bytes to write before the next command
   std::string stated_id_;                // the replication ID that the increment gave last
-  std::string shard_;                    // that the increment has to name
+  LogTerm stated_term_;                  // the term that it gave last
+  LogTerm due_term_;                     // the term that holds at position_
   AofChecksum checksum_;                 // of file_
   bool position_due_ = false;
   bool uncommitted_due_ = false;

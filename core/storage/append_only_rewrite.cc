@@ -71,7 +71,7 @@ absl::Status AppendOnlyFile::BeginRewrite() {
   // A base of commands has no position, and files without one count as complete after a restart.
   if (on_ && !options_.aof_begins_with_dump && data_.keys.shape().by_slot &&
       !data_.Has(Bug::kRewriteDropsPosition)) {
-    const bool has_preface = preface_.empty() || Append(preface_);
+    const bool has_preface = AppendTerm() && (preface_.empty() || Append(preface_));
     if (has_preface) preface_.clear();
     if (!has_preface || !AppendPosition()) {
       return absl::UnavailableError("cannot write the new incremental file: " + data_.aof.error);

@@ -93,6 +93,7 @@ absl::Status StartLoader::Take(std::string_view bytes) {
     if (!reader_->done()) return absl::OkStatus();
     TellOfEmptyKeys();
     position_ = loader_->stored_position();
+    log_term_ = loader_->log_term();
     stream_database_ = loader_->stream_database();
     data_.migrations.OnLoaded(loader_->imports());
     // Commands that follow may use them.
@@ -151,7 +152,7 @@ absl::Status StartLoader::End(const StartFile& file) {
 
 void StartLoader::NoteChecksum(const StartFile& file) {
   checksum_ = replay_ && file.kind == Kind::kIncrement ? replay_->checksum() : AofChecksum();
-  if (!checksum_.shard.empty()) shard_ = checksum_.shard;
+  if (replay_ && replay_->log_term()) log_term_ = *replay_->log_term();
   const std::optional<uint64_t> wrong_at = replay_ ? replay_->wrong_checksum_at() : std::nullopt;
   if (!wrong_at || std::exchange(damaged_, true)) return;
   storage_.Warning({DataEventType::kAofDamaged},

@@ -88,8 +88,8 @@ class StartLoader {
   bool damaged() const { return damaged_; }
   // That of the last file, as far as it was kept.
   const AofChecksum& checksum() const { return checksum_; }
-  // The last shard that any file has named, or an empty string.
-  const std::string& shard() const { return shard_; }
+  // The last one that any file has stated.
+  const LogTerm& log_term() const { return log_term_; }
 
  private:
   absl::Status Open(const StartFile& file);
@@ -111,7 +111,7 @@ class StartLoader {
   bool skipped_writes_ = false;
   bool damaged_ = false;
   AofChecksum checksum_;
-  std::string shard_;
+  LogTerm log_term_;
   bool keeps_libraries_ = false;
   bool replaces_libraries_ = false;
 

@@ -16,7 +16,6 @@ gossamer_layer(sync
     roles/leader.cc roles/leader.h
     roles/log_tail.cc roles/log_tail.h
     roles/primary.cc roles/primary.h
-    roles/restart_wait.cc roles/restart_wait.h
     roles/witness.cc roles/witness.h
     state/eligibility.cc state/eligibility.h
     state/fields.cc state/fields.h

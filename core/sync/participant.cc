@@ -42,14 +42,9 @@ Participant::Participant(const Options& options, const BugSet& bugs, Host* host)
 void Participant::OnLoaded(const LoadedFiles& loaded, Instant now) {
   mode_.OnLoaded(loaded);
   if (store_.state().shard.empty()) return;
-  if (!facts_.bugs.Has(Bug::kSyncCopyId)) facts_.restart = ShardFacts::Restart{};
-  if (Proves(store_.state().proof, loaded) || facts_.bugs.Has(Bug::kSyncCopyId)) {
-    facts_.promise.OnRestart(now);
-    const std::optional<ShutdownPosition>& shutdown = store_.state().proof.shutdown;
-    if (facts_.restart && Proves({.shutdown = shutdown}, loaded))
-      facts_.restart->shutdown_offset = shutdown->end.offset;
-    return;
-  }
+  facts_.restarted = !facts_.bugs.Has(Bug::kSyncCopyId);
+  if (Proves(store_.state().proof, loaded) || facts_.bugs.Has(Bug::kSyncCopyId))
+    return facts_.promise.OnRestart(now);
   host_.Mark(RarePath::kSyncCopyUnproven);
   host_.Notice({DataEventType::kCopyUnproven},
                "The files do not prove that this node has all writes that it acknowledged");
@@ -62,7 +57,7 @@ void Participant::GiveUpCopy() {
 
 // The seats forget the committed offset in the next term, so the copy ID has to go at once.
 void Participant::EndCopyIfShort() {
-  if (!facts_.restart || !facts_.data.complete || !facts_.in_sync() || !facts_.LacksCommitted())
+  if (!facts_.restarted || !facts_.data.complete || !facts_.in_sync() || !facts_.LacksCommitted())
     return;
   host_.Notice(
       {DataEventType::kFilesOlderThanRecord, EventVariant(true)},
@@ -98,13 +93,15 @@ void Participant::SetView(ClusterView view) {
 
 void Participant::SetData(const DataView& data, Instant now) {
   facts_.now = now;
-  // Expiry may add to a log that has not been compared yet.
-  if (!facts_.restart || facts_.log_end < 0 || !data.complete)
-    facts_.log_end = data.complete ? data.log_end : 0;
-  if (data.streaming) facts_.restart.reset();
+  facts_.log = {.offset = data.complete ? data.log_end : 0};
+  if (data.log_term != nullptr) {
+    facts_.log.term = data.log_term->term;
+    facts_.log.primary = data.log_term->primary;
+  }
   if (data.streaming != facts_.data.streaming) contacts_.RequestReview();
   facts_.data = data;
   facts_.data.replicas = {};
+  facts_.data.log_term = nullptr;
   facts_.disk_error_since =
       data.disk_error || store_.failing() ? std::min(facts_.disk_error_since, now) : kNever;
 }
@@ -118,6 +115,9 @@ void Participant::Step(const DataView& data, Instant now) {
   if (!SameId(store_.state().shard, shard)) store_.NewCopy(std::string(shard));
   EndCopyIfShort();
   EndTermIfLost();
+  if (has_caught_up()) facts_.restarted = false;
+  const bool alone = facts_.has_record() && facts_.LacksSecondMember();
+  facts_.alone_since = alone ? std::min(facts_.alone_since, now) : kNever;
   if (auto* const replica = std::get_if<Follower>(&role_)) replica->Step();
   if (candidate() != nullptr && candidate()->Step()) BeginTerm();
   if (primary() != nullptr && !primary()->Step(data)) ResetRole(/*replaced=*/false);
@@ -131,15 +131,16 @@ void Participant::Step(const DataView& data, Instant now) {
 void Participant::ResetRole(bool replaced, Instant not_before) {
   facts_.holds_term = false;
   if (view().is_primary()) {
-    role_.emplace<Candidate>(context(), &restart_wait_, not_before);
+    role_.emplace<Candidate>(context(), not_before);
   } else {
     role_.emplace<Follower>(context(), witness_, replaced);
   }
 }
 
 void Participant::BeginTerm() {
+  GOSSAMER_CHECK(facts_.in_sync() && !facts_.AwaitsSecondMember() && BestLog(facts_) == nullptr);
   facts_.holds_term = true;
-  facts_.restart.reset();
+  facts_.restarted = false;
   for (const Holder& copy : record()->copies) facts_.known_members.insert(copy.node);
   role_.emplace<Primary>(context());
 }
@@ -158,7 +159,7 @@ void Participant::EndTermIfLost() {
 }
 
 void Participant::OnRecordCreated() {
-  facts_.restart.reset();
+  facts_.restarted = false;
   EndTermIfLost();
   if (candidate() != nullptr) candidate()->SkipBackoff();
 }
@@ -170,16 +171,11 @@ bool Participant::Learn(const Record& other) {
   EndCopyIfShort();
   const bool is_new = record() == nullptr || IsNewer(other, *record());
   // A primary saves each record before it sends it.
-  if (facts_.restart && is_new && other.primary == view().myself && facts_.IsCopyIn(other)) {
+  if (facts_.restarted && is_new && other.primary == view().myself && facts_.IsCopyIn(other)) {
     host_.Mark(RarePath::kSyncFilesOlderThanRecord);
     host_.Notice({DataEventType::kFilesOlderThanRecord},
                  "This node's files are older than a record that it wrote, as after a restore");
     GiveUpCopy();
-  }
-  // A rival's record has the same term, so this node's data would pass for data of that record.
-  if (is_new && facts_.has_record() && AreRivals(other, *record()) && IsInForce(&other)) {
-    host_.ForgetDataTerm();
-    facts_.data.data_term = facts_.data.stream_term = 0;
   }
   return mode_.Adopt(other);
 }
@@ -211,7 +207,7 @@ Answer Participant::OnRequest(const Request& request, bool suspected, Instant no
   witness_.Report(request, facts_.now, &answer);
   if (witness) return answer;
   answer.copy = store_.state().copy;
-  answer.offset = std::max<int64_t>(facts_.log_end, 0);
+  answer.offset = facts_.log.offset;
   if (member) DescribeRole(&answer);
   if (request.kind == kLead && request.term == known->term) {
     facts_.promise.Renew(known->record.primary, request.term, facts_.now);
@@ -220,11 +216,10 @@ Answer Participant::OnRequest(const Request& request, bool suspected, Instant no
 }
 
 void Participant::DescribeData(Answer* answer) const {
-  answer->offset = std::max<int64_t>(facts_.log_end, 0);
-  answer->stream = facts_.data.stream;
-  answer->stream_term = facts_.data.stream_term;
-  answer->seeks_term = facts_.SeeksTerm();
-  if (facts_.restart) answer->term_stream = facts_.StreamOfTerm();
+  answer->offset = facts_.log.offset;
+  answer->data_term = facts_.log.term;
+  answer->data_primary = facts_.log.primary;
+  answer->copyable = true;
   answer->cut_off = facts_.cut_off();
   answer->preparing = facts_.options.eligible && facts_.preparing();
   answer->eligible = facts_.options.eligible && !answer->preparing && !facts_.data.leaving;
@@ -233,10 +228,9 @@ void Participant::DescribeData(Answer* answer) const {
 }
 
 void Participant::DescribeRole(Answer* answer) const {
-  answer->data_term = facts_.data.data_term;
-  answer->lease_free = facts_.restart && !facts_.owes_lease();
+  answer->copying = !copy_source().empty();
   answer->serving = role() == Role::kServing && leader()->stall() != Leader::Stall::kNoMajority;
-  answer->restarted = facts_.restart.has_value();
+  answer->restarted = facts_.restarted;
   answer->aof_fails = facts_.data.aof_fails;
   answer->disk_error = facts_.data.disk_error;
   answer->changing = view().is_primary() && (leader() == nullptr || leader()->open());
@@ -333,7 +327,7 @@ absl::Status Participant::MayFailOver(bool forced) const {
   if (facts_.has_record() && !qualified()) {
     return absl::FailedPreconditionError("This replica is not in the in-sync set: " + Missing());
   }
-  const bool is_stranger = !facts_.has_record() && !mode_.off() && facts_.log_end <= 0;
+  const bool is_stranger = !facts_.has_record() && !mode_.off() && facts_.log.offset <= 0;
   if (forced && !is_stranger) return absl::OkStatus();
   if (facts_.has_record() ? !facts_.cut_off() && !facts_.disk_fails() : mode_.off())
     return absl::OkStatus();
@@ -395,9 +389,12 @@ std::optional<uint64_t> Participant::term_to_follow() const {
 }
 
 bool Participant::has_caught_up() const {
-  const Answer* const answer = facts_.peers.AnswerOf(view().primary);
-  return in_sync() || (answer != nullptr && answer->serving && answer->term == term_to_follow() &&
-                       facts_.log_end >= answer->offset);
+  return follower() != nullptr && term_to_follow() && follower()->HasCaughtUp();
+}
+
+std::string_view Participant::copy_source() const {
+  const auto* const own = std::get_if<Candidate>(&role_);
+  return own == nullptr ? std::string_view() : own->copy_source();
 }
 
 int64_t Participant::committed() const {
@@ -408,8 +405,7 @@ int64_t Participant::committed() const {
 Status Participant::status() const {
   Status status{
       .role = role(), .seat = facts_.seat().id, .copy = facts_.copy().id, .in_sync = in_sync()};
-  status.compared_offset = facts_.log_end;
-  status.restarted = facts_.restart.has_value();
+  status.restarted = facts_.restarted;
   if (const Entry* const own = facts_.entry()) {
     status.record = own->record;
     status.term = own->term;
@@ -428,8 +424,7 @@ Status Participant::status() const {
     status.warning = ZoneWarning(facts_, leader()->record());
   }
   const auto better = BetterCopy(facts_);
-  status.superseded =
-      better && facts_.data.data_term != 0 && better->rank.term > facts_.data.data_term;
+  status.superseded = better && facts_.log.term != 0 && better->rank.term > facts_.log.term;
   status.durability = DurabilityName(store_.state().proof.durability);
   status.mode = mode_.name();
   status.missing = Missing();
@@ -441,9 +436,7 @@ std::string Participant::Missing() const {
   const Eligibility own = MayLead(facts_);
   if (facts_.PrimaryLacksMode() && !facts_.disk_fails() && own.obstacle != Obstacle::kSharedShardId)
     return "the primary " + facts_.Named(view().primary) + " does not support this mode";
-  // It is normal for a replica to be behind another member.
-  const bool lags = follower() != nullptr && own.obstacle == Obstacle::kMemberAhead;
-  if (!own.ok() && !lags) return Explain(facts_, own);
+  if (!own.ok()) return Explain(facts_, own);
   return std::visit([](const auto& role) { return role.Missing(); }, role_);
 }
 
@@ -455,11 +448,12 @@ uint64_t Participant::StatusVariant() const {
   }
   const auto better = BetterCopy(facts_);
   const bool electing = std::visit([](const auto& role) { return role.electing(); }, role_);
-  return EventVariant(
-      facts_.PrimaryLacksMode(), MayLead(facts_).obstacle, electing, facts_.restart.has_value(),
-      better.has_value(), better && better->rank.in_sync, UnrankedMember(facts_) != nullptr,
-      follower() != nullptr && facts_.cut_off(), facts_.LacksReplicas(), facts_.options.eligible,
-      view().may_fail_over, facts_.LacksSecondMember() && !facts_.options.restarts_alone);
+  return EventVariant(facts_.PrimaryLacksMode(), MayLead(facts_).obstacle, electing,
+                      facts_.restarted && copy_source().empty(), better.has_value(),
+                      better && better->rank.in_sync, UnrankedMember(facts_) != nullptr,
+                      follower() != nullptr && facts_.cut_off(), facts_.LacksReplicas(),
+                      facts_.options.eligible, view().may_fail_over,
+                      facts_.LacksSecondMember() && !facts_.options.restarts_alone);
 }
 
 std::string Participant::CheckInvariants() const {
@@ -468,6 +462,8 @@ std::string Participant::CheckInvariants() const {
   if (const std::optional<uint64_t> term = term_to_follow(); term && *term < facts_.entry()->term) {
     return "a replica follows a primary of an earlier term";
   }
+  if (facts_.restarted && facts_.data.complete && in_sync() && facts_.LacksCommitted())
+    return "a copy that is known to be short is still in the in-sync set";
   if (facts_.holds_term != (primary() != nullptr)) return "the facts disagree with the role";
   return primary() != nullptr ? primary()->CheckInvariants() : "";
 }

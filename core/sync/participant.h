@@ -45,8 +45,6 @@ class Participant {
   void OnLoaded(const LoadedFiles& loaded, Instant now);
   // The data are about to lose writes that they may have acknowledged.
   void GiveUpCopy();
-  // This replica is about to acknowledge data.
-  void OnAcknowledge() { facts_.restart.reset(); }
   // This node's shard has no earlier record, although the node may own slots.
   void NoteFirstStart() { mode_.NoteFirstStart(); }
   // Says whether a node of that shard has to call SetView and Step at all.
@@ -111,8 +109,11 @@ class Participant {
   bool DefersToPrimary() const;
   // Returns the term in which this replica may take its primary's stream, if there is one.
   std::optional<uint64_t> term_to_follow() const;
-  // Says whether this replica has all that its primary had at some time in that term.
+  // Says whether this replica's log is a part of its primary's in that term, and has all writes
+  // that were acknowledged before the term or before this node's start.
   bool has_caught_up() const;
+  // The member from which this candidate needs a full sync, or an empty string.
+  std::string_view copy_source() const;
   // Says whether this replica should put off a shutdown until its primary has dropped it.
   bool IsNeeded() const { return departure_.IsNeeded(facts_); }
   // Returns the end of a write that all in-sync copies are known to have in this term, or 0.
@@ -154,9 +155,8 @@ class Participant {
   Contacts contacts_{facts_};
   Witness witness_{&store_, facts_.bugs, &host_};
   ModeSwitch mode_{context()};
-  RestartWait restart_wait_;
   Departure departure_;
-  std::variant<Follower, Candidate, Primary> role_{Candidate(context(), &restart_wait_)};
+  std::variant<Follower, Candidate, Primary> role_{Candidate(context())};
   uint64_t round_ = 0;
   std::map<std::string, uint64_t> old_terms_;  // by primary, for a planted bug
 };

@@ -134,13 +134,8 @@ std::string ShardProspects::ShardObstacle(const std::string& shard) const {
   return RecordObstacle(*confirmed, accepts).empty() ? "" : obstacle;
 }
 
-bool ShardProspects::MayLead(const Running& node) const {
-  if (!node.routing->primary) return !node.config->cluster.replica_no_failover;
-  // A restarted primary whose files lack writes of a replica waits until that takes over.
-  return std::ranges::none_of(MembersOf(node.routing->shard_id), [&](const Running* other) {
-    return other->config->cluster.replica_no_failover &&
-           other->status.compared_offset > node.status.compared_offset;
-  });
+bool ShardProspects::MayLead(const Running& node) {
+  return node.routing->primary || !node.config->cluster.replica_no_failover;
 }
 
 bool ShardProspects::HoldsCopy(const Running& node, const sync_replication::Record& record) const {

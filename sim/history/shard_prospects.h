@@ -60,7 +60,7 @@ class ShardProspects {
   std::string RecordObstacle(const sync_replication::Record& record, Test accepts) const;
   std::string PrimaryObstacle(const Running& primary, const sync_replication::Record& record,
                               Test accepts) const;
-  bool MayLead(const Running& node) const;
+  static bool MayLead(const Running& node);
   bool HoldsCopy(const Running& node, const sync_replication::Record& record) const;
   // False if only nodes beyond its reach have a record that adds it to the in-sync set.
   bool CanLearnOfCopy(const Running& member, const std::string& shard) const;

@@ -61,7 +61,10 @@ extern "C" int LLVMFuzzerTestOneInput(const uint8_t* data, size_t size) {
   tested::CheckRoundTrip(text, tested::ParseState, tested::StateText);
   tested::CheckRoundTrip(text, tested::ParseRequest, tested::RequestText);
   tested::CheckRoundTrip(text, tested::ParseAnswer, [](const auto& a) { return AnswerText(a); });
-  tested::CheckRoundTrip(text, tested::ParseDataTerm, tested::DataTermText);
+  tested::ParseTermFile(text, 1).IgnoreError();
+  if (const auto term = gossamer::ParseLogTerm(text)) {
+    GOSSAMER_CHECK(gossamer::ParseLogTerm(LogTermText(*term)) == term);
+  }
   tested::CheckRoundTrip(text, tested::ParseSavedMode, tested::SavedModeText);
   if (const auto marker = gossamer::server::ParseMarker(text)) {
     GOSSAMER_CHECK(gossamer::server::ParseMarker(MarkerText(*marker)).has_value());

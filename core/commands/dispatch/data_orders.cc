@@ -106,6 +106,7 @@ std::vector<std::pair<std::string, std::string>> HistoryFacts(const DataState& d
   facts.emplace_back(kPositionField,
                      PositionText(data.unchecked_position.value_or(PositionOf(log))));
   if (log.id_to_follow() != log.id()) facts.emplace_back(kFormerIdField, log.id_to_follow());
+  if (!data.log_term.shard.empty()) facts.emplace_back(kShardField, LogTermText(data.log_term));
   // Only the last snapshot of a process can restart an in-sync copy.
   const int64_t from = std::max(data.commit.kept_from, log.begin());
   if (data.commit.leaving && from < log.end())
@@ -159,6 +160,7 @@ void TakeOver(std::string history, DataState* data) {
   data->Mark(RarePath::kPromotedWithIncompleteData);
   // These data match no offset of the old stream, so neither siblings nor files can continue it.
   ++data->data_sets;
+  data->log_term = {};
   // Nor does the RDB file have them: a full sync may have flushed the keys.
   ++data->stats.changes;
   data->log.Adopt(std::move(history), data->log.end());
@@ -251,6 +253,7 @@ void DropAll(std::string history, DataState* data) {
     data->keys.Clear({i}, Keyspace::Freeing::kLazy);
   }
   ++data->data_sets;
+  data->log_term = {};
   data->log.Adopt(std::move(history), data->log.end());
 }
 

@@ -17,6 +17,7 @@ void DumpLoader::OnAux(std::string_view name, std::string_view value) {
   const int64_t number = ParseInteger(value).value_or(0);
   if (name == "repl-id") position_.id = std::string(value);
   if (name == kPositionField) stored_position_ = ParsePosition(value);
+  if (name == kShardField) log_term_ = ParseLogTerm(value).value_or(LogTerm());
   if (name == "ctime") has_time_ = true;
   if (name == kFormerIdField) former_id_ = value;
   if (name == kBacklogField) backlog_ = value;

@@ -58,6 +58,7 @@ class DumpLoader final : public RdbSink {
   StoredPosition stored_position() const {
     return stored_position_.value_or(StoredPosition{position_.offset, position_.id});
   }
+  const LogTerm& log_term() const { return log_term_; }
   // True if a Gossamer cluster node has saved the file, as opposed to streaming it to a replica.
   bool is_own_save() const { return has_time_ && stored_position_.has_value(); }
   // These return kFormerIdField and kBacklogField, or nothing.
@@ -89,6 +90,7 @@ class DumpLoader final : public RdbSink {
   bool for_replica_;
   ReplicationPosition position_;
   std::optional<StoredPosition> stored_position_;
+  LogTerm log_term_;
   DatabaseId stream_database_;
   std::string open_slots_;
   // The key whose parts are arriving; null if it is left out.

@@ -86,6 +86,7 @@ class CommitGate {
   bool spares_expirations = false;
   int64_t expired = -1;  // what has expired before this offset has done so by all copies' clocks
   int64_t kept_from = INT64_MAX;  // another copy may need the log from here on
+  uint64_t followed_term = 0;     // in which this replica may take its primary's stream
 
  private:
   // Where the last change of one kind ends in the log.

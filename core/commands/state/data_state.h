@@ -39,6 +39,7 @@
 #include "core/commands/state/watched_keys.h"
 #include "core/commands/table/command_table.h"
 #include "core/keyspace/keyspace.h"
+#include "core/replication/log_term.h"
 #include "core/replication/replication_log.h"
 #include "core/replication/stored_position.h"
 
@@ -356,6 +357,7 @@ struct DataState {
   // Counts the calls of Reroute(). Another node's failure causes one, but leaves `routing` as it
   // is.
   uint64_t reroutes = 0;
+  LogTerm log_term;
 };
 
 // An empty replica loads a full sync while it arrives, and the keys appear at its end.

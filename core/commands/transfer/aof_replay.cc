@@ -60,13 +60,14 @@ absl::Status AofReplay::Feed(std::string_view bytes) {
 }
 
 void AofReplay::Verify(std::string_view word, std::string_view bytes) {
-  if (word.starts_with(kShardAnnotation)) {
-    checksum_ = {std::string(word.substr(kShardAnnotation.size()))};
-    return;
-  }
   const bool states = word.starts_with(kSumAnnotation);
-  if (states && !wrong_checksum_at_ && (checksum_.shard.empty() || word != checksum_.SumText()))
-    wrong_checksum_at_ = position_;
+  bool wrong = states && (!checksum_.on || word != checksum_.SumText());
+  if (word.starts_with(kShardAnnotation)) {
+    log_term_ = ParseLogTerm(word.substr(kShardAnnotation.size()));
+    wrong = !log_term_;
+    checksum_ = {.on = log_term_ && !log_term_->shard.empty()};
+  }
+  if (wrong && !wrong_checksum_at_) wrong_checksum_at_ = position_;
   checksum_.Add(bytes);
   if (states) checksum_.unstated = false;
 }

@@ -55,8 +55,10 @@ class AofReplay {
   uint64_t failures() const { return failures_; }
   const std::string& first_failure() const { return first_failure_; }
   // The checksum at whole_bytes(), and the offset of the first line that states a wrong one.
-  AofChecksum checksum() const { return {checksum_.shard, whole_crc_, checksum_.unstated}; }
+  AofChecksum checksum() const { return {checksum_.on, whole_crc_, checksum_.unstated}; }
   std::optional<uint64_t> wrong_checksum_at() const { return wrong_checksum_at_; }
+  // The last one that the file states.
+  const std::optional<LogTerm>& log_term() const { return log_term_; }
 
  private:
   absl::Status Run(std::span<const std::string_view> words);
@@ -79,6 +81,7 @@ class AofReplay {
   uint64_t commands_ = 0;
   uint64_t failures_ = 0;
   std::string first_failure_;
+  std::optional<LogTerm> log_term_;
   AofChecksum checksum_;
   uint64_t whole_crc_ = 0;
   std::optional<uint64_t> wrong_checksum_at_;

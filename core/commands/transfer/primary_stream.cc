@@ -116,6 +116,7 @@ absl::Status PrimaryStream::OnDumpEnd() {
   data_.complete = true;
   data_.unreplicated = false;
   ++data_.data_sets;
+  data_.log_term = data_.commit.enabled() ? loader_->log_term() : LogTerm();
   // The append-only file has none of the new data, whatever offset it had reached before.
   if (data_.aof.on && !data_.Has(Bug::kOldFsyncCounts)) data_.aof.synced = INT64_MIN;
   if (data_.routing->in_cluster) open_slots_ = ReadOpenSlots(loader_->open_slots());
@@ -169,6 +170,12 @@ void PrimaryStream::Begin() {
   commands_.Reset();
 }
 
+// A write that is acknowledged under an earlier term would rank below writes that never were.
+int64_t PrimaryStream::offset() const {
+  const uint64_t term = data_.commit.followed_term;
+  return term == 0 || term == data_.log_term.term ? data_.log.end() : 0;
+}
+
 std::optional<int64_t> PrimaryStream::synced() const {
   if (!data_.aof.on || data_.aof.synced < 0) return std::nullopt;
   return data_.aof.synced;
@@ -193,6 +200,7 @@ void NoteForeignWrite(const Request& request, DataState* data) {
 }  // namespace
 
 absl::Status PrimaryStream::OnCommands(std::string_view bytes, std::string* out) {
+  if (skips_commands_) return absl::OkStatus();
   return commands_.Feed(
       bytes, [this, out](std::span<const std::string_view> words, std::string_view taken) {
         absl::Status ran = words.empty() ? absl::OkStatus() : Run(words, out);

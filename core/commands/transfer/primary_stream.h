@@ -34,12 +34,14 @@ class PrimaryStream final : public ReplicationSink {
   absl::Status OnDumpEnd() override;
   void OnContinue(const std::string& history) override;
   absl::Status OnCommands(std::string_view bytes, std::string* out) override;
-  int64_t offset() const override { return data_.log.end(); }
+  int64_t offset() const override;
   std::optional<int64_t> synced() const override;
 
   // To be called after OnDumpBegin. The keys of this snapshot are only validated, and OnDumpEnd
   // leaves the node without keys: the caller has to load them.
   void SkipKeys();
+  // Has OnCommands ignore its bytes. A primary would log the commands a second time.
+  void SkipCommands() { skips_commands_ = true; }
   // Returns the error that OnDumpEnd would, and leaves the data as they are.
   absl::Status CheckDump();
   // Has the host free the keys of a snapshot that will not be completed.
@@ -94,6 +96,7 @@ class PrimaryStream final : public ReplicationSink {
   // The transaction that has not ended. The log has only what has run, so that a new link, a dump,
   // or this node as a primary can go on from its end.
   std::vector<Unlogged> unlogged_;
+  bool skips_commands_ = false;
   bool failover_requested_ = false;
   std::string problem_;
   std::string failure_;

@@ -437,7 +437,7 @@ void HostCommands::RunReplication(Call& call) {
   const std::vector<std::string> left_ids = parts_.replica_links->LeftIds(call.session.id);
   const bool followed = parts_.replica_links->HasFollowed(call.session.id);
   if (parts_.data_check->RefuseSync(call, saves, followed, left_ids) ||
-      parts_.sync->RefuseSync(call))
+      (!parts_.replica_links->Copies(call.session.id) && parts_.sync->RefuseSync(call)))
     return;
   parts_.replica_links->OnSync(call,
                                !call.data.replica || (parts_.primary->up() && call.data.complete));

@@ -45,6 +45,11 @@ PrimaryLink::~PrimaryLink() {
 }
 
 void PrimaryLink::Follow(bool full_sync) {
+  if (copies_) Stop();
+  Begin(full_sync);
+}
+
+void PrimaryLink::Begin(bool full_sync) {
   if (up()) down_since_ = data_.now.mono;
   if (full_sync && permit_ == DiscardReason::kNone) permit_ = ReasonToLeave();
   backup_cause_ = {};
@@ -59,9 +64,10 @@ void PrimaryLink::Follow(bool full_sync) {
   Tick();
 }
 
-void PrimaryLink::CopyFromReplica() {
+void PrimaryLink::CopyFromReplica(const std::optional<NodeName>& source) {
   copies_ = true;
-  Follow(/*full_sync=*/true);
+  source_ = source;
+  Begin(/*full_sync=*/true);
 }
 
 void PrimaryLink::ApplyTail(std::string_view id, std::string_view commands) {
@@ -83,6 +89,7 @@ void PrimaryLink::Stop() {
   permit_ = DiscardReason::kNone;
   backup_cause_ = {};
   copies_ = false;
+  source_.reset();
   following_ = false;
   full_sync_ = false;
   hand_over_ = false;
@@ -113,6 +120,10 @@ Session* PrimaryLink::session() {
 
 void PrimaryLink::Reconnect() {
   if (link_->open()) Disconnect(Cause::kKilled, "closed by CLIENT KILL");
+}
+
+void PrimaryLink::Acknowledge() {
+  if (up()) Write(session_->Ack());
 }
 
 void PrimaryLink::ReconnectIfSilent(Duration time, bool after_partition) {
@@ -163,7 +174,8 @@ PrimaryLink::Primary PrimaryLink::FindPrimary() const {
   if (env_.member == nullptr) return found;
   env_.member->Inspect([&](const ClusterNode& node) {
     const State& s = node.state();
-    const NodeKey primary = s.i_am_replica() ? s.my_primary() : node.copy_source();
+    const NodeKey source = source_ ? s.peers.Find(*source_) : node.copy_source();
+    const NodeKey primary = s.i_am_replica() ? s.my_primary() : source;
     if (!primary.valid() || !s.peers.Contains(primary)) return;
     const bool is_lost = config_.dials_lost_address && s.peers.Has(primary, flag::kNoAddr);
     const Endpoint to =
@@ -196,6 +208,7 @@ void PrimaryLink::Connect() {
   stream_ = std::make_unique<PrimaryStream>(&data_, host_, primary.node_id);
   stream_->session().address = AddressText(primary.host, primary.port);
   stream_->session().since = data_.now.mono;
+  if (copies_) stream_->SkipCommands();
   ReplicaSession::Options options;
   options.listening_port =
       config_.tls.replication && config_.tls.port != 0 ? config_.tls.port : config_.port;

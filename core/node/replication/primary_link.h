@@ -63,8 +63,9 @@ class PrimaryLink final : private OutboundLink::Owner {
   void NoteAddress(const Endpoint& address) { last_address_ = address; }
   // An operator has chosen the primary, whose data may therefore replace the present ones.
   void PermitFullSync(const std::string& primary_id) { chosen_ = NodeName::Parse(primary_id); }
-  // Like Follow, for a restarted primary and the replica that the member names. Lasts until Stop.
-  void CopyFromReplica();
+  // Has a restarted primary load a snapshot of that node, or else of the replica that the member
+  // names. The commands after the snapshot are ignored. Lasts until Stop or Follow.
+  void CopyFromReplica(const std::optional<NodeName>& source = std::nullopt);
   // Runs more of the stream that this node followed until its promotion, which continues under the
   // replication ID `id`. REQUIRES: the node has logged nothing since. If a command fails, the data
   // are no longer complete.
@@ -82,6 +83,8 @@ class PrimaryLink final : private OutboundLink::Owner {
   // Reconnects if nothing was received for `time`. A snapshot is given up only after a partition,
   // since its sender may also be slow.
   void ReconnectIfSilent(Duration time, bool after_partition);
+  // Sends an acknowledgement now, if the link is up.
+  void Acknowledge();
   // Ends the link; the data stay, and a load goes on.
   void Stop();
 
@@ -107,7 +110,8 @@ class PrimaryLink final : private OutboundLink::Owner {
   // Bytes of the stream that are buffered until a pause or a load ends.
   size_t held_bytes() const { return held_bytes_; }
   // Returns whether the current data belong to another shard.
-  bool foreign() const { return full_sync_; }
+  bool foreign() const { return full_sync_ && !copies_; }
+  bool copies() const { return copies_; }
   bool loading() const { return session_ && session_->receiving_payload(); }
   // The other node is alive, and will start a snapshot when its current one has ended.
   bool queued() const {
@@ -145,6 +149,7 @@ class PrimaryLink final : private OutboundLink::Owner {
   void OnWritable() override { Write(""); }
   void OnLost(const std::string& why) override;
 
+  void Begin(bool full_sync);
   Primary FindPrimary() const;
   void Connect();
   bool HasRoom() const;
@@ -189,6 +194,7 @@ class PrimaryLink final : private OutboundLink::Owner {
   DiscardReason permit_ = DiscardReason::kNone;  // for the next full sync
   std::string_view backup_cause_;                // while the link waits for the gate
   std::optional<NodeName> chosen_;               // by an operator, until a sync has succeeded
+  std::optional<NodeName> source_;               // as in CopyFromReplica
   Endpoint last_address_;
   NodeName peer_;  // of the last attempt
   bool following_ = false;

@@ -38,6 +38,8 @@ class ReplicaLinks {
     return feeds_.contains(id) && feeds_.at(id).saves_newer_data;
   }
   bool HasFollowed(uint64_t id) const { return feeds_.contains(id) && feeds_.at(id).has_followed; }
+  // True when the client has announced kCopiesReplica.
+  bool Copies(uint64_t id) const { return feeds_.contains(id) && feeds_.at(id).copies; }
   // True when the client is this node's restarted primary, and waits for a snapshot to start.
   bool AwaitsCopy(uint64_t id) const;
   // Returns the replication IDs that the client has announced with kLeftIdPrefix.

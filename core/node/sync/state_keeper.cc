@@ -2,7 +2,6 @@
 
 #include <utility>
 
-#include "core/base/hash.h"
 #include "core/persistence/crc64.h"
 
 namespace gossamer::server {
@@ -51,15 +50,7 @@ bool StateKeeper::SaveMode(const sync_replication::SavedMode& saved) {
   return false;
 }
 
-absl::Status StateKeeper::LoadDataTerm() {
-  const absl::StatusOr<std::string> text = env_.disk.reader().Read(DataTermPath());
-  if (!text.ok()) return OkIfMissing(text.status(), DataTermPath());
-  data_term_ = sync_replication::ParseDataTerm(*text).value_or(sync_replication::DataTerm{});
-  return absl::OkStatus();
-}
-
 absl::Status StateKeeper::Load() {
-  if (absl::Status term = LoadDataTerm(); !term.ok()) return term;
   if (absl::Status mode = LoadMode(); !mode.ok()) return mode;
   const absl::StatusOr<std::string> text = env_.disk.reader().Read(Path());
   if (!text.ok()) return OkIfMissing(text.status(), Path());
@@ -116,47 +107,15 @@ Durability StateKeeper::configured() const {
   return config_.append_fsync == AppendFsync::kAlways ? Durability::kSynced : Durability::kWritten;
 }
 
-void StateKeeper::OnLoaded() {
-  older_than_term_ = data_term_ && data_.log.end() < data_term_->offset;
-}
-
-uint64_t StateKeeper::DataTermOf(const std::string& shard) const {
-  return data_term_ && data_term_->shard == shard && !older_than_term_ ? data_term_->term : 0;
-}
-
-uint64_t StateKeeper::StreamTermOf(const std::string& shard) const {
-  if (!data_term_ || data_.unreplicated) return 0;
-  const StoredPosition& joined = data_term_->joined;
-  const ReplicationLog& log = data_.log;
-  const bool on_stream =
-      log.CanContinue(joined.id, log.end()) ||
-      (log.end() <= joined.offset && log.CanContinue(joined.former_id, log.end()));
-  return on_stream ? DataTermOf(shard) : 0;
-}
-
-sync_replication::TermStream StateKeeper::LastJoined(const std::string& shard) const {
-  if (!data_term_ || data_term_->shard != shard || data_term_->joined.id.empty()) return {};
-  return {data_term_->term, HashText(data_term_->joined.id)};
-}
-
-void StateKeeper::SetDataTerm(const std::string& shard, uint64_t term) {
-  const ReplicationLog& log = data_.log;
-  if (data_term_ && data_term_->shard == shard && DataTermOf(shard) == term &&
-      data_term_->joined.id == log.id())
-    return;
-  older_than_term_ = false;
-  data_term_ = {shard, term, log.last_write_end(), {log.end(), log.id(), log.id_to_follow()}};
-  const absl::Status written = env_.disk.WriteAtomically(DataTermPath(), DataTermText(*data_term_));
-  if (!written.ok())
-    env_.log.Warning({DataEventType::kDataTermSaveFailed},
-                     "Cannot save " + DataTermPath() + ": " + std::string(written.message()) +
-                         " (see runbook.md#data-cannot-be-saved)");
-}
-
-bool StateKeeper::HasAbandonedData() const {
-  if (!data_term_ || DataTermOf(data_term_->shard) == 0) return false;
-  const sync_replication::Entry* const entry = store_.Find(data_term_->shard);
-  return entry != nullptr && IsAbandoned(entry->record);
+std::optional<LogTerm> StateKeeper::TakeTermFile() {
+  const std::string path = Path() + ".term";
+  const absl::StatusOr<std::string> text = env_.disk.reader().Read(path);
+  if (!text.ok()) return std::nullopt;
+  env_.disk.Remove(path);
+  LogTerm term = sync_replication::ParseTermFile(*text, data_.log.end()).value_or(LogTerm());
+  const sync_replication::Entry* const entry = store_.Find(term.shard);
+  if (entry != nullptr && entry->record.term == term.term) term.primary = entry->record.primary;
+  return term;
 }
 
 void StateKeeper::OnShutdown() {

@@ -45,32 +45,17 @@ class StateKeeper {
   // What `appendonly` and `appendfsync` ask for.
   sync_replication::Durability configured() const;
 
-  // Returns the term of this node's data if they are that shard's, or else 0.
-  uint64_t DataTermOf(const std::string& shard) const;
-  // Returns the same, or 0 unless the replication ID shows that the data have not left that stream.
-  uint64_t StreamTermOf(const std::string& shard) const;
-  // Returns the last term of that shard whose stream this node has joined.
-  sync_replication::TermStream LastJoined(const std::string& shard) const;
-  // The data are now those of an in-sync copy in `term`, or with 0 those of another replica.
-  void SetDataTerm(const std::string& shard, uint64_t term);
-  // True if the data have a term, and their shard's record is abandoned.
-  bool HasAbandonedData() const;
-  // False if no file shows that this node has ever been a member of a synchronous shard.
-  bool was_member() const { return data_term_.has_value(); }
-  // Returns where the data joined the stream of that term; it has no IDs if that is unknown.
-  StoredPosition joined() const { return data_term_ ? data_term_->joined : StoredPosition{}; }
-  // The data have been loaded, perhaps from files that are older than their term.
-  void OnLoaded();
+  // Returns the term of the loaded data if an earlier release has kept that in sync.conf.term, and
+  // removes the file.
+  std::optional<LogTerm> TakeTermFile();
   // To be called after the last save of the data.
   void OnShutdown();
 
  private:
   absl::Status LoadMode();
-  absl::Status LoadDataTerm();
   bool UpdateProof();
   std::string ModePath() const { return StoredPath(config_, config_.nodes_conf + ".mode"); }
   std::string Path() const { return SyncConfPath(config_); }
-  std::string DataTermPath() const { return Path() + ".term"; }
 
   const ServerConfig& config_;
   const DataState& data_;
@@ -78,8 +63,6 @@ class StateKeeper {
   sync_replication::Store& store_;
   const Environment& env_;
   std::optional<std::string> boot_id_;
-  std::optional<sync_replication::DataTerm> data_term_;
-  bool older_than_term_ = false;  // the loaded files end before its offset
   sync_replication::SavedMode loaded_mode_;
   Instant next_attempt_;  // after a failure
 };

@@ -49,15 +49,14 @@ absl::Status SyncHost::OnLoaded(sync_replication::LoadedFiles loaded) {
   if (has_copy()) loaded.boot_id = keeper_.boot_id();
   loaded.aof_name = keeper_.aof_name();
   loaded.mode = keeper_.loaded_mode();
-  if (env_.member != nullptr) keeper_.OnLoaded();
-  never_synchronous_ =
-      !keeper_.was_member() && !has_copy() && (loaded.exist || !config_.sync.enabled);
+  LogTerm& term = data_.log_term;
+  if (env_.member != nullptr) term = keeper_.TakeTermFile().value_or(term);
+  if (loaded.damaged) term.term = 0;
+  never_synchronous_ = !has_copy() && (loaded.exist || !config_.sync.enabled);
   participant_.OnLoaded(loaded, data_.now.mono);
   if (!has_copy()) return absl::OkStatus();
-  parts_.append_only->SetShard(participant_.store().state().shard);
   // The data files name one replication ID, and another copy may have stopped under the other.
-  const StoredPosition joined = keeper_.joined();
-  data_.log.Equate(joined.id, joined.former_id, joined.offset);
+  data_.log.Equate(term.joined.id, term.joined.former_id, term.joined.offset);
   // The files may hold uncommitted writes beyond the backlog, and the first view is yet to come.
   if (config_.sync.min_replicas != 0) data_.commit.kept_from = data_.log.begin();
   // The first orders of the member must neither delete keys nor begin a link.
@@ -101,6 +100,7 @@ bool SyncHost::Activate() {
   if (env_.member == nullptr || routing.shard_id.empty()) return false;
   // A node that ceases to be concerned needs one more step, to open the gate.
   active_ = participant_.IsConcerned(routing.shard_id) || data_.commit.enabled();
+  if (!active_ && !data_.log_term.shard.empty()) data_.log_term = {};
   if (active_ && (viewed_ != data_.reroutes || data_.now.mono >= next_view_)) RefreshView();
   return active_;
 }
@@ -195,14 +195,47 @@ void SyncHost::LogStatus() {
                        text + " (see runbook.md#sync_missing-is-not-empty)");
 }
 
-void SyncHost::UpdateDataTerm() {
-  const std::string& shard = participant_.view().shard;
-  if (data_.commit.serving()) {
-    keeper_.SetDataTerm(shard, data_.commit.term);
-  } else if (followed_term_ && parts_.primary->streaming() &&
-             keeper_.StreamTermOf(shard) != *followed_term_) {
-    keeper_.SetDataTerm(shard, participant_.has_caught_up() ? *followed_term_ : 0);
+void SyncHost::UpdateLogTerm() {
+  LogTerm& own = data_.log_term;
+  const std::string& shard = participant_.store().state().shard;
+  if (const Leader* const leader = participant_.leader()) {
+    SetLogTerm(leader->record().term, leader->record().primary);
+  } else if (participant_.has_caught_up()) {
+    SetLogTerm(participant_.record()->term, participant_.record()->primary);
+  } else if (has_copy() ? own.shard != shard : !data_.commit.enabled() && !MustSaveData()) {
+    own = {shard};
   }
+}
+
+void SyncHost::SetLogTerm(uint64_t term, const std::string& primary) {
+  const LogTerm& own = data_.log_term;
+  const std::string& shard = participant_.view().shard;
+  if (own.term == term && own.primary == primary && own.shard == shard) return;
+  const ReplicationLog& log = data_.log;
+  data_.log_term = {shard, term, primary, {log.end(), log.id(), log.id_to_follow()}};
+  parts_.append_only->Write();
+  parts_.primary->Acknowledge();
+}
+
+void SyncHost::AdoptTerm(uint64_t stream, const sync_replication::LogPosition& position) {
+  if (stream == StreamHash() && data_.log.end() == position.offset)
+    SetLogTerm(position.term, position.primary);
+}
+
+void SyncHost::UpdateCopy() {
+  if (participant_.copy_source() == copy_source_) return;
+  copy_source_ = participant_.copy_source();
+  if (parts_.primary->copies()) {
+    parts_.primary->Stop();
+    parts_.primary->FinishLoading();
+    data_.primary.error.clear();
+    BeforeOrders();
+    // A snapshot brings the replication ID of its sender.
+    if (data_.log.id() == data_.log.id_to_follow())
+      gossamer::TakeOver(env_.NewIdAfter(data_.log.id()), &data_);
+  }
+  UpdateClaim();
+  if (!copy_source_.empty()) parts_.primary->CopyFromReplica(NodeName::Parse(copy_source_));
 }
 
 uint64_t SyncHost::StreamHash() const {
@@ -230,7 +263,8 @@ sync_replication::DataView SyncHost::ViewOfData() {
       (data_.scripting.libraries.function_count() == 0 ||
        (!has_copy() && view.FindSibling([](const std::string&) { return true; }) == nullptr));
   const bool complete = data_offset() == data_.log.end();
-  // Logs are compared only while the shard has no primary that serves.
+  const bool member = data_.log_term.shard == view.shard;
+  // Tails are taken only while the shard has no primary that serves.
   const bool compared = !data_.commit.serving() && !parts_.primary->up();
   return {
       .log_end = data_.log.end(),
@@ -241,12 +275,10 @@ sync_replication::DataView SyncHost::ViewOfData() {
       .streaming = parts_.primary->up(),
       .replicas = replicas_,
       .complete = complete,
-      .data_term = data_offset() > 0 ? keeper_.DataTermOf(view.shard) : 0,
-      .never_synchronous = never_synchronous_,
+      .log_term = member && complete ? &data_.log_term : nullptr,
+      .never_synchronous = never_synchronous_ && !member,
       .configured = keeper_.configured(),
       .disk_error = keeper_.aof_fails() || (!data_.save.last_ok && data_.options.writes_need_dumps),
-      .stream_term = data_offset() > 0 ? keeper_.StreamTermOf(view.shard) : 0,
-      .backlog_bytes = data_.log.end() - data_.log.begin(),
       .stream = compared ? StreamHash() : 0,
       .last_write_end = data_.log.last_write_end(),
       .aof_fails = keeper_.aof_fails(),
@@ -256,18 +288,18 @@ sync_replication::DataView SyncHost::ViewOfData() {
       .slots_unsettled = participant_.facts().has_record()
                              ? handover_.DelaysDisabling()
                              : data_.commit.enabled() || found_asynchronous_,
-      .last_joined = compared ? keeper_.LastJoined(view.shard) : sync_replication::TermStream{}};
+      .streamed_term = parts_.primary->up() ? followed_term_.value_or(0) : 0};
 }
 
 void SyncHost::Advance() {
   participant_.Step(ViewOfData(), data_.now.mono);
-  parts_.append_only->SetShard(participant_.store().state().shard);
+  UpdateCopy();
   UpdateGate();
   data_.commit.needed = participant_.IsNeeded();
   KeepUncommitted();
   handover_.Publish();
   UpdateClaim();
-  UpdateDataTerm();
+  UpdateLogTerm();
   CheckDrain();
 }
 
@@ -395,6 +427,7 @@ void SyncHost::LeaveStream() {
   Notice({DataEventType::kDataDiverged},
          "This node's data differ from its replication stream, so a full sync follows");
   data_.unreplicated = false;
+  data_.log_term.term = 0;
   data_.log.Adopt(env_.NewIdAfter(data_.log.id()), data_.log.end());
 }
 
@@ -417,11 +450,12 @@ SyncTerm SyncHost::term() const {
 void SyncHost::UpdateClaim() {
   const std::optional<uint64_t> term = participant_.term_to_follow();
   const uint64_t copy = participant_.store().state().copy;
-  const bool same = claim_ && term == followed_term_ && copy == followed_as_;
+  const bool same = claim_ && !claim_->empty() && term == followed_term_ && copy == followed_as_;
   followed_term_ = term;
+  data_.commit.followed_term = term.value_or(0);
   followed_as_ = copy;
   if (same) return;
-  if (!has_copy()) {
+  if (!has_copy() || !copy_source_.empty()) {
     claim_ = "";
   } else if (term) {
     claim_ = participant_.view().shard + ":" + std::to_string(*term) + ":" + std::to_string(copy);
@@ -435,15 +469,21 @@ void SyncHost::UpdateClaim() {
 // was promoted while the mode was being enabled, or those that ACCEPT-LOSS has given up.
 bool SyncHost::RecordCoversData() const {
   using sync_replication::NextGeneration;
-  const uint64_t term = keeper_.DataTermOf(participant_.view().shard);
-  return followed_term_ && term != 0 && NextGeneration(term) == NextGeneration(*followed_term_);
+  const LogTerm& own = data_.log_term;
+  if (!followed_term_ || own.term == 0 || own.shard != participant_.view().shard) return false;
+  if (own.term == *followed_term_) return own.primary == participant_.view().primary;
+  return NextGeneration(own.term) == NextGeneration(*followed_term_);
+}
+
+bool SyncHost::MustSaveData() const {
+  const sync_replication::Entry* const entry = participant_.store().Find(data_.log_term.shard);
+  return data_.log_term.term != 0 && entry != nullptr && IsAbandoned(entry->record);
 }
 
 bool SyncHost::MayAcknowledge() {
   if (!has_copy()) return true;
   // Data that have just become incomplete need a new copy ID first.
   BeforeOrders();
-  if (parts_.primary->up()) participant_.OnAcknowledge();
   return followed_as_ == participant_.store().state().copy && keeper_.MayAcknowledge();
 }
 

@@ -134,24 +134,28 @@ class SyncHost final : private sync_replication::Participant::Host, private Prim
     return keeper_.SaveMode(saved);
   }
   void ProveCopy() override { keeper_.MayAcknowledge(); }
-  void ForgetDataTerm() override { keeper_.SetDataTerm(participant_.view().shard, 0); }
   void TakeOver(bool without_voters) override;
   void ExtendLog(uint64_t stream, int64_t offset, std::string_view commands,
                  const std::string& later_id) override;
+  void AdoptTerm(uint64_t stream, const sync_replication::LogPosition& position) override;
 
   const std::optional<std::string>& claim() const override { return claim_; }
   bool MayAcknowledge() override;
   bool MayTakeOver() const override { return !has_record() || qualified(); }
-  bool MustSaveData() const override { return keeper_.HasAbandonedData(); }
+  bool MustSaveData() const override;
   bool RecordCoversData() const override;
-  void OnDataSaved() override { keeper_.SetDataTerm(data_.routing->shard_id, 0); }
+  void OnDataSaved() override { data_.log_term = {}; }
 
   Instant Work();
   // Logs what the shard lacks, once that has lasted for a second.
   void LogStatus();
   // Returns the variant of a kSyncDegraded event: the facts behind `status.missing`.
   uint64_t DegradationOf(const sync_replication::Status& status) const;
-  void UpdateDataTerm();
+  // Keeps DataState::log_term current, and has the append-only file state it.
+  void UpdateLogTerm();
+  void SetLogTerm(uint64_t term, const std::string& primary);
+  // Starts and ends the full sync that the participant asks for.
+  void UpdateCopy();
   void CheckDrain();
   // Says whether the participant has anything to do, and gives it a current view if so.
   bool Activate();
@@ -211,6 +215,7 @@ class SyncHost final : private sync_replication::Participant::Host, private Prim
   std::optional<std::string> claim_ = "";
   std::optional<uint64_t> followed_term_;
   uint64_t followed_as_ = 0;  // a copy ID
+  std::string copy_source_;   // as Participant::copy_source
   std::map<std::string, Contact> contacts_;
   bool never_synchronous_ = false;  // as in DataView
   Instant next_log_;

@@ -113,7 +113,7 @@ sync_replication::Answer SyncHost::AnswerTo(const sync_replication::Request& req
 void SyncHost::AddTail(const sync_replication::Request& request,
                        sync_replication::Answer* answer) const {
   const ReplicationLog& log = data_.log;
-  if (request.tail_stream == 0 || answer->copy == 0 || StreamHash() == 0 ||
+  if (request.tail_stream == 0 || request.shard != participant_.view().shard || StreamHash() == 0 ||
       std::cmp_less(request.tail_from, log.begin()) ||
       std::cmp_greater(request.tail_from, log.end()))
     return;

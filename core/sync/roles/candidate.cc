@@ -1,32 +1,59 @@
 #include "core/sync/roles/candidate.h"
 
 #include <algorithm>
+#include <utility>
+#include <vector>
 
+#include "absl/strings/str_cat.h"
 #include "core/sync/roles/explain.h"
 #include "core/sync/state/eligibility.h"
 
 namespace gossamer::sync_replication {
 
 bool Candidate::Step() {
-  const bool ready = IsReady();
+  since_ = std::min(since_, facts_.now);
+  const NodeView* const best = BestLog(facts_);
+  best_ = best == nullptr ? "" : best->id;
+  if (best != nullptr) host_.Mark(RarePath::kSyncRestartedBehind);
+  if (copy_source_ != best_) copy_source_.clear();
+  const bool ready = copy_source_.empty() && IsReady();
   if (election_ && (!ready || election_->IsOutdated(facts_))) election_.reset();
   if (ready) AdvanceElection();
   if (!election_ || election_->kind() != Request::Kind::kVote) return false;
-  // A restarted node yields instead. The commands of an import are only for replicas.
-  const bool takes_tail = facts_.in_sync() && !facts_.restart && !facts_.data.importing;
-  tail_.SetLogEnd(takes_tail ? facts_.data.stream : 0, facts_.data.log_end);
-  return election_->won() && (facts_.in_sync() || HasSponsorsVote()) && !AwaitsTail();
+  // The commands of an import are only for replicas.
+  tail_.SetLogEnd(facts_.data.importing ? 0 : facts_.data.stream, facts_.data.log_end);
+  if (!election_->won()) return false;
+  if (best != nullptr && !WantsTail(best_)) BeginCopy(best_);
+  return best == nullptr && !AwaitsTail();
 }
 
-bool Candidate::IsReady() {
-  const Eligibility own = MayLead(facts_);
-  if (!own.qualified || facts_.now < next_election_ || IsReplaced()) return false;
+bool Candidate::IsReady() const {
+  if (!MayLead(facts_).qualified || facts_.now < next_election_ || IsReplaced()) return false;
   if (facts_.view.may_be_forgotten) return false;
   // A node that has restarted may have been replaced, and must not depose its successor.
   if (!facts_.view.settled && facts_.record()->primary != facts_.view.myself) return false;
-  if (facts_.restart && own.ahead != nullptr) host_.Mark(RarePath::kSyncRestartedBehind);
-  return !wait_.AwaitsOffsets(facts_, own.ahead) && own.ahead == nullptr &&
-         !wait_.YieldsToReplicas(facts_);
+  return !facts_.restarted || !AwaitsMembers();
+}
+
+bool Candidate::AwaitsMembers() const {
+  if (facts_.AwaitsSecondMember()) return true;
+  return facts_.view.FindSibling([this](const std::string& id) {
+    // Any member that runs may have the best log, and needs a moment to answer.
+    const PeerStates::Peer* const peer = facts_.peers.Find(id);
+    if (peer == nullptr && !facts_.view.Find(id)->failed && facts_.now - since_ < Seconds(1))
+      return true;
+    // The shard could not serve yet, and would wait for a full sync if that copy is ahead.
+    return facts_.LacksReplicas() && ContainsNode(facts_.record()->copies, id) &&
+           facts_.peers.AnswerOf(id) == nullptr;
+  }) != nullptr;
+}
+
+void Candidate::BeginCopy(const std::string& source) {
+  copy_source_ = source;
+  election_.reset();
+  host_.Mark(RarePath::kSyncLogCopied);
+  host_.Notice({DataEventType::kBestLogCopied},
+               "Copying the data of " + source + " by a full sync, because they are more recent");
 }
 
 // Gossip demotes neither of two members that have different slots. If both asked for terms, each
@@ -68,7 +95,7 @@ void Candidate::RetryAfter(Duration pause) {
 }
 
 std::optional<Request> Candidate::Ask(const std::string& node) const {
-  if (!election_ || !(election_->Asks(facts_, node) || WantsTail(node))) return std::nullopt;
+  if (!election_ || !(election_->Awaits(node) || WantsTail(node))) return std::nullopt;
   Request request = election_->question();
   if (WantsTail(node)) tail_.AddHints(&request);
   return request;
@@ -90,19 +117,23 @@ void Candidate::OnAnswer(const std::string& node, const Question& question, cons
   if (refused) election_->EndBy(facts_.now + RandomBackoff(&host_));
 }
 
-bool Candidate::NeedsSuccessor() const {
-  return !MayLead(facts_).ok() || wait_.YieldsToReplicas(facts_);
-}
+// A member that has the best log serves sooner than this node can copy it.
+bool Candidate::NeedsSuccessor() const { return !MayLead(facts_).ok() || !copy_source_.empty(); }
 
 std::string Candidate::Missing() const {
   if (facts_.view.may_be_forgotten)
     return "no other primary has answered on the cluster bus since this node started; they may "
            "have forgotten it";
   if (IsReplaced()) return "another member has become the primary, and takes this node's slots";
-  if (election_ || !facts_.restart) return ExplainElection(facts_);
+  if (!copy_source_.empty())
+    return "this primary has restarted, and is copying the more recent data of " +
+           facts_.Named(copy_source_);
+  if (election_ || !facts_.restarted) return ExplainElection(facts_);
   if (facts_.LacksSecondMember() && !facts_.options.restarts_alone && !facts_.LacksReplicas()) {
+    std::vector<Holder> others = facts_.record()->copies;
+    std::erase(others, facts_.copy());
     return "this node has restarted, and waits until another member confirms its data: " +
-           facts_.Named(facts_.record()->copies) +
+           facts_.Named(others) +
            ". If none can return, CONFIG SET sync-restart-alone yes lets it serve";
   }
   return facts_.LacksReplicas()
@@ -110,31 +141,30 @@ std::string Candidate::Missing() const {
              : "this primary has restarted, and is comparing its data with the other copies";
 }
 
-// One answer shows the sponsor's log, and that it can acknowledge no more to an earlier primary.
-bool Candidate::HasSponsorsVote() const {
-  const Holder* const sponsor = Sponsor(facts_);
-  const Answer* const answer = sponsor == nullptr ? nullptr : facts_.peers.AnswerOf(*sponsor);
-  return answer != nullptr && answer->term == facts_.entry()->term && answer->lease_free;
-}
-
 bool Candidate::WantsTail(const std::string& node) const {
   return election_ && election_->kind() == Request::Kind::kVote && tail_.Wants(node) &&
-         node != facts_.view.myself && ContainsNode(facts_.record()->copies, node);
+         node != facts_.view.myself &&
+         (node == best_ || ContainsNode(facts_.record()->copies, node));
 }
 
 void Candidate::TakeTail(const std::string& node, const Request& request, const Answer& answer) {
   if (request.tail_stream == 0 || request.term != election_->question().term || !WantsTail(node))
     return;
-  if (!Contains(facts_.record()->copies, {node, answer.copy})) return tail_.Skip(node);
+  if (node != best_ && !Contains(facts_.record()->copies, {node, answer.copy}))
+    return tail_.Skip(node);
   const std::string commands = tail_.OnAnswer(node, request, answer);
   if (tail_.Wants(node)) contacts_.AskAgain();
-  if (commands.empty()) return;
-  host_.Mark(RarePath::kSyncLogTailTaken);
-  host_.Notice({DataEventType::kLogTailTaken}, "Taking " + std::to_string(commands.size()) +
-                                                   " bytes of unacknowledged writes from " + node +
-                                                   ", which is ahead");
-  host_.ExtendLog(tail_.stream(), static_cast<int64_t>(answer.tail_end - commands.size()), commands,
-                  std::string(tail_.later_id()));
+  if (!commands.empty()) {
+    host_.Mark(RarePath::kSyncLogTailTaken);
+    host_.Notice({DataEventType::kLogTailTaken},
+                 absl::StrCat("Taking ", commands.size(), " bytes of writes from ", node,
+                              ", which is ahead"));
+    host_.ExtendLog(tail_.stream(), static_cast<int64_t>(answer.tail_end - commands.size()),
+                    commands, std::string(tail_.later_id()));
+  }
+  if (node == best_ && answer.data_term > facts_.log.term &&
+      std::cmp_equal(answer.tail_end, answer.offset))
+    host_.AdoptTerm(request.tail_stream, LogOf(answer));
 }
 
 bool Candidate::AwaitsTail() {

@@ -1,6 +1,7 @@
 // A Candidate is the role of a primary without a term. If its shard has a record and MayLead allows
-// it, it holds a pre-vote and a vote, and collects the tails of the other logs. SOURCE:
-// core/sync/README.md, "Taking over". Thread safety: none.
+// it, it holds a pre-vote and a vote, and collects the tails of the other logs. After a restart it
+// first needs a second member's answer, and the best log. SOURCE: core/sync/README.md, "Taking
+// over" and "Restarts". Thread safety: none.
 #ifndef GOSSAMER_CORE_SYNC_ROLES_CANDIDATE_H_
 #define GOSSAMER_CORE_SYNC_ROLES_CANDIDATE_H_
 
@@ -11,19 +12,17 @@
 #include "core/sync/roles/context.h"
 #include "core/sync/roles/election.h"
 #include "core/sync/roles/log_tail.h"
-#include "core/sync/roles/restart_wait.h"
 
 namespace gossamer::sync_replication {
 
 class Candidate {
  public:
-  // It holds no election before `not_before`. The wait outlives this.
-  Candidate(const Context& context, RestartWait* wait, Instant not_before = {})
+  // It holds no election before `not_before`.
+  explicit Candidate(const Context& context, Instant not_before = {})
       : facts_(context.facts),
         store_(context.store),
         contacts_(context.contacts),
         host_(context.host),
-        wait_(*wait),
         next_election_(not_before) {}
 
   // Returns true when it has won the term that the store has.
@@ -35,18 +34,21 @@ class Candidate {
   void OnAnswer(const std::string& node, const Question& question, const Answer& answer);
 
   bool electing() const { return election_.has_value(); }
+  // The member from which this node needs a full sync, or an empty string.
+  const std::string& copy_source() const { return copy_source_; }
   // True if a replica should take over.
   bool NeedsSuccessor() const;
   // Says what the term waits for. REQUIRES: the node is qualified.
   std::string Missing() const;
 
  private:
-  bool IsReady();
+  bool IsReady() const;
+  bool AwaitsMembers() const;
   bool IsReplaced() const;
   void BeginElection(Request::Kind kind, uint64_t term);
   void AdvanceElection();
   void RetryAfter(Duration pause);
-  bool HasSponsorsVote() const;
+  void BeginCopy(const std::string& source);
   // Says whether this candidate asks that node for the end of its log.
   bool WantsTail(const std::string& node) const;
   void TakeTail(const std::string& node, const Request& request, const Answer& answer);
@@ -56,10 +58,12 @@ class Candidate {
   Store& store_;
   Contacts& contacts_;
   ParticipantHost& host_;
-  RestartWait& wait_;
+  Instant since_ = kNever;  // its first step
   Instant next_election_;
   std::optional<Election> election_;
   LogTail tail_;
+  std::string best_;  // the node of BestLog in the last step
+  std::string copy_source_;
 };
 
 }  // namespace gossamer::sync_replication

@@ -26,14 +26,14 @@ class ParticipantHost : public Store::Host {
   virtual bool SaveMode(const SavedMode& /*saved*/) { return true; }
   // Saves the best proof that holds for the copy.
   virtual void ProveCopy() {}
-  // Makes the terms in DataView unknown, permanently.
-  virtual void ForgetDataTerm() {}
   // Has gossip make this replica the primary: by the voters, or `without_voters`.
   virtual void TakeOver(bool without_voters) = 0;
   // Runs commands that follow that offset of that stream, if the log still ends there. The log
   // continues under `later_id` unless that is empty.
   virtual void ExtendLog(uint64_t /*stream*/, int64_t /*offset*/, std::string_view /*commands*/,
                          const std::string& /*later_id*/) {}
+  // Gives the log the term of that position, if it ends at that offset of that stream.
+  virtual void AdoptTerm(uint64_t /*stream*/, const LogPosition& /*position*/) {}
 
  protected:
   ~ParticipantHost() = default;

@@ -2,8 +2,6 @@
 
 #include <algorithm>
 
-#include "core/sync/state/eligibility.h"
-
 namespace gossamer::sync_replication {
 
 Election::Election(const ShardFacts& facts, Request::Kind kind, uint64_t term)
@@ -14,11 +12,6 @@ Election::Election(const ShardFacts& facts, Request::Kind kind, uint64_t term)
 
 bool Election::IsOutdated(const ShardFacts& facts) const {
   return !facts.has_record() || facts.now >= deadline_ || IsNewer(*facts.record(), record());
-}
-
-bool Election::Asks(const ShardFacts& facts, const std::string& node) const {
-  const Holder* const sponsor = Sponsor(facts);
-  return Awaits(node) || (sponsor != nullptr && sponsor->node == node);
 }
 
 bool Election::Awaits(const std::string& node) const {

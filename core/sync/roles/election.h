@@ -23,8 +23,6 @@ class Election {
   Request::Kind kind() const { return question_.kind; }
   // Says whether that node has a seat and has not granted it yet.
   bool Awaits(const std::string& node) const;
-  // True for such a node, and for this node's sponsor.
-  bool Asks(const ShardFacts& facts, const std::string& node) const;
   // Ignores the answer to another question.
   void OnAnswer(const std::string& node, const Request& request, const Answer& answer);
   bool won() const;

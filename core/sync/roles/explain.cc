@@ -20,13 +20,6 @@ std::string ExplainSharedId(const ShardFacts& facts) {
          "Gossamer, send CLUSTER BUMPEPOCH to the synchronous one of the two primaries";
 }
 
-std::string ExplainBehind(const ShardFacts& facts, const std::string& ahead) {
-  const bool in_set = Contains(facts.record()->copies, {ahead, facts.peers.AnswerOf(ahead)->copy});
-  return std::string(in_set ? "an in-sync" : "a") +
-         " replica is ahead, and has to take over: " + facts.Named(ahead) +
-         ". If it does not, send it CLUSTER FAILOVER TAKEOVER";
-}
-
 std::string ExplainIncompleteData(const ShardFacts& facts, Obstacle obstacle) {
   if (facts.data.streaming) {
     if (!facts.options.eligible) return "this replica has sync-eligible no";
@@ -43,7 +36,7 @@ std::string ExplainIncompleteData(const ShardFacts& facts, Obstacle obstacle) {
            ". Make it a replica, or start a new shard with CLUSTER RESET HARD";
   }
   std::string lack = "this node may lack acknowledged writes, so it cannot take over. ";
-  if (facts.restart && facts.data.complete && facts.LacksCommitted() &&
+  if (facts.restarted && facts.data.complete && facts.LacksCommitted() &&
       ContainsNode(facts.record()->copies, facts.view.myself))
     lack += "Its files were shortened or restored. ";
   const auto better = BetterCopy(facts);
@@ -121,8 +114,6 @@ std::string Explain(const ShardFacts& facts, const Eligibility& eligibility) {
     case kOutsideSet:
     case kMaybeDropped:
       return ExplainIncompleteData(facts, eligibility.obstacle);
-    case kMemberAhead:
-      return ExplainBehind(facts, eligibility.ahead->id);
   }
   return "";
 }

@@ -18,16 +18,30 @@ void Follower::Step() {
   follows_since_ = std::min(follows_since_, facts_.now);
   if (election_ && election_->IsOutdated(facts_)) election_.reset();
   replaced_ = replaced_ && facts_.has_record() && !contacts_.HearsMajority();
-  if (facts_.has_record()) WatchPrimary();
+  if (!facts_.has_record()) return;
+  // Replies wait for a restarted copy, which acknowledges nothing until it knows its goal.
+  const uint64_t term = facts_.record()->term;
+  if (facts_.restarted && std::exchange(asked_in_term_, term) != term) contacts_.AskAgain();
+  WatchPrimary();
 }
 
 std::optional<Request> Follower::Ask(const std::string& node) const {
-  if (!election_ || !election_->Asks(facts_, node)) return std::nullopt;
+  if (!election_ || !election_->Awaits(node)) return std::nullopt;
   return election_->question();
 }
 
 void Follower::OnAnswer(const std::string& node, const Question& question, const Answer& answer) {
+  // The goal must not move, or a replica under load might never reach it.
+  if (node == facts_.view.primary && !answer.restarted && answer.record_term != goal_.term)
+    goal_ = {answer.record_term, node, answer.offset};
   if (election_) election_->OnAnswer(node, question.request, answer);
+}
+
+bool Follower::HasCaughtUp() const {
+  const uint64_t term = facts_.record()->term;
+  if (facts_.data.streamed_term != term || !facts_.data.complete) return false;
+  if (facts_.in_sync() && !facts_.restarted) return true;
+  return goal_.term == term && facts_.log.offset >= goal_.offset;
 }
 
 bool Follower::DefersToPrimary() const {
@@ -47,10 +61,6 @@ std::string Follower::Missing() const {
     return "this replica needs a majority of the committee to take over. Seats that are down or "
            "lost: " +
            facts_.Named(facts_.peers.SeatsDown(*facts_.record()));
-  }
-  if (!facts_.options.eligible && !facts_.in_sync()) {
-    return "this replica has more data than its primary, but sync-eligible no; CLUSTER FAILOVER "
-           "TAKEOVER makes it take over";
   }
   const bool replaceable =
       PrimaryNeedsSuccessor() || PrimaryIsSilent() || facts_.view.Suspects(facts_.view.primary);
@@ -114,6 +124,12 @@ bool Follower::PrimaryIsSilent() const {
   });
 }
 
+// A primary that copies a log offers the shard to that member, and not to one that is behind too.
+bool Follower::HasBetterSuccessor() const {
+  const Answer* const primary = facts_.peers.AnswerOf(facts_.view.primary);
+  return primary != nullptr && primary->copying && BestLog(facts_) != nullptr;
+}
+
 // The longest log goes first, since the others can follow it without a full sync.
 int64_t Follower::TakeoverRank() const {
   int64_t rank = 0;
@@ -127,10 +143,10 @@ int64_t Follower::TakeoverRank() const {
       // Without offsets, the order of the set still has to break the tie.
       rank += listed_earlier ? 2 : 1;
     } else if (answer != nullptr && !answer->no_failover) {
-      rank +=
-          answer->offset > facts_.log_end || (answer->offset == facts_.log_end && listed_earlier)
-              ? 1
-              : 0;
+      rank += answer->offset > facts_.log.offset ||
+                      (answer->offset == facts_.log.offset && listed_earlier)
+                  ? 1
+                  : 0;
     }
   }
   return rank;
@@ -143,8 +159,8 @@ void Follower::WatchPrimary() {
   constexpr int kMaxDoublings = 3;
   // A replica that can win no term would hand the shard back before later ranks have their turn.
   const bool able = MayLead(facts_).ok() && facts_.view.may_fail_over &&
-                    (facts_.options.eligible || facts_.in_sync()) && !facts_.view.primary.empty() &&
-                    !facts_.data.leaving && !PrimaryIsUnverified();
+                    !facts_.view.primary.empty() && !HasBetterSuccessor() && !facts_.data.leaving &&
+                    !PrimaryIsUnverified();
   const bool suspects = facts_.view.Suspects(facts_.view.primary);
   suspected_since_ = suspects ? std::min(suspected_since_, facts_.now) : kNever;
   const Duration patience = VotersTime(facts_.view);

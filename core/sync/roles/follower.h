@@ -32,6 +32,8 @@ class Follower {
   // True if this node was the primary, and has not heard a majority of the seats since.
   bool replaced() const { return replaced_; }
   bool electing() const { return election_.has_value(); }
+  // As Participant::has_caught_up. REQUIRES: it may follow its primary.
+  bool HasCaughtUp() const;
   // As Participant::DefersToPrimary.
   bool DefersToPrimary() const;
   bool PrimaryIsHealthy() const;
@@ -47,6 +49,7 @@ class Follower {
   bool PrimaryIsUnreachable() const;
   // Says whether a majority of the committee, too, has long heard of no primary that can commit.
   bool PrimaryIsSilent() const;
+  bool HasBetterSuccessor() const;
   // Returns how many replicas should take over before this one.
   int64_t TakeoverRank() const;
   void WatchPrimary();
@@ -57,6 +60,8 @@ class Follower {
   const Witness& witness_;
   bool replaced_;
   std::optional<Election> election_;  // asks whether the primary is down
+  LogPosition goal_;                  // where the primary's log ended at its first answer in a term
+  uint64_t asked_in_term_ = 0;
   Instant follows_since_ = kNever;
   Instant suspected_since_ = kNever;
   Instant takeover_at_ = kNever;        // when the first-ranked replica takes over

@@ -15,13 +15,6 @@ Record FirstRecord(const ShardFacts& facts, ParticipantHost* host) {
   first.term = facts.entry()->term;
   first.version = 0;
   first.primary = facts.view.myself;
-  if (!facts.IsCopyIn(first)) {
-    host->Mark(RarePath::kSyncSponsoredTerm);
-    host->Notice({DataEventType::kAheadOfRestartedCopies},
-                 "This node has more data than the in-sync copies, which have restarted");
-    std::erase_if(first.copies, [&](const Holder& old) { return old.node == facts.view.myself; });
-    first.copies.push_back(facts.copy());
-  }
   for (const Holder& other : facts.record()->copies) {
     const bool may_drop = std::cmp_greater(first.copies.size() - 1, facts.options.min_replicas);
     if (may_drop && !facts.IsMyCopy(other) && facts.view.Suspects(other.node))

@@ -18,25 +18,23 @@ enum class Obstacle : uint8_t {
   kAofFails,
   kSharedShardId,  // the record may be that of an unrelated shard with the same ID
   kNoRecord,
-  kOutsideSet,    // its copy is not in the in-sync set, and has no sponsor
+  kOutsideSet,    // its copy is not in the in-sync set
   kMaybeDropped,  // a newer record drops its copy, and may have been confirmed
-  kMemberAhead,   // after a restart, another member has more data
 };
 
 struct Eligibility {
   bool ok() const { return obstacle == Obstacle::kNone; }
 
   Obstacle obstacle = Obstacle::kNone;  // the first one
-  // The node has every acknowledged write. Only its disk or `ahead` can still be an obstacle.
-  bool qualified = false;
-  const NodeView* ahead = nullptr;  // the member to which a qualified node yields
+  bool qualified = false;  // its copy is in the set, so only its disk can still be an obstacle
 };
 
 // Says whether this node could win a term and serve if it became the primary, or why not.
 Eligibility MayLead(const ShardFacts& facts);
 
-// Returns the in-sync copy with whose vote this node, which is outside the set, may win a term.
-const Holder* Sponsor(const ShardFacts& facts);
+// Returns the member whose log this restarted node has to copy before it leads, or null. That log
+// has every acknowledged write that this node has, and any that it has lost.
+const NodeView* BestLog(const ShardFacts& facts);
 // Returns the running member with the best data, unless that is this node.
 std::optional<PeerStates::RankedNode> BetterCopy(const ShardFacts& facts);
 // Returns a member that runs but does not answer, or null.

@@ -20,17 +20,23 @@ constexpr std::pair<std::string_view, uint64_t Request::*> kRequestHints[] = {
     {"tail-stream", &Request::tail_stream}, {"tail-from", &Request::tail_from},
     {"unheard", &Request::unheard},         {"leader", &Request::leader}};
 constexpr std::pair<std::string_view, uint64_t Answer::*> kNumberHints[] = {
-    {"data-term", &Answer::data_term}, {"stream-term", &Answer::stream_term},
-    {"stream", &Answer::stream},       {"committed", &Answer::committed},
-    {"unled-ms", &Answer::unled_ms},   {"tail-end", &Answer::tail_end},
-    {"unix-ms", &Answer::unix_ms},     {"term-stream", &Answer::term_stream}};
+    {"data-term", &Answer::data_term},
+    {"committed", &Answer::committed},
+    {"unled-ms", &Answer::unled_ms},
+    {"tail-end", &Answer::tail_end},
+    {"unix-ms", &Answer::unix_ms}};
 constexpr std::pair<std::string_view, bool Answer::*> kFlagHints[] = {
-    {"serving", &Answer::serving},           {"cut-off", &Answer::cut_off},
-    {"restarted", &Answer::restarted},       {"preparing", &Answer::preparing},
-    {"asynchronous", &Answer::asynchronous}, {"lease-free", &Answer::lease_free},
-    {"aof-fails", &Answer::aof_fails},       {"changing", &Answer::changing},
-    {"disk-error", &Answer::disk_error},     {"owner", &Answer::owner},
-    {"seeks-term", &Answer::seeks_term}};
+    {"serving", &Answer::serving},
+    {"cut-off", &Answer::cut_off},
+    {"restarted", &Answer::restarted},
+    {"preparing", &Answer::preparing},
+    {"asynchronous", &Answer::asynchronous},
+    {"aof-fails", &Answer::aof_fails},
+    {"changing", &Answer::changing},
+    {"disk-error", &Answer::disk_error},
+    {"owner", &Answer::owner},
+    {"copyable", &Answer::copyable},
+    {"copying", &Answer::copying}};
 
 template <class Message, class Hints>
 std::string NumberHintsText(const Message& message, const Hints& hints) {
@@ -58,6 +64,7 @@ std::string HintsText(const Answer& answer) {
     if (answer.*flag) text.append(" +").append(name).append("=1");
   }
   if (!answer.later_id.empty()) text += " +later-id=" + answer.later_id;
+  if (!answer.data_primary.empty()) text += " +data-primary=" + answer.data_primary;
   if (!answer.tail.empty()) text += " +tail=" + absl::WebSafeBase64Escape(answer.tail);
   return text;
 }
@@ -65,8 +72,8 @@ std::string HintsText(const Answer& answer) {
 void ReadHints(Fields* fields, Answer* answer) {
   while (const std::optional<std::string_view> key = fields->HintKey()) {
     if (ReadNumberHint(*key, kNumberHints, fields, answer)) continue;
-    if (*key == "+later-id") {
-      answer->later_id = fields->Name(*key);
+    if (*key == "+later-id" || *key == "+data-primary") {
+      (*key == "+later-id" ? answer->later_id : answer->data_primary) = fields->Name(*key);
       continue;
     }
     const std::string_view value = fields->Text(*key);

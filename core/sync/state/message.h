@@ -74,15 +74,12 @@ struct Answer {
   std::optional<Record> newer_record = {};
 
   // The hints of a member.
-  uint64_t data_term = 0;  // as in DataView
+  uint64_t data_term = 0;  // the term of its log
   bool serving = false;
   bool cut_off = false;       // it reaches no majority of the committee
-  bool restarted = false;     // it has neither led nor followed since its restart
+  bool restarted = false;     // as in ShardFacts
   bool preparing = false;     // it will be eligible once its append-only file has its data
   bool asynchronous = false;  // it knows that the shard has been serving without a record
-  uint64_t stream_term = 0;   // as in DataView
-  bool lease_free = false;    // it has restarted, and no read lease that it promised is running
-  uint64_t stream = 0;        // as in DataView
 
   uint64_t committed = 0;  // a hint of any seat: the last one from the primary of `record_term`
   uint64_t unled_ms = 0;   // another: the time since a primary that can commit has sent kLead
@@ -96,9 +93,10 @@ struct Answer {
   uint64_t unix_ms = 0;     // its wall clock
   // Instead of a tail: the replication ID of its log, which continues the requested stream.
   std::string later_id = {};
-  bool owner = false;        // it has no record, and is a primary of the shard with slots
-  uint64_t term_stream = 0;  // after a restart: as ShardFacts::StreamOfTerm
-  bool seeks_term = false;   // it does not know the term of its stream, and reads `term_stream`
+  bool owner = false;     // it has no record, and is a primary of the shard with slots
+  bool copyable = false;  // it serves its log to a candidate, unlike releases up to 0.5.0
+  bool copying = false;   // it is a candidate that takes another member's log by a full sync
+  std::string data_primary = {};  // the primary of `data_term`
 };
 
 // The texts are single lines. InvalidArgument names the field that is wrong.

@@ -5,12 +5,6 @@
 
 namespace gossamer::sync_replication {
 
-void PeerStates::Set(const std::string& node, Peer peer) {
-  Peer& stored = peers_[node];
-  peer.answers_since = stored.answer ? stored.answers_since : peer.asked_at;
-  stored = std::move(peer);
-}
-
 void PeerStates::KeepOnly(const std::vector<std::string>& contacts) {
   std::erase_if(peers_,
                 [&](const auto& one) { return !std::ranges::binary_search(contacts, one.first); });

@@ -7,6 +7,7 @@
 #include <cstdint>
 #include <optional>
 #include <string>
+#include <utility>
 #include <vector>
 
 #include "core/base/time.h"
@@ -28,21 +29,23 @@ inline bool HasNewerRecord(const Answer& answer, const Record& own) {
          IsNewer(*answer.newer_record, own);
 }
 
+inline LogPosition LogOf(const Answer& answer) {
+  return {answer.data_term, answer.data_primary, answer.offset};
+}
+
 class PeerStates {
  public:
   struct Peer {
     std::optional<Answer> answer = {};  // none: it is unreachable or loading
     Instant asked_at = {};
     Failure failure = Failure::kOther;
-    // When the first request was sent that it has answered since its last failure. Set computes it.
-    Instant answers_since = {};
   };
   struct RankedNode {
     std::string node;
     DataRank rank;
   };
 
-  void Set(const std::string& node, Peer peer);
+  void Set(const std::string& node, Peer peer) { peers_[node] = std::move(peer); }
   void Forget(const std::string& node) { peers_.erase(node); }
   // REQUIRES: `contacts` is sorted.
   void KeepOnly(const std::vector<std::string>& contacts);

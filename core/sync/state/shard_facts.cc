@@ -32,9 +32,7 @@ bool ShardFacts::in_sync() const {
   return IsInForce(own) && (IsCopyIn(*own) || bugs.Has(Bug::kSyncInSet));
 }
 
-bool ShardFacts::LacksCommitted() const {
-  return std::cmp_less(std::max<int64_t>(log_end, 0), entry()->committed);
-}
+bool ShardFacts::LacksCommitted() const { return std::cmp_less(log.offset, entry()->committed); }
 
 bool ShardFacts::cut_off() const {
   return has_record() && !HasMajority(record()->seats, peers.SeatsDown(*record()).size());
@@ -49,23 +47,6 @@ bool ShardFacts::preparing() const {
   return !has_file && data.streaming && data.configured == Durability::kSynced;
 }
 
-uint64_t ShardFacts::StreamOfTerm() const {
-  const TermStream& joined = data.last_joined;
-  return in_sync() && joined.term != 0 && joined.term == record()->term ? joined.stream : 0;
-}
-
-bool ShardFacts::IsNewContact(const std::string& node) const {
-  const PeerStates::Peer* const peer = peers.Find(node);
-  return peer != nullptr && peer->answer && now - peer->answers_since < kReconnectTime;
-}
-
-bool ShardFacts::HearsRunningCopy() const {
-  return std::ranges::any_of(record()->copies, [this](const Holder& other) {
-    const Answer* const answer = peers.AnswerOf(other);
-    return answer != nullptr && !answer->restarted;
-  });
-}
-
 bool ShardFacts::LacksSecondMember() const {
   bool awaits = false;
   for (const Holder& other : record()->copies) {
@@ -74,7 +55,12 @@ bool ShardFacts::LacksSecondMember() const {
     if (peers.AnswerOf(other.node) != nullptr) return false;
     awaits = awaits || !(node->host.empty() || node->foreign);
   }
-  return restart && awaits;
+  return restarted && awaits;
+}
+
+bool ShardFacts::AwaitsSecondMember() const {
+  return LacksSecondMember() &&
+         !(options.restarts_alone && now - std::min(alone_since, now) >= view.data_check_timeout);
 }
 
 bool ShardFacts::LacksReplicas() const {

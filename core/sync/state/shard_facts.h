@@ -18,10 +18,6 @@
 namespace gossamer::sync_replication {
 
 struct ShardFacts {
-  struct Restart {
-    std::optional<int64_t> shutdown_offset = {};  // set if the proof is an orderly shutdown
-  };
-
   // ---- The record. Pointers may be null, and are valid until the store changes. ----
 
   const Entry* entry() const;
@@ -49,22 +45,14 @@ struct ShardFacts {
   bool cut_off() const;
   // True if this replica stays out of the in-sync set until its append-only file is written.
   bool preparing() const;
-  // Returns the hash of the replication ID of the record's term, or 0 unless this node is in
-  // the set and knows it.
-  uint64_t StreamOfTerm() const;
-  // True if this node knows the replication ID of its data, but not the term of that ID.
-  bool SeeksTerm() const { return data.stream != 0 && data.stream_term == 0; }
 
   // ---- Other members ----
 
-  // True if an in-sync copy answers that has not restarted. REQUIRES: record().
-  bool HearsRunningCopy() const;
   // True if this node has restarted, and the set has other members of which none has answered. One
   // that is forgotten, or whose address has a new node, is not awaited. REQUIRES: record().
   bool LacksSecondMember() const;
-  // True if that node has answered for less than kReconnectTime, so that it may not have reached
-  // this node and the seats yet.
-  bool IsNewContact(const std::string& node) const;
+  // The same, unless sync-restart-alone has ended the wait.
+  bool AwaitsSecondMember() const;
   // True if fewer members answer than min-sync-replicas requires.
   bool LacksReplicas() const;
   // True if a running member that does not support this mode has become the primary.
@@ -90,10 +78,11 @@ struct ShardFacts {
   const Store& store;
   Instant now = {};
   ClusterView view = {};
-  DataView data = {};    // of the last step, without its replicas
-  int64_t log_end = -1;  // 0 for incomplete data; it omits expirations since a restart
-  // Set from a restart until the node leads or follows: its files may be older than they seem.
-  std::optional<Restart> restart = {};
+  DataView data = {};    // of the last step, without its pointers
+  LogPosition log = {};  // all 0 for incomplete data
+  // The files may be older than they seem: the node has neither led nor caught up since its start.
+  bool restarted = false;
+  Instant alone_since = kNever;  // since when LacksSecondMember has held
   bool holds_term = false;
   Instant disk_error_since = kNever;
   LeasePromise promise = {};

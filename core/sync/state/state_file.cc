@@ -70,23 +70,17 @@ std::string_view DurabilityName(Durability durability) {
   return kDurabilityNames[static_cast<size_t>(durability)];
 }
 
-std::string DataTermText(const DataTerm& data_term) {
-  return "of=" + data_term.shard + " term=" + std::to_string(data_term.term) +
-         " offset=" + std::to_string(data_term.offset) +
-         " joined=" + PositionText(data_term.joined) + "\n";
-}
-
-absl::StatusOr<DataTerm> ParseDataTerm(std::string_view text) {
+absl::StatusOr<LogTerm> ParseTermFile(std::string_view text, int64_t log_end) {
   Fields fields(ToStd(absl::StripAsciiWhitespace(ToAbsl(text))));
-  DataTerm data_term{fields.Name("of"), fields.Number("term", kMaxTerm),
-                     static_cast<int64_t>(fields.Number("offset", INT64_MAX))};
+  LogTerm term{fields.Name("of"), fields.Number("term", kMaxTerm)};
+  if (std::cmp_less(log_end, fields.Number("offset", INT64_MAX))) term.term = 0;
   if (fields.Has("joined")) {
     const std::optional<StoredPosition> joined = ParsePosition(fields.Text("joined"));
     if (!joined) fields.Fail("joined", "with offset:replication-id:former-id");
-    data_term.joined = joined.value_or(StoredPosition{});
+    term.joined = joined.value_or(StoredPosition{});
   }
   if (!fields.status().ok()) return fields.status();
-  return data_term;
+  return term;
 }
 
 bool Proves(const CopyProof& proof, const LoadedFiles& loaded) {

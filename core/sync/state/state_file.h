@@ -11,6 +11,7 @@
 #include <string_view>
 
 #include "absl/status/statusor.h"
+#include "core/replication/log_term.h"
 #include "core/replication/stored_position.h"
 #include "core/sync/state/mode.h"
 #include "core/sync/state/record.h"
@@ -63,17 +64,9 @@ struct StoredState {
   std::map<std::string, Entry, std::less<>> entries;  // by shard
 };
 
-// The data were those of an in-sync copy in `term`, from `offset` on. This has a file of its
-// own, so that release 0.3.0 can still read sync.conf.
-struct DataTerm {
-  std::string shard;
-  uint64_t term = 0;
-  int64_t offset = 0;
-  // Where they joined the stream of that term: its replication ID, and theirs until then.
-  StoredPosition joined = {};
-};
-std::string DataTermText(const DataTerm& data_term);
-absl::StatusOr<DataTerm> ParseDataTerm(std::string_view text);
+// Parses sync.conf.term of releases 0.4.0 and 0.5.0. Its term does not hold for a log that ends
+// before its offset.
+absl::StatusOr<LogTerm> ParseTermFile(std::string_view text, int64_t log_end);
 
 std::string StateText(const StoredState& state);
 // InvalidArgument names the line and what is wrong with it.

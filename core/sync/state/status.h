@@ -39,9 +39,8 @@ struct Status {
   bool down = false;         // filled in by the host: it owns slots, and refuses all requests
   std::string_view durability = {};            // the durability in its CopyProof
   std::map<std::string, uint64_t> seats = {};  // this node's IDs, by shard
-  int64_t compared_offset = 0;    // the end of its log, without expirations since a restart
-  std::string_view mode = "off";  // the state of the life cycle
-  bool restarted = false;         // it has neither led nor followed since its restart
+  std::string_view mode = "off";               // the state of the life cycle
+  bool restarted = false;                      // it has neither led nor followed since its restart
 };
 
 }  // namespace gossamer::sync_replication

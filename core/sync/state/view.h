@@ -96,10 +96,12 @@ struct ReplicaProgress {
   int64_t acknowledged = -1;
 };
 
-// A term, and a hash of the replication ID under which its primary wrote.
-struct TermStream {
-  uint64_t term = 0;  // 0: unknown
-  uint64_t stream = 0;
+// Where a log ends. Two nodes that begin a generation without hearing each other have the same
+// terms but unrelated logs, so a term is named with its primary.
+struct LogPosition {
+  uint64_t term = 0;  // as in LogTerm
+  std::string primary = {};
+  int64_t offset = 0;
 };
 
 struct DataView {
@@ -112,16 +114,12 @@ struct DataView {
   bool busy = false;
   bool streaming = false;  // a replica's link is up
   std::span<const ReplicaProgress> replicas = {};
-  bool complete = true;  // the data are the shard's, at `log_end`
-  // The last term in which these data were those of an in-sync copy; 0 if that is unknown.
-  uint64_t data_term = 0;
+  bool complete = true;               // the data are the shard's, at `log_end`
+  const LogTerm* log_term = nullptr;  // null unless they are complete and name this shard
   // It started with data files or without the directive, and found no sign of this mode.
   bool never_synchronous = false;
   Durability configured = Durability::kNone;
   bool disk_error = false;  // as a primary it refuses writes because of its disk
-  // The term whose primary's replication stream leads to exactly these data; 0 if that is unknown.
-  uint64_t stream_term = 0;
-  int64_t backlog_bytes = 0;  // before `log_end`, from which a replica can continue
   uint64_t stream = 0;  // a hash of their replication ID; 0 unless they are exactly at `log_end`
   int64_t last_write_end = 0;  // only commands that change no data follow
   bool aof_fails = false;      // the append-only file cannot be written
@@ -131,8 +129,7 @@ struct DataView {
   // A change of the mode would leave a decision about slots unfinished: an asynchronous node has
   // yet to drop or claim some, or gossip does not show a handover that the record has decided.
   bool slots_unsettled = false;
-  // The last term whose stream this node has joined, even if its files end before that term.
-  TermStream last_joined = {};
+  uint64_t streamed_term = 0;  // with `streaming`: the term in which the link was made
 };
 
 }  // namespace gossamer::sync_replication

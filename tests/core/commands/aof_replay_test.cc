@@ -49,9 +49,11 @@ TEST(AofReplay, ReportsTheLengthOfTheValidPrefix) {
 
 TEST(AofReplay, ChecksumsShowEveryFlippedBitOfAValueAndContinueAfterATornWrite) {
   const std::string set = Encoded({"SET", "a", "balance=1000"});
-  AofChecksum written{"shard"};
-  written.Add(set);
-  const std::string file = "#SHARD:shard\r\n" + set + written.SumText() + "\r\n";
+  const LogTerm term{std::string(40, 'a'), 7, std::string(40, 'b')};
+  const std::string batch = "#SHARD:" + LogTermText(term) + "\r\n" + set;
+  AofChecksum written{.on = true};
+  written.Add(batch);
+  const std::string file = batch + written.SumText() + "\r\n";
   written.Add(written.SumText() + "\r\n");
   for (size_t bit = 0; bit < size_t{8} * 12; ++bit) {
     std::string flipped = file;
@@ -66,8 +68,11 @@ TEST(AofReplay, ChecksumsShowEveryFlippedBitOfAValueAndContinueAfterATornWrite) 
   AofReplay replay(&rig.data, &rig);
   ASSERT_TRUE(replay.Feed(file + Encoded({"MULTI"}) + set.substr(0, 9)).ok());
   EXPECT_EQ(replay.wrong_checksum_at(), std::nullopt);
-  EXPECT_EQ(replay.checksum().shard, "shard");
+  EXPECT_EQ(replay.log_term(), term);
   EXPECT_EQ(replay.checksum().crc, written.crc);
+  AofReplay of_other_term(&rig.data, &rig);
+  ASSERT_TRUE(of_other_term.Feed(std::string(file).replace(file.find(":7:"), 3, ":9:")).ok());
+  EXPECT_EQ(of_other_term.wrong_checksum_at(), file.find("#SUM"));
 }
 
 TEST(AofReplay, KeepsTheEndOfTheStreamSinceItsLastGap) {

@@ -18,8 +18,7 @@ struct Situation final : Store::Host {
     facts.view.shard = "s";
     facts.view.nodes = {
         {.id = "a", .shard = "s"}, {.id = "b", .shard = "s", .suspected = true}, {.id = "w"}};
-    facts.log_end = 100;
-    facts.data.stream = 7;
+    facts.log = {2, "b", 100};
     store.NewCopy("s");
     store.Merge({.shard = "s",
                  .term = 1,
@@ -31,7 +30,7 @@ struct Situation final : Store::Host {
   uint64_t Random() override { return ++last_id; }
 
   Situation& Restart() {
-    facts.restart = ShardFacts::Restart{};
+    facts.restarted = true;
     return *this;
   }
   Situation& LoseCopy() {
@@ -43,8 +42,7 @@ struct Situation final : Store::Host {
     return *this;
   }
   Situation& HearB(int64_t offset, bool restarted) {
-    facts.peers.Set(
-        "b", {Answer{.seat = 2, .copy = 2, .offset = offset, .restarted = restarted, .stream = 7}});
+    facts.peers.Set("b", {Answer{.seat = 2, .copy = 2, .offset = offset, .restarted = restarted}});
     return *this;
   }
   Situation& HearOfDrop() {
@@ -74,7 +72,6 @@ constexpr EligibilityCase kEligibilityCases[] = {
     {"in sync", [](Situation&) {}},
     {"running, and behind a copy", [](Situation& s) { s.HearB(101, false); }},
     {"restarted with all data", [](Situation& s) { s.Restart().Commit(100).HearB(100, false); }},
-    {"sponsored", [](Situation& s) { s.LoseCopy().HearB(99, true); }},
     {"a majority lacks the drop", [](Situation& s) { s.HearOfDrop().HearB(100, false); }},
     {"sync.conf fails", [](Situation& s) { s.store.OnSaveFailed(); }, Obstacle::kStateFileFails,
      true, "sync state file"},
@@ -92,18 +89,15 @@ constexpr EligibilityCase kEligibilityCases[] = {
      Obstacle::kNoRecord, false, "no record"},
     {"no copy answers", [](Situation& s) { s.LoseCopy(); }, Obstacle::kOutsideSet, false,
      "ACCEPT-LOSS to this node"},
-    {"a running copy is no sponsor", [](Situation& s) { s.LoseCopy().HearB(99, false); },
+    {"longer than a running copy", [](Situation& s) { s.LoseCopy().HearB(99, false); },
      Obstacle::kOutsideSet, false, "b has a complete copy"},
-    {"an equal copy is no sponsor", [](Situation& s) { s.LoseCopy().HearB(100, true); },
+    {"longer than a restarted copy", [](Situation& s) { s.LoseCopy().HearB(99, true); },
      Obstacle::kOutsideSet, false, "b has a complete copy"},
-    {"sponsored, but too short", [](Situation& s) { s.LoseCopy().HearB(99, true).Commit(101); },
-     Obstacle::kOutsideSet, false, "ACCEPT-LOSS to this node"},
     {"restored files", [](Situation& s) { s.Restart().Commit(101).LoseCopy(); },
      Obstacle::kOutsideSet, false, "shortened or restored"},
     {"a silent seat may have the drop", [](Situation& s) { s.HearOfDrop(); },
      Obstacle::kMaybeDropped, false, "never dropped"},
-    {"restarted behind a copy", [](Situation& s) { s.Restart().HearB(101, false); },
-     Obstacle::kMemberAhead, true, "has to take over: b"},
+    {"restarted behind a copy", [](Situation& s) { s.Restart().HearB(101, false); }},
 };
 
 TEST(EligibilityTest, NamesAndExplainsTheFirstObstacle) {
@@ -117,6 +111,46 @@ TEST(EligibilityTest, NamesAndExplainsTheFirstObstacle) {
     const std::string text = Explain(situation.facts, result);
     EXPECT_THAT(text, ::testing::HasSubstr(one.text));
     EXPECT_EQ(text.empty(), result.ok());
+  }
+}
+
+struct BestLogCase {
+  const char* name;
+  LogPosition own;
+  LogPosition other;
+  bool in_set;
+  bool copied;
+};
+
+TEST(EligibilityTest, ARestartedNodeCopiesOnlyALogThatHasAllItsAcknowledgedWrites) {
+  const BestLogCase cases[] = {
+      {"longer", {2, "b", 100}, {2, "b", 101}, true, true},
+      {"longer, outside the set", {2, "b", 100}, {2, "b", 101}, false, true},
+      {"equal", {2, "b", 100}, {2, "b", 100}, true, false},
+      {"longer, of an earlier term", {2, "b", 100}, {1, "a", 900}, true, false},
+      {"shorter, of a later term", {1, "a", 900}, {2, "b", 100}, false, true},
+      {"of another primary of that term", {2, "a", 100}, {2, "b", 900}, false, false},
+      {"of a later generation", {2, "b", 100}, {kTermsPerGeneration, "b", 900}, false, false},
+      {"cut before its first term", {0, "", 10}, {2, "b", 100}, true, true},
+      {"no own term, outside the set", {0, "", 100}, {2, "b", 900}, false, false},
+      {"no own term, shorter", {0, "", 100}, {2, "b", 10}, true, false},
+      {"damaged", {2, "b", 100}, {0, "", 900}, false, false},
+  };
+  for (const BestLogCase& one : cases) {
+    SCOPED_TRACE(one.name);
+    Situation situation;
+    situation.facts.log = one.own;
+    Answer answer{.copy = one.in_set ? 2U : 9U,
+                  .offset = one.other.offset,
+                  .data_term = one.other.term,
+                  .copyable = true,
+                  .data_primary = one.other.primary};
+    situation.facts.peers.Set("b", {ParseAnswer(AnswerText(answer)).value()});
+    EXPECT_EQ(BestLog(situation.facts), nullptr);
+    EXPECT_EQ(BestLog(situation.Restart().facts) != nullptr, one.copied);
+    answer.copyable = false;
+    situation.facts.peers.Set("b", {answer});
+    EXPECT_EQ(BestLog(situation.facts), nullptr);
   }
 }
 

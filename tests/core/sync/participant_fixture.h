@@ -26,9 +26,7 @@ struct TestNode final : Participant::Host {
   BugSet bugs;
   Participant participant{options, bugs, this};
   int64_t log_end = 1;
-  uint64_t stream_term = 0;
-  std::optional<uint64_t> stream;  // by default, each node has one of its own
-  TermStream last_joined;
+  LogTerm log_term;
   bool up = true;
   bool heard = true;    // by gossip, since the others have started
   bool known = true;    // the others have not forgotten it
@@ -111,9 +109,8 @@ class ParticipantTest : public ::testing::Test {
               .own_offset = 1,
               .streaming = streaming,
               .replicas = replicas,
-              .stream_term = nodes_[id].stream_term,
-              .stream = nodes_[id].stream.value_or(id[0]),
-              .last_joined = nodes_[id].last_joined},
+              .log_term = &nodes_[id].log_term,
+              .streamed_term = streaming ? *own.term_to_follow() : 0},
              now_);
     for (const std::string& contact : std::vector(own.contacts())) Talk(id, contact);
   }

@@ -42,7 +42,12 @@ struct Exchange {
   std::optional<Answer> answer = {};
 };
 
-struct Node final : Participant::Host {
+struct Files {
+  std::vector<Writes> log;  // the data after each write
+  LogTerm log_term;
+};
+
+struct Node final : Participant::Host, Files {
   explicit Node(Rng* random) : rng(*random) {}
   bool Save(const std::string& text) override {
     if (!disk_fails || rng.Chance(1, 2)) file = text;
@@ -55,7 +60,7 @@ struct Node final : Participant::Host {
   uint64_t Random() override { return rng.Next64(); }
   void Notice(const DataEvent& /*event*/, const std::string& /*text*/) override {}
   void TakeOver(bool /*without_voters*/) override { takes_over = true; }
-  void ForgetDataTerm() override { stream_term = 0; }
+  Files& files() { return *this; }
   int64_t end() const { return std::ssize(log); }
   Writes data() const { return log.empty() ? Writes() : log.back(); }
 
@@ -63,8 +68,7 @@ struct Node final : Participant::Host {
   std::string file;
   SavedMode mode;
   bool disk_fails = false;
-  std::vector<Writes> log;  // the data after each write
-  uint64_t stream_term = 0;
+  Files backup;
   std::unique_ptr<Participant> participant;
   size_t primary = 0;  // by gossip
   uint32_t suspects = 0;
@@ -149,7 +153,7 @@ class RandomShard {
   }
 
   void Start(size_t i, bool keeps_data) {
-    if (!keeps_data) nodes_[i].log.clear();
+    if (!keeps_data) nodes_[i].files() = {};
     Load(i, /*proven=*/keeps_data);
   }
 
@@ -195,6 +199,7 @@ class RandomShard {
   void InjectFault() {
     const size_t i = AnyNode();
     const size_t member = rng_.Below(members_);
+    nodes_[i].backup = nodes_[i].files();
     const auto any_nodes = [this] { return static_cast<uint32_t>(rng_.Next64()); };
     switch (rng_.Weighted(fault_weights_)) {
       case 0:
@@ -232,8 +237,7 @@ class RandomShard {
 
   // One of them loses power, and with it its proof and perhaps its last writes.
   void CrashAllMembers(size_t unproven) {
-    std::vector<Writes>& log = nodes_[unproven].log;
-    while (!log.empty() && rng_.Chance(1, 3)) log.pop_back();
+    if (rng_.Chance(1, 3)) nodes_[unproven].files() = nodes_[unproven].backup;
     for (size_t i = 0; i < members_; ++i) Load(i, /*proven=*/i != unproven);
   }
 
@@ -339,15 +343,13 @@ class RandomShard {
     std::vector<ReplicaProgress> replicas;
     for (const auto& [copy, offset] : node.acknowledged) replicas.push_back({copy, offset});
     const bool acknowledges = node.term != 0 && MayAcknowledge(node);
-    const bool outside =
-        node.term == 0 && IsInForce(node.participant->record()) && !node.participant->in_sync();
     node.participant->Step({.log_end = node.end(),
                             .own_offset = acknowledges ? node.end() : -1,
                             .streaming = node.stream.has_value(),
                             .replicas = replicas,
-                            .stream_term = node.stream_term,
-                            .stream = node.stream_term,
-                            .last_write_end = node.end()},
+                            .log_term = &node.log_term,
+                            .last_write_end = node.end(),
+                            .streamed_term = node.stream ? node.stream->term : 0},
                            now_);
     // Checking every step would make the test several times slower.
     if (++steps_ % 16 == 0 && run_.broken_invariant.empty()) {
@@ -358,9 +360,10 @@ class RandomShard {
     if (term != node.term) EndTerm(i);
     node.term = term;
     if (switches_) WatchMode(i);
-    if (leader == nullptr) return;
-    node.stream_term = term;
-    run_.sponsored_terms += outside ? 1 : 0;
+    if (node.participant->has_caught_up())
+      node.log_term = {"s", node.stream->term, NameOf(node.primary)};
+    if (leader == nullptr) return CopyBestLog(i);
+    node.log_term = {"s", term, NameOf(i)};
     if (leaders_.try_emplace(term, i).first->second != i)
       BreakPromise("two nodes have won one term");
     if (!leader->confirmed() || term < serving_term_) return;
@@ -370,6 +373,13 @@ class RandomShard {
     if ((seen_ & ~node.data()).any()) {
       BreakPromise("a record is confirmed for a primary that lacks a committed write");
     }
+  }
+
+  void CopyBestLog(size_t i) {
+    const std::string source(nodes_[i].participant->copy_source());
+    if (source.empty() || !Reaches(NumberOf(source), i) || !rng_.Chance(1, 4)) return;
+    nodes_[i].files() = nodes_[NumberOf(source)].files();
+    ++run_.copied_logs;
   }
 
   void Follow(size_t i) {
@@ -389,15 +399,13 @@ class RandomShard {
     if (!up || !MayAcknowledge(node)) return;
     if (!node.stream) {
       const auto [own, other] = std::ranges::mismatch(node.log, primary.log);
-      if (own != node.log.end()) node.log = primary.log;
+      if (own != node.log.end()) node.files() = primary.files();
       node.stream = Stream{node.primary, *term, copy};
-      node.stream_term = *term;
-      node.participant->OnAcknowledge();
     }
     for (int64_t more = rng_.Between(0, 3); more > 0 && node.end() < primary.end(); --more) {
       node.log.push_back(primary.log[node.log.size()]);
     }
-    if (rng_.Chance(2, 3)) primary.acknowledged[copy] = node.end();
+    if (rng_.Chance(2, 3) && node.log_term.term == *term) primary.acknowledged[copy] = node.end();
   }
 
   void Serve(size_t i) {

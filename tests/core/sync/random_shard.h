@@ -17,7 +17,7 @@ struct RandomRun {
   int terms = 0;
   int enablings = 0;        // how often the promise began
   int accepted_losses = 0;  // because the faults left no complete copy, or no majority
-  int sponsored_terms = 0;  // won by a member outside the set
+  int copied_logs = 0;      // by a restarted candidate
   bool recovered = false;   // after the faults it committed again, and all members were in sync
 };
 

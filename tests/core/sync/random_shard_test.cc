@@ -34,7 +34,7 @@ TEST(RandomShardTest, LosesNothingAndRecovers) {
   uint64_t replies = 0;
   uint64_t terms = 0;
   uint64_t accepted_losses = 0;
-  uint64_t sponsored_terms = 0;
+  uint64_t copied_logs = 0;
   uint64_t recoveries = 0;
   for (uint64_t seed = 0; seed < seeds; ++seed) {
     const RandomRun run = RunRandomShard(seed, {});
@@ -42,7 +42,7 @@ TEST(RandomShardTest, LosesNothingAndRecovers) {
     ASSERT_EQ(run.broken_invariant, "") << "seed " << seed;
     replies += static_cast<uint64_t>(run.replies);
     terms += static_cast<uint64_t>(run.terms);
-    sponsored_terms += static_cast<uint64_t>(run.sponsored_terms);
+    copied_logs += static_cast<uint64_t>(run.copied_logs);
     accepted_losses += static_cast<uint64_t>(run.accepted_losses);
     recoveries += run.recovered ? 1 : 0;
   }
@@ -50,7 +50,7 @@ TEST(RandomShardTest, LosesNothingAndRecovers) {
   EXPECT_GT(terms, 3 * seeds);
   EXPECT_GT(recoveries, seeds * 9 / 10);
   EXPECT_GT(accepted_losses, seeds / 100);
-  EXPECT_GT(sponsored_terms, seeds / 100);
+  EXPECT_GT(copied_logs, seeds / 100);
 }
 
 TEST(RandomShardTest, KeepsThePromiseFromEnableToDisable) {
