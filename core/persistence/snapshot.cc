@@ -1,5 +1,6 @@
 #include "core/persistence/snapshot.h"
 
+#include "core/persistence/aof_checksum.h"
 #include "core/persistence/crc64.h"
 #include "core/persistence/value_encoder.h"
 
@@ -7,12 +8,13 @@ namespace gossamer {
 
 Snapshot::Snapshot(Keyspace* keys, const Options& options)
     : keys_(*keys),
-      checksum_(options.format.checksum && !options.as_commands),
+      checksum_(options.as_commands ? !options.shard_line.empty() : options.format.checksum),
       freezes_(options.drain == nullptr),
       usage_(options.usage),
       writer_({options.format.compress, /*checksum=*/false}) {
   if (options.as_commands) {
     commands_.emplace();
+    out_ = options.shard_line;
     if (options.stamp_s) commands_->Stamp(*options.stamp_s);
     for (const std::string& code : options.functions) commands_->Functions(code);
     for (const PendingImport& import : options.imports) commands_->Plain(EstablishWords(import));
@@ -122,6 +124,10 @@ void Snapshot::Finish() {
   if (!commands_) writer_.End();
   Output(TakeWritten());
   if (!checksum_) return;
+  if (commands_) {
+    out_ += AofChecksum{.crc = Crc64(crc_, out_)}.SumText() + "\r\n";
+    return;
+  }
   // The writer has left room for it.
   out_.resize(out_.size() - sizeof(crc_));
   AppendLittle(Crc64(crc_, out_), &out_);

@@ -45,6 +45,8 @@ class Snapshot final : public Keyspace::Barrier {
     // commands.
     RdbWriter::Drain drain = nullptr;
     std::function<KeyUsage(const Entry&)> usage = nullptr;
+    // If set, command output starts with this annotation and ends with a checksum: see AofChecksum.
+    std::string shard_line = {};
   };
 
   // Begins one. REQUIRES: the last snapshot of the keyspace was destroyed. `keys` outlives this.

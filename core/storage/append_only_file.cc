@@ -9,6 +9,13 @@
 #include "core/storage/outdated_aof.h"
 
 namespace gossamer {
+namespace {
+
+std::string ShardLine(const LogTerm& term) {
+  return std::string(kShardAnnotation) + LogTermText(term) + "\r\n";
+}
+
+}  // namespace
 
 AppendOnlyFile::AppendOnlyFile(const StorageOptions& options, DataState* data, Storage* storage)
     : options_(options), data_(*data), storage_(*storage), files_(options, storage) {}
@@ -42,6 +49,10 @@ Snapshot::Options AppendOnlyFile::BaseOptions() const {
   Snapshot::Options options = DumpOptions(options_, data_);
   options.facts.emplace_back("aof-base", "1");
   options.as_commands = !options_.aof_begins_with_dump;
+  if (!data_.log_term.shard.empty()) {
+    options.format.checksum = true;
+    options.shard_line = ShardLine(data_.log_term);
+  }
   if (options_.aof_timestamps) options.stamp_s = data_.now.wall.ms() / 1000;
   return options;
 }
@@ -286,7 +297,7 @@ bool AppendOnlyFile::NoteLeftOut(int64_t end) {
 
 bool AppendOnlyFile::AppendTerm() {
   if (States(due_term_)) return true;
-  const std::string line = std::string(kShardAnnotation) + LogTermText(due_term_) + "\r\n";
+  const std::string line = ShardLine(due_term_);
   if (!AppendChecksum() || !Append(line)) return false;
   stated_term_ = due_term_;
   checksum_ = {.on = !due_term_.shard.empty()};
@@ -340,6 +351,8 @@ bool AppendOnlyFile::AppendLog() {
   if (data_.aof.error.empty()) Stamp();
   if (!preface_.empty() && !Append(preface_)) return false;
   preface_.clear();
+  // The first position of a file shows whether the one before it was cut.
+  if (checksum_.on && stated_id_.empty() && !AppendPosition()) return false;
   while (position_ != data_.log.end()) {
     // A batch that an error has interrupted is finished under its own replication ID. The next one
     // states the present ID, however often the stream has forked in between.

@@ -57,6 +57,9 @@ absl::Status StartLoader::Open(const StartFile& file) {
   reader_.reset();
   // The next file may have no commands, and then the stream ends with this one.
   stream_tail();
+  // A base of commands has no position.
+  const bool known = position_ && (!replay_ || replay_->stream_position());
+  preceding_offset_ = known ? std::optional(position_->offset) : std::nullopt;
   replay_.reset();
   auto opened = storage_.Open(file.path, Storage::Mode::kRead);
   if (opened.ok()) {
@@ -150,15 +153,27 @@ absl::Status StartLoader::End(const StartFile& file) {
   return absl::OkStatus();
 }
 
+std::string StartLoader::FindDamage(const StartFile& file) const {
+  if (const std::optional<uint64_t> wrong_at = replay_->wrong_checksum_at()) {
+    return "the bytes before offset " + std::to_string(replay_from_ + *wrong_at) +
+           " do not match their checksum";
+  }
+  if (file.kind == Kind::kBase && replay_->checksum().unstated) return "it ends without a checksum";
+  const std::optional<int64_t> first = replay_->first_offset();
+  if (!first || !preceding_offset_ || first == preceding_offset_) return "";
+  return "it begins at replication offset " + std::to_string(*first) +
+         ", but the files before it end at " + std::to_string(*preceding_offset_);
+}
+
 void StartLoader::NoteChecksum(const StartFile& file) {
   checksum_ = replay_ && file.kind == Kind::kIncrement ? replay_->checksum() : AofChecksum();
-  if (replay_ && replay_->log_term()) log_term_ = *replay_->log_term();
-  const std::optional<uint64_t> wrong_at = replay_ ? replay_->wrong_checksum_at() : std::nullopt;
-  if (!wrong_at || std::exchange(damaged_, true)) return;
+  if (!replay_) return;
+  if (replay_->log_term()) log_term_ = *replay_->log_term();
+  const std::string damage = FindDamage(file);
+  if (damage.empty() || std::exchange(damaged_, true)) return;
   storage_.Warning({DataEventType::kAofDamaged},
-                   file.path + ": the bytes before offset " +
-                       std::to_string(replay_from_ + *wrong_at) +
-                       " do not match their checksum, so the file was damaged or edited"
+                   file.path + ": " + damage +
+                       ", so the append-only file was damaged or edited"
                        " (see runbook.md#writes-may-be-missing)");
 }
 

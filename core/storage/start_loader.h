@@ -84,7 +84,7 @@ class StartLoader {
   bool truncated() const { return truncated_; }
   // Some writes of an append-only file have failed.
   bool skipped_writes() const { return skipped_writes_; }
-  // A file does not match its checksums.
+  // A file does not match its checksums, or does not continue the one before it.
   bool damaged() const { return damaged_; }
   // That of the last file, as far as it was kept.
   const AofChecksum& checksum() const { return checksum_; }
@@ -96,6 +96,8 @@ class StartLoader {
   absl::Status ReadSome(const StartFile& file);
   absl::Status Take(std::string_view bytes);
   absl::Status End(const StartFile& file);
+  // Returns what is wrong with the commands of that file, or an empty string.
+  std::string FindDamage(const StartFile& file) const;
   void NoteChecksum(const StartFile& file);
   void TellOfEmptyKeys();
 
@@ -123,6 +125,7 @@ class StartLoader {
   std::optional<AofReplay> replay_;
   uint64_t replay_from_ = 0;  // bytes of the file before its commands
   std::optional<StoredPosition> position_ = StoredPosition{};
+  std::optional<int64_t> preceding_offset_;  // where the files before this one end
   mutable std::string stream_tail_;
   mutable bool tail_in_replay_ = false;  // stream_tail_ is yet to be copied from replay_
   DatabaseId stream_database_;

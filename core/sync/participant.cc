@@ -228,7 +228,7 @@ void Participant::DescribeData(Answer* answer) const {
 }
 
 void Participant::DescribeRole(Answer* answer) const {
-  answer->copying = !copy_source().empty();
+  answer->copying = log_copy() != nullptr;
   answer->serving = role() == Role::kServing && leader()->stall() != Leader::Stall::kNoMajority;
   answer->restarted = facts_.restarted;
   answer->aof_fails = facts_.data.aof_fails;
@@ -392,9 +392,9 @@ bool Participant::has_caught_up() const {
   return follower() != nullptr && term_to_follow() && follower()->HasCaughtUp();
 }
 
-std::string_view Participant::copy_source() const {
+const LogCopy* Participant::log_copy() const {
   const auto* const own = std::get_if<Candidate>(&role_);
-  return own == nullptr ? std::string_view() : own->copy_source();
+  return own == nullptr || own->copy().source.empty() ? nullptr : &own->copy();
 }
 
 int64_t Participant::committed() const {
@@ -449,7 +449,7 @@ uint64_t Participant::StatusVariant() const {
   const auto better = BetterCopy(facts_);
   const bool electing = std::visit([](const auto& role) { return role.electing(); }, role_);
   return EventVariant(facts_.PrimaryLacksMode(), MayLead(facts_).obstacle, electing,
-                      facts_.restarted && copy_source().empty(), better.has_value(),
+                      facts_.restarted && log_copy() == nullptr, better.has_value(),
                       better && better->rank.in_sync, UnrankedMember(facts_) != nullptr,
                       follower() != nullptr && facts_.cut_off(), facts_.LacksReplicas(),
                       facts_.options.eligible, view().may_fail_over,

@@ -112,8 +112,8 @@ class Participant {
   // Says whether this replica's log is a part of its primary's in that term, and has all writes
   // that were acknowledged before the term or before this node's start.
   bool has_caught_up() const;
-  // The member from which this candidate needs a full sync, or an empty string.
-  std::string_view copy_source() const;
+  // Returns the full sync that this candidate needs, or null.
+  const LogCopy* log_copy() const;
   // Says whether this replica should put off a shutdown until its primary has dropped it.
   bool IsNeeded() const { return departure_.IsNeeded(facts_); }
   // Returns the end of a write that all in-sync copies are known to have in this term, or 0.

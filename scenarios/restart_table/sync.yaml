@@ -71,8 +71,8 @@ matrix:
       add_to_timeline: [{at: 4s, fault: file-damage, target: {node: "${damaged}"}, file: sync.conf, damage: rollback}]
     record_flipped:
       add_to_timeline: [{at: 4s, fault: file-damage, target: {node: "${damaged}"}, file: sync.conf, damage: flip-bit}]
-    term_deleted:
-      add_to_timeline: [{at: 4s, fault: file-damage, target: {node: "${damaged}"}, file: sync.conf.term, damage: delete}]
+    base_flipped:
+      add_to_timeline: [{at: 4s, fault: file-damage, target: {node: "${damaged}"}, file: aof-base, damage: flip-bit}]
     mode_deleted:
       add_to_timeline: [{at: 4s, fault: file-damage, target: {node: "${damaged}"}, file: nodes.conf.mode, damage: delete}]
     id_deleted:

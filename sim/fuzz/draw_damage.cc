@@ -20,7 +20,7 @@ Files DrawFiles(TimelineBuilder* b) {
     files.insert(files.end(), {Files::kAof, Files::kAof, Files::kAofBase, Files::kAofManifest});
   }
   if (b->profile() == Profile::kSync)
-    files.insert(files.end(), {Files::kSyncConf, Files::kSyncConfTerm, Files::kNodesConfMode});
+    files.insert(files.end(), {Files::kSyncConf, Files::kSyncConf, Files::kNodesConfMode});
   return b->Pick(files);
 }
 

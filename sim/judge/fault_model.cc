@@ -26,7 +26,7 @@ std::optional<HazardLog::Entry> WhyNotCovered(const RunLog& log, const InSyncCop
     absl::StrAppend(&entry.event, "; ", CauseText(other));
     return entry;
   };
-  if (damage.damage->sync_conf && damage.damage->markers &&
+  if (damage.damage->sync_conf && damage.damage->saved_mode &&
       !log.settings().AtNextStart(damage.node, damage.at).sync_replication)
     return HazardOf(Hazard::kModeForgotten, damage, slots);
   if (const auto alone = copies.WhyMayBeAlone(damage.node, stopped_at))

@@ -10,7 +10,6 @@ import contextlib
 import os
 import pathlib
 import re
-import resource
 import select
 import shutil
 import time
@@ -173,20 +172,20 @@ class Files(fixture.PatientCase):
         cut_append_only_file(shortened, b"*3\r\n")
         lose_files(unproven, *lost_files)
 
-    def assert_unproven_member_wins(self, shortened, unproven, *lost_files):
+    def assert_unproven_log_is_copied(self, shortened, unproven, *lost_files):
         self.damage_files(shortened, unproven, *lost_files)
         unproven.start()
         shortened.start()
         self.assert_all_copies_have("key", "new")
         self.assertEqual(full_syncs(shortened, unproven), 0)
 
-    def test_a_shortened_primary_yields_to_a_replica_without_a_proof(self):
-        self.assert_unproven_member_wins(*self.pair(appendonly="yes"))
+    def test_a_shortened_primary_copies_a_replica_without_a_proof(self):
+        self.assert_unproven_log_is_copied(*self.pair(appendonly="yes"))
 
-    def test_a_shortened_primary_yields_to_a_replica_without_state_files(self):
-        self.assert_unproven_member_wins(*self.pair(appendonly="yes"), "sync.conf*")
+    def test_a_shortened_primary_copies_a_replica_without_state_files(self):
+        self.assert_unproven_log_is_copied(*self.pair(appendonly="yes"), "sync.conf*")
 
-    def test_a_shortened_primary_yields_to_a_replica_that_has_only_the_saved_mode(self):
+    def test_a_shortened_primary_copies_a_replica_that_has_only_the_saved_mode(self):
         primary, replica = self.pair(appendonly="yes")
         self.damage_files(primary, replica, "sync.conf*")
         replica.start(sync_replication="no")
@@ -203,7 +202,7 @@ class Files(fixture.PatientCase):
         replica.start(sync_replication="no")
         self.assertIn(f" offset={offset} ", replica("REPLCONF", "SYNC", replica.id, f"v2=query about={shard} in-term=0"))
 
-    def test_a_primary_with_files_from_an_earlier_term_yields_to_a_replica_without_state_files(self):
+    def test_a_primary_with_files_from_an_earlier_term_copies_a_replica_without_state_files(self):
         replica, primary = self.pair(appendonly="yes")
         replica("SET", "first", "value")
         replica("SET", "second", "value")
@@ -214,23 +213,52 @@ class Files(fixture.PatientCase):
         primary.start()
         self.assert_all_copies_have("key", "new")
 
-    def test_a_replica_without_state_files_still_wins_after_a_promotion_that_its_disk_has_undone(self):
+    def test_a_log_beyond_the_backlog_is_copied_by_a_full_sync_and_survives_the_next_restart(self):
         primary, replica = self.pair(appendonly="yes", cluster_replica_no_failover="yes")
-        self.damage_files(primary, replica, "sync.conf*")
+        primary("SET", "first", "value")
+        primary("INCR", "counter")
+        # The replica's files then have no commands from which to restore a backlog.
+        replica("BGREWRITEAOF")
+        until(lambda: info(replica)["aof_rewrites"] == "1" and info(replica)["aof_rewrite_in_progress"] == "0", "the rewrite to end")
+        self.damage_files(primary, replica)
+        cut_append_only_file(primary, b"*3\r\n$3\r\nSET\r\n$5\r\nfirst")
         replica.start()
         primary.start()
-        until_missing(replica, "CLUSTER FAILOVER FORCE makes it take over")
-        loaded_id = replica.replication()["master_replid"]
-        self.limit_files(replica, 0)
-        replica("CLUSTER", "FAILOVER", "TAKEOVER")
-        until(lambda: replica.replication()["master_replid"] != loaded_id and replica.role != "master", "the promotion to be undone")
-        self.limit_files(replica, resource.RLIM_INFINITY)
-        until_missing(replica, "CLUSTER FAILOVER FORCE makes it take over")
-        replica("CLUSTER", "FAILOVER", "TAKEOVER")
-        # The withdrawal has closed the bus links, and their next attempt depends on the node timeout.
-        self.assertEqual(until_served(replica, "GET", "key"), "new")
+        self.assertEqual(until_served(primary, "INCR", "counter"), 2)
+        self.assertIn(f"Copying the data of {replica.id}", primary.log())
+        self.assert_all_copies_have("key", "new")
+        primary.kill()
+        replica.kill()
+        primary.start()
+        replica.start()
+        self.assert_all_copies_have("counter", "2")
+        self.assertEqual(list(pathlib.Path(self.directory).rglob("*.newer-*")), [])
 
-    def test_a_primary_without_state_files_that_wins_a_term_does_not_wait_for_a_dead_replica(self):
+    def assert_damage_is_found(self, damage, finding, **options):
+        primary, replica = self.pair(appendonly="yes", **options)
+        primary("SET", "key", "in the base")
+        primary("BGREWRITEAOF")
+        until(lambda: info(primary)["aof_rewrites"] == "1" and info(primary)["aof_rewrite_in_progress"] == "0", "the rewrite to end")
+        primary("SET", "other", "value")
+        primary.kill()
+        replica.kill()
+        base = max(pathlib.Path(primary.directory, "appendonlydir").glob("*.base.*"))
+        base.write_bytes(damage(base.read_bytes()))
+        primary.start()
+        replica.start()
+        self.assert_all_copies_have("key", "in the base")
+        self.assertIn(finding, primary.log())
+
+    def test_a_changed_base_of_commands_is_not_served(self):
+        self.assert_damage_is_found(lambda data: data.replace(b"base", b"case"), "do not match their checksum", aof_use_rdb_preamble="no")
+
+    def test_a_base_that_is_cut_between_two_commands_is_not_served(self):
+        self.assert_damage_is_found(lambda data: data[:data.index(b"*3")], "ends without a checksum", aof_use_rdb_preamble="no")
+
+    def test_an_emptied_base_is_not_served(self):
+        self.assert_damage_is_found(lambda data: b"", "the files before it end at 0")
+
+    def test_the_successor_of_a_primary_without_state_files_does_not_wait_for_a_dead_replica(self):
         shard, = self.form(3, spares=2, appendonly="yes", sync_witnesses=3, cluster_data_check_timeout=10 * PATIENCE_MS)
         primary, replica, dead = shard.members
         dead.kill()
@@ -238,22 +266,14 @@ class Files(fixture.PatientCase):
         until_served(primary, "SET", "key", "first")
         primary("CONFIG", "SET", "sync-replica-timeout", PATIENCE_MS)
         self.damage_files(replica, primary, "sync.conf*")
-        primary.start(sync_replica_timeout=200)
-        replica.start()
-        self.assertEqual(until_served(primary, "SET", "key", "last", "GET"), "new")
-
-    def test_a_shortened_primary_waits_for_a_replica_without_state_files_that_does_not_fail_over(self):
-        primary, replica = self.pair(appendonly="yes", cluster_replica_no_failover="yes")
-        self.damage_files(primary, replica, "sync.conf*")
-        replica.start()
         primary.start()
-        until_missing(primary, f"has to take over: {replica.id}")
-        self.assertRaisesRegex(Reply, "CLUSTERDOWN", primary, "GET", "key")
-        until_missing(replica, "CLUSTER FAILOVER FORCE makes it take over")
-        replica("CLUSTER", "FAILOVER", "TAKEOVER")
-        self.assert_all_copies_have("key", "new")
+        replica.start(sync_replica_timeout=200)
+        self.assertEqual(until_served(replica, "SET", "key", "last", "GET"), "new")
 
-    def test_a_shortened_replica_yields_to_a_primary_that_would_not_fail_over(self):
+    def test_a_shortened_primary_copies_a_replica_without_state_files_that_does_not_fail_over(self):
+        self.assert_unproven_log_is_copied(*self.pair(appendonly="yes", cluster_replica_no_failover="yes"), "sync.conf*")
+
+    def test_a_shortened_replica_copies_a_primary_that_would_not_fail_over(self):
         primary, replica = self.pair(appendonly="yes")
         self.damage_files(replica, primary)
         primary.start(cluster_replica_no_failover="yes")
@@ -285,8 +305,8 @@ class Files(fixture.PatientCase):
         primary(*ACCEPT_LOSS)
         self.assertEqual(until_served(primary, "GET", "key"), "old")
 
-    def test_a_shortened_replica_yields_to_a_primary_without_a_proof(self):
-        self.assert_unproven_member_wins(*reversed(self.pair(appendonly="yes")))
+    def test_a_shortened_replica_copies_a_primary_without_a_proof(self):
+        self.assert_unproven_log_is_copied(*reversed(self.pair(appendonly="yes")))
 
     def test_a_shortened_primary_does_not_overwrite_an_ineligible_replica(self):
         primary, replica = self.pair(appendonly="yes")
@@ -298,10 +318,13 @@ class Files(fixture.PatientCase):
         primary.kill()
         cut_append_only_file(primary, b"*3\r\n")
         primary.start()
-        until_missing(primary, f"(has to take over:|ACCEPT-LOSS to) {replica.id}")
-        until_missing(replica, "more data than its primary")
-        replica("CLUSTER", "FAILOVER", "TAKEOVER")
-        self.assertEqual(until_served(replica, "GET", "key"), "new")
+        # That depends on whether a heartbeat has told the committee of the last write.
+        until(lambda: re.search(f"state:serving|ACCEPT-LOSS to {replica.id}", primary("INFO", "sync")), "the primary to find the damage")
+        if sync_info(primary)["state"] == "serving":
+            self.assertEqual(primary("GET", "key"), "new")
+        else:
+            replica(*ACCEPT_LOSS)
+            self.assertEqual(until_served(replica, "GET", "key"), "new")
 
     def test_a_replica_joins_only_with_its_append_only_file(self):
         primary, _ = self.pair()

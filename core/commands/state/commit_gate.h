@@ -7,8 +7,10 @@
 #define GOSSAMER_CORE_COMMANDS_STATE_COMMIT_GATE_H_
 
 #include <cstdint>
+#include <optional>
 #include <string>
 #include <string_view>
+#include <utility>
 #include <vector>
 
 #include "core/base/time.h"
@@ -87,6 +89,8 @@ class CommitGate {
   int64_t expired = -1;  // what has expired before this offset has done so by all copies' clocks
   int64_t kept_from = INT64_MAX;  // another copy may need the log from here on
   uint64_t followed_term = 0;     // in which this replica may take its primary's stream
+  // While a candidate copies a log: the term that the snapshot must have, and its least offset.
+  std::optional<std::pair<uint64_t, int64_t>> copied_position;
 
  private:
   // Where the last change of one kind ends in the log.

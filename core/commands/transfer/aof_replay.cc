@@ -66,6 +66,7 @@ void AofReplay::Verify(std::string_view word, std::string_view bytes) {
     log_term_ = ParseLogTerm(word.substr(kShardAnnotation.size()));
     wrong = !log_term_;
     checksum_ = {.on = log_term_ && !log_term_->shard.empty()};
+    if (position_ == 0) begins_with_term_ = checksum_.on;
   }
   if (wrong && !wrong_checksum_at_) wrong_checksum_at_ = position_;
   checksum_.Add(bytes);
@@ -76,6 +77,8 @@ void AofReplay::CountInStream(std::string_view word, std::string_view bytes) {
   if (word.starts_with(kPositionAnnotation)) {
     const int64_t counted = stream_position_ ? stream_position_->offset : -1;
     stream_position_ = ParsePosition(word.substr(kPositionAnnotation.size()), stream_position_);
+    if (stream_position_ && std::exchange(begins_with_term_, false))
+      first_offset_ = stream_position_->offset;
     if (!stream_position_ || stream_position_->offset != counted) tail_.clear();
   } else if (stream_position_ && word.starts_with(kUncommittedAnnotation)) {
     uncommitted_bytes_ = ParseInteger(word.substr(kUncommittedAnnotation.size())).value_or(0);

@@ -57,6 +57,8 @@ class AofReplay {
   // The checksum at whole_bytes(), and the offset of the first line that states a wrong one.
   AofChecksum checksum() const { return {checksum_.on, whole_crc_, checksum_.unstated}; }
   std::optional<uint64_t> wrong_checksum_at() const { return wrong_checksum_at_; }
+  // The replication offset at which the file begins, if it has checksums from its start.
+  std::optional<int64_t> first_offset() const { return first_offset_; }
   // The last one that the file states.
   const std::optional<LogTerm>& log_term() const { return log_term_; }
 
@@ -82,6 +84,8 @@ class AofReplay {
   uint64_t failures_ = 0;
   std::string first_failure_;
   std::optional<LogTerm> log_term_;
+  bool begins_with_term_ = false;
+  std::optional<int64_t> first_offset_;
   AofChecksum checksum_;
   uint64_t whole_crc_ = 0;
   std::optional<uint64_t> wrong_checksum_at_;

@@ -91,6 +91,10 @@ absl::Status PrimaryStream::OnDump(std::string_view bytes) {
 
 absl::Status PrimaryStream::EndDump(FunctionLibraries* libraries) {
   if (!reader_->done()) return Reject(kCannotLoad + std::string("it is truncated"));
+  // The other node may have restarted without its data since it reported them.
+  const auto& wanted = data_.commit.copied_position;
+  if (wanted && (loader_->log_term().term != wanted->first || position_.offset < wanted->second))
+    return absl::AbortedError("the RDB snapshot lacks the data that the node had reported");
   const absl::Status functions = libraries->Restore(loader_->functions(), true, false);
   return functions.ok() ? functions : Reject(kCannotLoad + std::string(functions.message()));
 }

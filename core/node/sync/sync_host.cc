@@ -202,8 +202,12 @@ void SyncHost::UpdateLogTerm() {
     SetLogTerm(leader->record().term, leader->record().primary);
   } else if (participant_.has_caught_up()) {
     SetLogTerm(participant_.record()->term, participant_.record()->primary);
-  } else if (has_copy() ? own.shard != shard : !data_.commit.enabled() && !MustSaveData()) {
-    own = {shard};
+  } else if (has_copy()) {
+    if (own.shard != shard) own = {shard};
+  } else if ((!data_.commit.enabled() || own.shard != participant_.view().shard) &&
+             !MustSaveData()) {
+    // Writes outside a term would let this log pass for a longer one of that term.
+    own = {};
   }
 }
 
@@ -223,19 +227,24 @@ void SyncHost::AdoptTerm(uint64_t stream, const sync_replication::LogPosition& p
 }
 
 void SyncHost::UpdateCopy() {
-  if (participant_.copy_source() == copy_source_) return;
-  copy_source_ = participant_.copy_source();
-  if (parts_.primary->copies()) {
-    parts_.primary->Stop();
-    parts_.primary->FinishLoading();
-    data_.primary.error.clear();
-    BeforeOrders();
-    // A snapshot brings the replication ID of its sender.
-    if (data_.log.id() == data_.log.id_to_follow())
-      gossamer::TakeOver(env_.NewIdAfter(data_.log.id()), &data_);
+  const sync_replication::LogCopy* const copy = participant_.log_copy();
+  auto& position = data_.commit.copied_position;
+  if (position.has_value() == (copy != nullptr)) return;
+  position.reset();
+  if (copy != nullptr) {
+    position = {copy->position.term, copy->position.offset};
+    UpdateClaim();
+    return parts_.primary->CopyFromReplica(NodeName::Parse(copy->source));
   }
-  UpdateClaim();
-  if (!copy_source_.empty()) parts_.primary->CopyFromReplica(NodeName::Parse(copy_source_));
+  // A demotion has ended the copy already.
+  if (!parts_.primary->copies()) return;
+  parts_.primary->Stop();
+  parts_.primary->FinishLoading();
+  BeforeOrders();
+  data_.primary.error.clear();
+  // A snapshot brings the replication ID of its sender.
+  if (data_.log.id() == data_.log.id_to_follow())
+    gossamer::TakeOver(env_.NewIdAfter(data_.log.id()), &data_);
 }
 
 uint64_t SyncHost::StreamHash() const {
@@ -455,7 +464,7 @@ void SyncHost::UpdateClaim() {
   data_.commit.followed_term = term.value_or(0);
   followed_as_ = copy;
   if (same) return;
-  if (!has_copy() || !copy_source_.empty()) {
+  if (!has_copy() || data_.commit.copied_position) {
     claim_ = "";
   } else if (term) {
     claim_ = participant_.view().shard + ":" + std::to_string(*term) + ":" + std::to_string(copy);

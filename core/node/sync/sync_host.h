@@ -215,7 +215,6 @@ class SyncHost final : private sync_replication::Participant::Host, private Prim
   std::optional<std::string> claim_ = "";
   std::optional<uint64_t> followed_term_;
   uint64_t followed_as_ = 0;  // a copy ID
-  std::string copy_source_;   // as Participant::copy_source
   std::map<std::string, Contact> contacts_;
   bool never_synchronous_ = false;  // as in DataView
   Instant next_log_;

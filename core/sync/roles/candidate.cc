@@ -15,15 +15,15 @@ bool Candidate::Step() {
   const NodeView* const best = BestLog(facts_);
   best_ = best == nullptr ? "" : best->id;
   if (best != nullptr) host_.Mark(RarePath::kSyncRestartedBehind);
-  if (copy_source_ != best_) copy_source_.clear();
-  const bool ready = copy_source_.empty() && IsReady();
+  if (!NeedsCopy()) copy_ = {};
+  const bool ready = copy_.source.empty() && IsReady();
   if (election_ && (!ready || election_->IsOutdated(facts_))) election_.reset();
   if (ready) AdvanceElection();
   if (!election_ || election_->kind() != Request::Kind::kVote) return false;
   // The commands of an import are only for replicas.
   tail_.SetLogEnd(facts_.data.importing ? 0 : facts_.data.stream, facts_.data.log_end);
   if (!election_->won()) return false;
-  if (best != nullptr && !WantsTail(best_)) BeginCopy(best_);
+  if (best != nullptr && !WantsTail(best_)) BeginCopy();
   return best == nullptr && !AwaitsTail();
 }
 
@@ -48,12 +48,20 @@ bool Candidate::AwaitsMembers() const {
   }) != nullptr;
 }
 
-void Candidate::BeginCopy(const std::string& source) {
-  copy_source_ = source;
+void Candidate::BeginCopy() {
+  copy_ = {best_, LogOf(*facts_.peers.AnswerOf(best_))};
   election_.reset();
   host_.Mark(RarePath::kSyncLogCopied);
   host_.Notice({DataEventType::kBestLogCopied},
-               "Copying the data of " + source + " by a full sync, because they are more recent");
+               "Copying the data of " + best_ + " by a full sync, because they are more recent");
+}
+
+bool Candidate::NeedsCopy() const {
+  const auto reaches = [this](const LogPosition& log) {
+    return log.term == copy_.position.term && log.offset >= copy_.position.offset;
+  };
+  return !best_.empty() && best_ == copy_.source && !reaches(facts_.log) &&
+         reaches(LogOf(*facts_.peers.AnswerOf(best_)));
 }
 
 // Gossip demotes neither of two members that have different slots. If both asked for terms, each
@@ -118,16 +126,16 @@ void Candidate::OnAnswer(const std::string& node, const Question& question, cons
 }
 
 // A member that has the best log serves sooner than this node can copy it.
-bool Candidate::NeedsSuccessor() const { return !MayLead(facts_).ok() || !copy_source_.empty(); }
+bool Candidate::NeedsSuccessor() const { return !MayLead(facts_).ok() || !copy_.source.empty(); }
 
 std::string Candidate::Missing() const {
   if (facts_.view.may_be_forgotten)
     return "no other primary has answered on the cluster bus since this node started; they may "
            "have forgotten it";
   if (IsReplaced()) return "another member has become the primary, and takes this node's slots";
-  if (!copy_source_.empty())
+  if (!copy_.source.empty())
     return "this primary has restarted, and is copying the more recent data of " +
-           facts_.Named(copy_source_);
+           facts_.Named(copy_.source);
   if (election_ || !facts_.restarted) return ExplainElection(facts_);
   if (facts_.LacksSecondMember() && !facts_.options.restarts_alone && !facts_.LacksReplicas()) {
     std::vector<Holder> others = facts_.record()->copies;

@@ -15,6 +15,12 @@
 
 namespace gossamer::sync_replication {
 
+// A full sync that a candidate needs. A snapshot of another term or a lower offset will not do.
+struct LogCopy {
+  std::string source = {};  // empty: none
+  LogPosition position = {};
+};
+
 class Candidate {
  public:
   // It holds no election before `not_before`.
@@ -34,8 +40,7 @@ class Candidate {
   void OnAnswer(const std::string& node, const Question& question, const Answer& answer);
 
   bool electing() const { return election_.has_value(); }
-  // The member from which this node needs a full sync, or an empty string.
-  const std::string& copy_source() const { return copy_source_; }
+  const LogCopy& copy() const { return copy_; }
   // True if a replica should take over.
   bool NeedsSuccessor() const;
   // Says what the term waits for. REQUIRES: the node is qualified.
@@ -48,7 +53,8 @@ class Candidate {
   void BeginElection(Request::Kind kind, uint64_t term);
   void AdvanceElection();
   void RetryAfter(Duration pause);
-  void BeginCopy(const std::string& source);
+  void BeginCopy();
+  bool NeedsCopy() const;
   // Says whether this candidate asks that node for the end of its log.
   bool WantsTail(const std::string& node) const;
   void TakeTail(const std::string& node, const Request& request, const Answer& answer);
@@ -63,7 +69,7 @@ class Candidate {
   std::optional<Election> election_;
   LogTail tail_;
   std::string best_;  // the node of BestLog in the last step
-  std::string copy_source_;
+  LogCopy copy_;
 };
 
 }  // namespace gossamer::sync_replication

@@ -19,9 +19,10 @@ void Follower::Step() {
   if (election_ && election_->IsOutdated(facts_)) election_.reset();
   replaced_ = replaced_ && facts_.has_record() && !contacts_.HearsMajority();
   if (!facts_.has_record()) return;
-  // Replies wait for a restarted copy, which acknowledges nothing until it knows its goal.
+  // Such a replica acknowledges nothing until it knows its goal.
   const uint64_t term = facts_.record()->term;
-  if (facts_.restarted && std::exchange(asked_in_term_, term) != term) contacts_.AskAgain();
+  if ((facts_.restarted || !facts_.in_sync()) && std::exchange(asked_in_term_, term) != term)
+    contacts_.AskAgain();
   WatchPrimary();
 }
 

@@ -15,6 +15,10 @@ Record FirstRecord(const ShardFacts& facts, ParticipantHost* host) {
   first.term = facts.entry()->term;
   first.version = 0;
   first.primary = facts.view.myself;
+  if (facts.bugs.Has(Bug::kSyncInSet) && !facts.IsCopyIn(first)) {
+    std::erase_if(first.copies, [&](const Holder& old) { return old.node == facts.view.myself; });
+    first.copies.push_back(facts.copy());
+  }
   for (const Holder& other : facts.record()->copies) {
     const bool may_drop = std::cmp_greater(first.copies.size() - 1, facts.options.min_replicas);
     if (may_drop && !facts.IsMyCopy(other) && facts.view.Suspects(other.node))

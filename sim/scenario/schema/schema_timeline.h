@@ -38,7 +38,7 @@ inline Words RestoreWords() { return {"nothing", "data", "disk"}; }
 inline Words DamageWords() { return {"delete", "truncate", "rollback", "flip-bit", "swap"}; }
 inline Words FileWords() {
   return {"all", "data",       "aof",       "aof-base",       "aof-manifest",
-          "rdb", "nodes.conf", "sync.conf", "sync.conf.term", "nodes.conf.mode"};
+          "rdb", "nodes.conf", "sync.conf", "nodes.conf.mode"};
 }
 inline Words ConditionWords() {
   return {"accepted", "running",    "stopped",  "cluster-ok", "primary",

@@ -144,7 +144,6 @@ constexpr WordRow kWords[] = {
     {"file", "rdb", "dump.rdb"},
     {"file", "nodes.conf", "the node's ID and its view of the cluster"},
     {"file", "sync.conf", "the records of synchronous replication"},
-    {"file", "sync.conf.term", "the term of the node's data"},
     {"file", "nodes.conf.mode", "the note that synchronous replication is on"},
     {"damage", "delete", "the files are gone"},
     {"damage", "truncate", "one of them is cut at a random length"},

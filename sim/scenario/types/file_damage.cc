@@ -23,7 +23,6 @@ Files ClassOf(std::string_view path) {
                                                              {".rdb", Files::kRdb},
                                                              {kNodesConfName, Files::kNodesConf},
                                                              {kSyncConfName, Files::kSyncConf},
-                                                             {".conf.term", Files::kSyncConfTerm},
                                                              {".conf.mode", Files::kNodesConfMode}};
   for (const auto& [ending, files] : kEndings) {
     if (path.ends_with(ending)) return files;
@@ -111,7 +110,7 @@ std::optional<DamagedFiles> DamageFiles(const FileDamage& damage, const FileSet&
     (HoldsData(file)             ? done.data
      : file == Files::kNodesConf ? done.nodes_conf
      : file == Files::kSyncConf  ? done.sync_conf
-                                 : done.markers) = true;
+                                 : done.saved_mode) = true;
     changes->files[path] = std::move(bytes);
   }
   if (!done.data) return done;

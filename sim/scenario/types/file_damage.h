@@ -39,11 +39,11 @@ struct DamagedFiles {
   bool may_mislead() const { return is_altered() || kind == FileDamage::Kind::kRollback; }
 
   FileDamage::Kind kind = FileDamage::Kind::kDelete;
-  // Which files have changed. `markers` are sync.conf.term and nodes.conf.mode.
+  // Which files have changed.
   bool data = false;
   bool nodes_conf = false;
   bool sync_conf = false;
-  bool markers = false;
+  bool saved_mode = false;
   std::string text = {};  // "sync.conf is cut from 412 to 97 bytes"
 };
 

@@ -189,7 +189,6 @@ struct FileDamage {
     kRdb,
     kNodesConf,
     kSyncConf,
-    kSyncConfTerm,
     kNodesConfMode,
   };
 

@@ -27,6 +27,7 @@ struct TestNode final : Participant::Host {
   Participant participant{options, bugs, this};
   int64_t log_end = 1;
   LogTerm log_term;
+  std::string host;
   bool up = true;
   bool heard = true;    // by gossip, since the others have started
   bool known = true;    // the others have not forgotten it
@@ -73,6 +74,7 @@ class ParticipantTest : public ::testing::Test {
         view.nodes.push_back(
             {.id = name,
              .shard = members_.contains(name) ? "s" : "t",
+             .host = node.host,
              .capable = node.heard,
              .suspected = !node.up,
              .owns_slots = name == primary,

@@ -376,9 +376,11 @@ class RandomShard {
   }
 
   void CopyBestLog(size_t i) {
-    const std::string source(nodes_[i].participant->copy_source());
-    if (source.empty() || !Reaches(NumberOf(source), i) || !rng_.Chance(1, 4)) return;
-    nodes_[i].files() = nodes_[NumberOf(source)].files();
+    const LogCopy* const copy = nodes_[i].participant->log_copy();
+    if (copy == nullptr || !Reaches(NumberOf(copy->source), i) || !rng_.Chance(1, 4)) return;
+    Node& from = nodes_[NumberOf(copy->source)];
+    if (from.log_term.term != copy->position.term || from.end() < copy->position.offset) return;
+    nodes_[i].files() = from.files();
     ++run_.copied_logs;
   }
 

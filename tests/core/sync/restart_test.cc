@@ -59,6 +59,10 @@ TEST_F(RivalTest, HeartbeatsOfTheLoserCommitNothingAndAreAnsweredWithTheRecord) 
   EXPECT_EQ(AskWitness({.shard = "s", .record = rival_}).committed, 0U);
 }
 
+std::string SourceOf(const Participant& candidate) {
+  return candidate.log_copy() == nullptr ? "" : candidate.log_copy()->source;
+}
+
 // All members restart. The test says how long their logs are, and which one has no proof.
 class RestartTest : public ParticipantTest {
  protected:
@@ -68,6 +72,7 @@ class RestartTest : public ParticipantTest {
     Elect("b");
     for (const auto& [id, log_end] : log_ends) {
       TestNode& node = nodes_[id];
+      node.host = "host";
       node.log_end = log_end;
       node.log_term = {"s", 1, "a"};
       ASSERT_TRUE(node.participant.store().SetProof({Durability::kSynced}));
@@ -82,11 +87,11 @@ class RestartTest : public ParticipantTest {
   void ExpectThatACopies(const std::string& source) {
     PassWithPrimary("a", Seconds(5));
     EXPECT_EQ(a().role(), Role::kWaiting);
-    EXPECT_EQ(a().copy_source(), source);
+    EXPECT_EQ(SourceOf(a()), source);
     EXPECT_THAT(a().status().missing, ::testing::HasSubstr("more recent data of " + source));
     nodes_["a"].log_end = nodes_[source].log_end;
     PassWithPrimary("a", Seconds(1));
-    EXPECT_EQ(a().copy_source(), "");
+    EXPECT_EQ(SourceOf(a()), "");
     EXPECT_EQ(a().role(), Role::kServing);
   }
 };
@@ -133,7 +138,7 @@ TEST_F(RestartTest, AReplicaTakesOverFromAPrimaryWithoutProofAndCopiesItsLog) {
   EXPECT_EQ(a().role(), Role::kWaiting);
   EXPECT_EQ(nodes_["b"].takeover, false);
   PassWithPrimary("b", Seconds(2));
-  EXPECT_EQ(b().copy_source(), "a");
+  EXPECT_EQ(SourceOf(b()), "a");
 }
 
 TEST_F(RestartTest, TheWaitForASecondMemberBeginsAgainIfTheSourceStops) {
@@ -142,7 +147,7 @@ TEST_F(RestartTest, TheWaitForASecondMemberBeginsAgainIfTheSourceStops) {
   nodes_["b"].up = false;
   PassWithPrimary("a", Seconds(14));
   EXPECT_EQ(a().role(), Role::kWaiting);
-  EXPECT_EQ(a().copy_source(), "");
+  EXPECT_EQ(SourceOf(a()), "");
   PassWithPrimary("a", Seconds(2));
   EXPECT_EQ(a().role(), Role::kServing);
 }
@@ -152,7 +157,7 @@ TEST_F(RestartTest, WithoutRestartAloneACandidateKeepsWaitingAndNamesOnlyTheOthe
   Restart({{"a", 1}, {"b", 1}});
   nodes_["b"].up = false;
   PassWithPrimary("a", Seconds(60));
-  EXPECT_THAT(a().status().missing, ::testing::HasSubstr("confirms its data: b. If"));
+  EXPECT_THAT(a().status().missing, ::testing::HasSubstr("confirms its data: b (host:0). If"));
 }
 
 TEST_F(RestartTest, AReplicaCountsAsRestartedUntilItHasReachedItsPrimarysOffset) {
@@ -176,7 +181,7 @@ TEST_F(RestartTest, AcceptLossRanksAMemberThatHasNoRecord) {
   LoseStateFile("b");
   nodes_["b"].disk_works = false;
   PassWithPrimary("a", Seconds(1));
-  EXPECT_THAT(a().AcceptLoss({}).ToString(), ::testing::HasSubstr("Node b has more recent data"));
+  EXPECT_THAT(a().AcceptLoss({}).ToString(), ::testing::HasSubstr("(host:0) has more recent data"));
 }
 
 TEST(TermFileTest, TheFileOfAnEarlierReleaseGivesTheTermOfALogThatReachesItsOffset) {

@@ -50,7 +50,7 @@ class _Attack:
 
     def kill_and_erase_data_and_state(self):
         self.victim.kill()
-        cluster.erase_data(self.victim, "sync.conf", "sync.conf.term")
+        cluster.erase_data(self.victim, "sync.conf")
         yield
         self.victim.start()
 

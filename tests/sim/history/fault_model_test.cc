@@ -53,7 +53,7 @@ TEST(FaultModelTest, ASecondDamageIsOutsideOnlyUntilTheFirstCanHaveBeenRepaired)
 
 TEST(FaultModelTest, ADeletedMarkerFileIsNoSecondDamage) {
   const DamagedFiles data = DataDamage(Damage::kRollback);
-  const DamagedFiles marker = {.kind = Damage::kDelete, .markers = true, .text = "marker"};
+  const DamagedFiles marker = {.kind = Damage::kDelete, .saved_mode = true, .text = "marker"};
   Story story(kSynchronous, /*gossamer=*/true);
   story.Restart(kKill, 20'000, 1, &data);
   story.Restart(kKill, 21'000, 0, &marker);
