@@ -190,8 +190,8 @@ void LearnFences(Turn& t, NodeKey sender, const Header& header) {
     // Otherwise two voters could keep giving each other what they have just deleted.
     PruneFences(t);
   }
-  // After a restart, the candidate may no longer be there to repeat it.
-  if (NoteWithdrawal(s, sender, header)) t.Todo(todo::kSave);
+  // The fence outlasts a power cut, after which the candidate may not be there to repeat this.
+  if (NoteWithdrawal(s, sender, header)) t.Todo(todo::kSaveFsync);
   if (fences.digest() != before && s.election.request) t.Todo(todo::kElection);
 }
 
