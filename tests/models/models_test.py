@@ -28,6 +28,7 @@ REMOVALS = [
     ("shard restarts=0 terms=2 records=3 disable=1", "write lost in disabling", "disabled-no-copy"),
     ("shard restarts=0 terms=2 records=3 disable=1 lease=1", LATE_READ, "wait-before-disable"),
     ("shard terms=2 records=2 compares=1 damage=1", STALE_READ, "second-answer best-log catch-up"),
+    (f"shard terms=2 records=2 compares=1 damage=1 restarts=0 {THREE}", STALE_READ, "final-answer"),
     ("shard terms=3 records=3 compares=1 writes=3", "write lost", "log-term"),
     ("migration", "two owners", "commit-release no-timeout"),
     ("migration", "keys lost", "commit-answer keep-keys"),
@@ -133,7 +134,8 @@ class FullBounds(Case):
 
     def test_safe_with_one_damaged_member(self):
         for bounds in ("records=3 writes=2 damage=1", "records=3 writes=2 wipes=1", "records=4 writes=3", "records=4 damage=1 lease=1",
-                       f"{THREE} terms=2 records=3 damage=1", f"{THREE} terms=2 records=3 outside=1 damage=1"):
+                       f"{THREE} terms=2 records=3 damage=1", f"{THREE} terms=2 records=3 outside=1 damage=1",
+                       f"{THREE} records=3 restarts=0 damage=1"):
             self.assert_safe(f"shard compares=1 {bounds}", "0 acknowledges", "1 acknowledges")
 
     def test_leases_allow_one_writer(self):

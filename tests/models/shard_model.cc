@@ -45,12 +45,12 @@ constexpr auto kShardSafeguardNames = std::to_array<std::string_view>({
     "disabled-no-copy",
     "keep-disabled",
     "second-answer",
+    "final-answer",
     "best-log",
     "log-term",
     "catch-up",
-    "term-before-ack",
 });
-static_assert(kShardSafeguardNames.size() == static_cast<size_t>(kTermBeforeAck));
+static_assert(kShardSafeguardNames.size() == static_cast<size_t>(kCatchUp));
 
 // The steps that are possible in one state. Each function makes its successor `t` from `s_`.
 class ShardSteps {
@@ -282,7 +282,11 @@ class ShardSteps {
       const Member& other = s_.member[node];
       ShardState t = s_;
       Member& m = t.member[candidate];
-      m.heard = m.heard || (RecordOf(s_, candidate).in_sync & 3 << 2 * node) != 0;
+      const Record& record = RecordOf(s_, candidate);
+      const bool is_final = record.primary == node || record.primary == candidate ||
+                            s_.term[node] > record.term || !Has(record.in_sync, CopyOf(s_, node));
+      if ((record.in_sync & 3 << 2 * node) != 0 && (is_final || !Keeps(kFinalAnswer)))
+        m.heard = true;
       if (position(other) > position(m) && Keeps(kBestLog)) {
         m.log = other.log;
         m.log_term = other.log_term;
@@ -303,7 +307,8 @@ class ShardSteps {
               {.term = s_.term[winner],
                .in_sync = set,
                .committee = old.committee,
-               .phase = Keeps(kKeepPhase) ? old.phase : Phase::kOn});
+               .phase = Keeps(kKeepPhase) ? old.phase : Phase::kOn,
+               .primary = Byte(bounds_.compares ? winner : 0)});
       Member& m = t.member[winner];
       m.role = Keeps(kConfirmFirst) ? Role::kElected : Role::kServing;
       m.awaited = set;
@@ -448,7 +453,7 @@ class ShardSteps {
       m.restarted = false;
       m.goal = 0;
     }
-    if (m.log_term != t.member[primary].log_term && Keeps(kTermBeforeAck)) return;
+    if (m.log_term != t.member[primary].log_term) return;
     t.member[primary].acknowledged[CopyOf(s_, replica)] = m.log;
     t.member[primary].attached |= Bit(CopyOf(s_, replica));
   }

@@ -50,10 +50,10 @@ enum class Safeguard : uint8_t {
   kDisabledNoCopy,
   kKeepDisabled,
   kSecondAnswer,
+  kFinalAnswer,
   kBestLog,
   kLogTerm,
   kCatchUp,
-  kTermBeforeAck,
 };
 
 // The safeguard with a name such as "in-set", if there is one.
@@ -101,6 +101,7 @@ struct Record {
   CopySet in_sync = 0;
   NodeSet committee = 0;
   Phase phase = Phase::kOn;
+  uint8_t primary = 0;  // With `compares`.
 };
 
 enum class Role : uint8_t { kFollower, kCandidate, kElected, kServing };

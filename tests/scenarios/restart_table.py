@@ -57,7 +57,7 @@ def check_server(arguments: argparse.Namespace) -> list[str]:
     lines = (TABLES / "open.txt").read_text(encoding="utf-8").splitlines()
     known = [OpenFailure(line) for line in lines if line and not line.startswith("#")]
     problems = []
-    for table in ("sync", "async"):
+    for table in ("sync_three",) if arguments.three else ("sync", "async"):
         runs = sweep(arguments, table)
         failed = [run for run in runs if run["verdict"] != "pass"]
         before = len(problems)
@@ -69,7 +69,7 @@ def check_server(arguments: argparse.Namespace) -> list[str]:
                 problems.append(f"{run['verdict']}: gossamer-sim run {TABLES}/{table}.yaml --cell {cell_text(run)}")
         new = len(problems) - before
         print(f"{table}: {len(runs) - len(failed)} of {len(runs)} cells pass; {len(failed) - new} known failures, {new} new ones")
-    if arguments.shard == "1/1":
+    if arguments.shard == "1/1" and not arguments.three:
         problems += [f"no cell fails any more; remove from open.txt: {one.text}" for one in known if one.failures == 0]
     return problems
 
@@ -107,6 +107,7 @@ def main() -> None:
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("program", help="gossamer-sim")
     parser.add_argument("--shard", default="1/1", metavar="I/N", help="run part I of N; with N alone, the commit selects the part")
+    parser.add_argument("--three", action="store_true", help="run the table of a synchronous shard with three members instead")
     parser.add_argument("--valkey", nargs="?", const="valkey-server", metavar="PROGRAM", help="compare with this server")
     arguments = parser.parse_args()
     if arguments.shard.isdigit() and int(arguments.shard) > 0:

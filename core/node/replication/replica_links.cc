@@ -143,7 +143,12 @@ void ReplicaLinks::OnSync(Call& call, bool linked) {
   const int64_t known = feed.wants_history ? ParseInteger(call.words[2]).value_or(0) - 1 : -2;
   std::string_view id = feed.wants_history ? call.words[1] : "";
   if (data_.Has(Bug::kPsyncBeyondFork) && id == data_.log.former_id()) id = data_.log.id();
-  const auto continues = [&](std::string_view one) { return data_.log.CanContinue(one, known); };
+  // The log keeps up to a block more than the backlog. From there, every link would be closed at
+  // once.
+  const auto continues = [&](std::string_view one) {
+    return data_.log.CanContinue(one, known) &&
+           !IsOverLimit(known, config_.output_limits[1].hard_bytes);
+  };
   if (feed.wants_history && (continues(id) || std::ranges::any_of(feed.other_ids, continues))) {
     if (!continues(id)) data_.Mark(RarePath::kPartialSyncByOtherId);
     ++data_.stats.partial_syncs;
@@ -160,6 +165,11 @@ void ReplicaLinks::OnSync(Call& call, bool linked) {
   feed.asked_at = data_.now.mono;
   log_.Notice({DataEventType::kFullSyncRequested},
               "Replica " + call.session.address + " asks for a full synchronization");
+}
+
+bool ReplicaLinks::IsOverLimit(int64_t position, uint64_t limit_bytes) const {
+  const auto behind_bytes = static_cast<uint64_t>(data_.log.end() - position);
+  return limit_bytes != 0 && behind_bytes > std::max(limit_bytes, config_.backlog_bytes);
 }
 
 bool ReplicaLinks::AwaitsCopy(uint64_t id) const {
@@ -439,9 +449,7 @@ std::string_view ReplicaLinks::Complaint(Feed* feed, Connection* connection) {
     return "the replication stream has a gap";
   }
   const auto over = [&](uint64_t limit_bytes) {
-    const auto behind_bytes = static_cast<uint64_t>(data_.log.end() - feed->position);
-    return follows && limit_bytes != 0 &&
-           behind_bytes > std::max(limit_bytes, config_.backlog_bytes);
+    return follows && IsOverLimit(feed->position, limit_bytes);
   };
   const OutputLimit& limit = config_.output_limits[1];
   if (!over(limit.soft_bytes)) feed->within_limit_at = now;

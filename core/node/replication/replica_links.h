@@ -130,6 +130,8 @@ class ReplicaLinks {
   // nothing.
   std::optional<bool> IsDumpDue() const;
   // Replies with a snapshot that has no keys, which takes no time to make.
+  // Says whether a replica at that offset exceeds that limit of its output buffer.
+  bool IsOverLimit(int64_t position, uint64_t limit_bytes) const;
   void ReplyWithoutKeys(Call& call, Feed* feed);
   void BeginDump(bool by_file);
   bool StepDump();

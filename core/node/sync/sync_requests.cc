@@ -102,7 +102,9 @@ sync_replication::Answer SyncHost::AnswerTo(const sync_replication::Request& req
     RefreshView();
   // A promise counts from the real time, which is later than that of the turn.
   AdvanceTime(env_.clock.Read(), &data_.now);
-  if (own && !active_) participant_.SetData(ViewOfData(), data_.now.mono);
+  // A candidate relies on an offset that includes all that was acknowledged in this turn.
+  if (own && (!active_ || request.kind != Kind::kLead))
+    participant_.SetData(ViewOfData(), data_.now.mono);
   witnessing_ = !own && request.shard != store.state().shard;
   if (request.kind == Kind::kLead && store.Find(request.shard) == nullptr) PruneStore();
   sync_replication::Answer answer = participant_.OnRequest(request, suspected, data_.now.mono);

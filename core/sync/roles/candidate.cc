@@ -24,7 +24,7 @@ bool Candidate::Step() {
   tail_.SetLogEnd(facts_.data.importing ? 0 : facts_.data.stream, facts_.data.log_end);
   if (!election_->won()) return false;
   if (best != nullptr && !WantsTail(best_)) BeginCopy();
-  return best == nullptr && !AwaitsTail();
+  return best == nullptr && !facts_.AwaitsSecondMember() && !AwaitsTail();
 }
 
 bool Candidate::IsReady() const {
@@ -36,7 +36,10 @@ bool Candidate::IsReady() const {
 }
 
 bool Candidate::AwaitsMembers() const {
-  if (facts_.AwaitsSecondMember()) return true;
+  // The vote takes a sibling out of the old term, so one that answers is enough to begin.
+  const auto answers = [this](const Holder& one) { return facts_.peers.AnswerOf(one.node); };
+  if (facts_.AwaitsSecondMember() && std::ranges::none_of(facts_.record()->copies, answers))
+    return true;
   return facts_.view.FindSibling([this](const std::string& id) {
     // Any member that runs may have the best log, and needs a moment to answer.
     const PeerStates::Peer* const peer = facts_.peers.Find(id);
@@ -103,7 +106,9 @@ void Candidate::RetryAfter(Duration pause) {
 }
 
 std::optional<Request> Candidate::Ask(const std::string& node) const {
-  if (!election_ || !(election_->Awaits(node) || WantsTail(node))) return std::nullopt;
+  const bool compared =
+      election_ && facts_.restarted && ContainsNode(facts_.record()->copies, node);
+  if (!election_ || !(election_->Awaits(node) || WantsTail(node) || compared)) return std::nullopt;
   Request request = election_->question();
   if (WantsTail(node)) tail_.AddHints(&request);
   return request;
@@ -136,7 +141,7 @@ std::string Candidate::Missing() const {
   if (!copy_.source.empty())
     return "this primary has restarted, and is copying the more recent data of " +
            facts_.Named(copy_.source);
-  if (election_ || !facts_.restarted) return ExplainElection(facts_);
+  if (!facts_.restarted || (election_ && !election_->won())) return ExplainElection(facts_);
   if (facts_.LacksSecondMember() && !facts_.options.restarts_alone && !facts_.LacksReplicas()) {
     std::vector<Holder> others = facts_.record()->copies;
     std::erase(others, facts_.copy());

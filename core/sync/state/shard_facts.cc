@@ -48,14 +48,20 @@ bool ShardFacts::preparing() const {
 }
 
 bool ShardFacts::LacksSecondMember() const {
+  if (!restarted) return false;
+  const Record& own = *record();
   bool awaits = false;
-  for (const Holder& other : record()->copies) {
+  for (const Holder& other : own.copies) {
     const NodeView* const node = view.Find(other.node);
     if (other.node == view.myself || node == nullptr) continue;
-    if (peers.AnswerOf(other.node) != nullptr) return false;
+    // A sibling that is still in the term may yet commit a write that this node has acknowledged.
+    const Answer* const answer = peers.AnswerOf(other.node);
+    if (answer != nullptr && (answer->term > own.term || answer->copy != other.id ||
+                              own.primary == other.node || own.primary == view.myself))
+      return false;
     awaits = awaits || !(node->host.empty() || node->foreign);
   }
-  return restarted && awaits;
+  return awaits;
 }
 
 bool ShardFacts::AwaitsSecondMember() const {

@@ -48,8 +48,9 @@ struct ShardFacts {
 
   // ---- Other members ----
 
-  // True if this node has restarted, and the set has other members of which none has answered. One
-  // that is forgotten, or whose address has a new node, is not awaited. REQUIRES: record().
+  // True if this node has restarted, and the set has other members of which none has reported a log
+  // with every write that can commit. One that is forgotten, or whose address has a new node, is
+  // not awaited. REQUIRES: record().
   bool LacksSecondMember() const;
   // The same, unless sync-restart-alone has ended the wait.
   bool AwaitsSecondMember() const;

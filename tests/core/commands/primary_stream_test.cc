@@ -4,10 +4,12 @@
 
 #include <memory>
 #include <string>
+#include <tuple>
 #include <utility>
 #include <vector>
 
 #include "core/commands/dispatch/data_orders.h"
+#include "core/persistence/rdb_writer.h"
 #include "tests/core/commands/command_rig.h"
 
 namespace gossamer {
@@ -53,6 +55,38 @@ TEST(PrimaryStreamTest, StopsBeforeWhatItCannotApply) {
     EXPECT_GT(replica.data.stats.changes, replica.data.save.changes_saved);
     EXPECT_EQ(replica("GET a"), "\"text\"");
     EXPECT_FALSE(replica.data.log.CanContinue(old_id, std::ssize(good)));
+  }
+}
+
+TEST(PrimaryStreamTest, ASynchronousReplicaAcknowledgesNothingUntilItsLogHasTheTerm) {
+  CommandRig replica;
+  replica.data.commit.followed_term = 2;
+  replica.data.log_term.term = 1;
+  PrimaryStream link(&replica.data, &replica, "");
+  std::string answers;
+  ASSERT_TRUE(link.OnCommands("SET a 1\r\n", &answers).ok());
+  EXPECT_EQ(link.offset(), 0);
+  replica.data.log_term.term = 2;
+  EXPECT_EQ(link.offset(), 9);
+}
+
+TEST(PrimaryStreamTest, ACandidateTakesOnlyASnapshotWithTheReportedPosition) {
+  const std::string id(40, 'c');
+  for (const auto& [term, offset, taken] :
+       {std::tuple(3U, 50, true), {2U, 90, false}, {3U, 49, false}}) {
+    CommandRig replica;
+    replica("SET own 1");
+    replica.data.commit.copied_position = {3, 50};
+    RdbWriter writer({});
+    writer.Begin(false);
+    writer.Aux(kShardField, LogTermText({id, term, id}));
+    writer.End();
+    PrimaryStream link(&replica.data, &replica, "");
+    ASSERT_TRUE(link.OnDumpBegin({id, offset}).ok());
+    ASSERT_TRUE(link.OnDump(writer.Take()).ok());
+    EXPECT_EQ(link.OnDumpEnd().ok(), taken);
+    EXPECT_EQ(replica("EXISTS own"), taken ? "0" : "1");
+    EXPECT_TRUE(replica.data.electable());
   }
 }
 

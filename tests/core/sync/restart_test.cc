@@ -160,6 +160,21 @@ TEST_F(RestartTest, WithoutRestartAloneACandidateKeepsWaitingAndNamesOnlyTheOthe
   EXPECT_THAT(a().status().missing, ::testing::HasSubstr("confirms its data: b (host:0). If"));
 }
 
+TEST_F(RestartTest, ASiblingThatIsStillInTheOldTermIsNoSecondMember) {
+  members_.insert("w");
+  Elect("a");
+  nodes_["b"].options.restarts_alone = false;
+  Restart({{"a", 1}, {"b", 1}, {"w", 1}});
+  nodes_["a"].up = false;
+  nodes_["w"].disk_works = false;
+  PassWithPrimary("b", Seconds(1));
+  ASSERT_NE(b().facts().peers.AnswerOf("w"), nullptr);
+  EXPECT_TRUE(b().facts().AwaitsSecondMember());
+  nodes_["w"].disk_works = true;
+  PassWithPrimary("b", Seconds(3));
+  EXPECT_EQ(b().role(), Role::kServing);
+}
+
 TEST_F(RestartTest, AReplicaCountsAsRestartedUntilItHasReachedItsPrimarysOffset) {
   Restart({{"a", 9}, {"b", 1}});
   PassWithPrimary("a", Millis(200));
