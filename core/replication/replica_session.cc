@@ -55,6 +55,7 @@ std::vector<std::vector<std::string>> ReplconfArguments(const ReplicaSession::Op
     requests.push_back({"capa", std::string(kLeftIdPrefix) + id});
   }
   if (options.has_followed) requests.push_back({"capa", std::string(kHasFollowed)});
+  if (options.wants_lineage) requests.push_back({"capa", std::string(kWantsLineage)});
   if (!options.node_id.empty()) requests.push_back({"SET-CLUSTER-NODE-ID", options.node_id});
   // It comes last, as only the last reply is looked at.
   if (!options.sync_copy.empty()) {
@@ -153,6 +154,7 @@ absl::Status ReplicaSession::OnLine(const std::string& line, std::string* out) {
       if (line[0] != '+') return absl::InvalidArgumentError("Unable to AUTH to PRIMARY: " + line);
       break;
     case Stage::kReplconf: {
+      if (line.find(kLineageReply) == 1) lineage_ = line.substr(1 + kLineageReply.size());
       if (--replconfs_left_ > 0) return absl::OkStatus();
       if (!options_.sync_copy.empty() && line[0] != '+') {
         return absl::FailedPreconditionError("the primary refused this replica's term: " + line);

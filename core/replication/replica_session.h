@@ -39,6 +39,10 @@ inline constexpr std::string_view kOtherIdPrefix = "also-id:";
 inline constexpr std::string_view kLeftIdPrefix = "left-id:";
 // The replica has its data from the node to which it is connecting again.
 inline constexpr std::string_view kHasFollowed = "has-followed";
+// The replica wants the primary's lineage (stored_position.h), which ends with its present stream.
+// The reply is kLineageReply and that text, where other primaries say OK.
+inline constexpr std::string_view kWantsLineage = "lineage";
+inline constexpr std::string_view kLineageReply = "LINEAGE ";
 inline constexpr std::string_view kNewerDataError =
     "NEWERDATA This primary restarted without writes that the replica has";
 
@@ -88,6 +92,7 @@ class ReplicaSession {
     std::vector<std::string> other_ids = {};  // that name `position` too
     std::vector<std::string> left_ids = {};   // see kLeftIdPrefix
     bool has_followed = false;
+    bool wants_lineage = false;
   };
 
   explicit ReplicaSession(const Options& options);
@@ -109,6 +114,8 @@ class ReplicaSession {
   bool queued() const { return queued_; }
   // With a sink the offset is the sink's to know.
   const ReplicationPosition& position() const { return position_; }
+  // The answer to kWantsLineage; empty if the primary gave none.
+  const std::string& lineage() const { return lineage_; }
   // The primary shuts down and asked this replica to take over. True once per request.
   bool TakeFailoverRequest() { return std::exchange(failover_requested_, false); }
   // REPLCONF ACK with the position, due once per second while streaming.
@@ -151,6 +158,7 @@ class ReplicaSession {
   RequestParser stream_;
   bool failover_requested_ = false;
   bool queued_ = false;
+  std::string lineage_;
 };
 
 }  // namespace gossamer

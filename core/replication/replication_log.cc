@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "core/base/check.h"
+#include "core/replication/stored_position.h"
 
 namespace gossamer {
 namespace {
@@ -183,6 +184,18 @@ void ReplicationLog::Remember(const std::string& id, int64_t end) {
   std::erase_if(ancestors_, [&id](const Ancestor& one) { return one.id == id; });
   if (ancestors_.size() == kMostAncestors) ancestors_.erase(ancestors_.begin());
   ancestors_.push_back({id, end});
+  AddToLineage({id, end});
+}
+
+void ReplicationLog::AddToLineage(const Ancestor& ancestor) {
+  std::erase_if(lineage_, [&](const Ancestor& one) { return one.id == ancestor.id; });
+  if (lineage_.size() == kLongestLineage) lineage_.erase(lineage_.begin());
+  lineage_.push_back(ancestor);
+}
+
+void ReplicationLog::SetLineage(const std::vector<Ancestor>& lineage) {
+  lineage_.clear();
+  for (const Ancestor& one : lineage) AddToLineage(one);
 }
 
 void ReplicationLog::Equate(const std::string& one, const std::string& other, int64_t offset) {
@@ -204,6 +217,7 @@ void ReplicationLog::Fork(std::string id) {
 
 void ReplicationLog::Adopt(std::string id, int64_t end) {
   if (id != id_) {
+    IsSameHistory(id_, id) ? AddToLineage({id_, end_}) : lineage_.clear();
     if (end != end_ || !CanContinue(id, end)) ancestors_.clear();
     for (Ancestor& one : ancestors_) one.end = std::min(one.end, end_);
     former_id_.clear();

@@ -22,6 +22,13 @@ namespace gossamer {
 
 class ReplicationLog {
  public:
+  // An earlier replication ID whose stream equals this log up to offset `end`.
+  struct Ancestor {
+    std::string id;
+    int64_t end = 0;
+  };
+  static constexpr size_t kLongestLineage = 24;
+
   // `id`: 40 hexadecimal digits.
   explicit ReplicationLog(std::string id) : id_(std::move(id)) {}
 
@@ -78,6 +85,12 @@ class ReplicationLog {
   std::vector<std::string> OtherIds() const;
   // Returns the earlier replication IDs whose streams are the same as this log up to `offset`.
   std::vector<std::string> IdsUpTo(int64_t offset) const;
+  // The earlier streams that this log itself continues.
+  const std::vector<Ancestor>& ancestors() const { return ancestors_; }
+  // The earlier streams whose writes the data include, the oldest first. Unlike the ancestors they
+  // outlast restarts, full syncs and writes that were not counted, so they allow no partial sync.
+  const std::vector<Ancestor>& lineage() const { return lineage_; }
+  void SetLineage(const std::vector<Ancestor>& lineage);
 
   // Returns whether a partial sync from `offset` under the replication ID `id` is possible.
   bool CanContinue(std::string_view id, int64_t offset) const;
@@ -103,12 +116,6 @@ class ReplicationLog {
   std::string CheckInvariants() const;
 
  private:
-  // An earlier replication ID whose stream equals this log up to offset `end`.
-  struct Ancestor {
-    std::string id;
-    int64_t end = 0;
-  };
-
   static constexpr size_t kBlockBytes = size_t{64} << 10;
   static constexpr uint32_t kNoDatabase = UINT32_MAX;
 
@@ -118,6 +125,7 @@ class ReplicationLog {
   // Returns the offset up to which this log equals the stream of `id`, or -1.
   int64_t SharedWith(std::string_view id) const;
   void Remember(const std::string& id, int64_t end);
+  void AddToLineage(const Ancestor& ancestor);
 
   std::string id_;
   std::string former_id_;
@@ -137,6 +145,7 @@ class ReplicationLog {
   uint32_t first_database_ = 0;
   std::deque<std::string> blocks_;  // all but the last are full
   size_t kept_ = 0;                 // bytes in them
+  std::vector<Ancestor> lineage_;
 };
 
 }  // namespace gossamer

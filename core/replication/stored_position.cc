@@ -1,5 +1,6 @@
 #include "core/replication/stored_position.h"
 
+#include <algorithm>
 #include <charconv>
 #include <utility>
 
@@ -101,6 +102,43 @@ bool HasAllWrites(const StoredPosition& stored, const ShutdownPosition& shutdown
   if (stored.offset == end.offset) return stored.id.empty() == end.id.empty();
   return stored.id == end.id && stored.offset >= shutdown.last_write_end &&
          stored.offset < end.offset;
+}
+
+std::string LineageText(const Lineage& lineage) {
+  std::string text;
+  for (const auto& [id, end] : lineage)
+    text += (text.empty() ? "" : ",") + id + ":" + std::to_string(end);
+  return text;
+}
+
+Lineage ParseLineage(std::string_view text) {
+  Lineage lineage;
+  while (!text.empty()) {
+    const std::string_view one = text.substr(0, text.find(','));
+    text.remove_prefix(std::min(one.size() + 1, text.size()));
+    // A primary adds its present stream.
+    if (one.find(':') != kNameLength || lineage.size() > ReplicationLog::kLongestLineage) return {};
+    const std::string_view id = one.substr(0, kNameLength);
+    const int64_t end = ParseInteger(one.substr(kNameLength + 1)).value_or(-1);
+    if (end < 0 || !IsIdOrEmpty(id)) return {};
+    lineage.push_back({std::string(id), end});
+  }
+  return lineage;
+}
+
+std::optional<int64_t> ForkOffset(const ReplicationLog& log, const Lineage& lineage) {
+  // The log's own lineage would not do, as the data may have changed since without being counted.
+  Lineage own = log.ancestors();
+  own.push_back({log.id(), log.end()});
+  std::optional<int64_t> fork;
+  for (const auto& [id, end] : own) {
+    for (const ReplicationLog::Ancestor& other : lineage) {
+      // See IdAfterReplay.
+      if (id.size() == kNameLength && other.id.ends_with(id.substr(kReplacedDigits)))
+        fork = std::max(fork.value_or(0), std::min({end, other.end, log.end()}));
+    }
+  }
+  return fork;
 }
 
 }  // namespace gossamer

@@ -11,6 +11,7 @@
 #include <optional>
 #include <string>
 #include <string_view>
+#include <vector>
 
 #include "core/replication/replication_log.h"
 
@@ -23,6 +24,8 @@ inline constexpr std::string_view kPositionAnnotation = "#REPL:";
 // bytes of the stream, which become the backlog.
 inline constexpr std::string_view kFormerIdField = "gossamer-former-id";
 inline constexpr std::string_view kBacklogField = "gossamer-backlog";
+// And ReplicationLog::lineage.
+inline constexpr std::string_view kLineageField = "gossamer-lineage";
 
 struct StoredPosition {
   int64_t offset = 0;
@@ -69,6 +72,16 @@ bool IsOnOlderStream(const StoredPosition& stored, std::string_view id);
 bool IsAhead(const StoredPosition& stored, std::string_view id, int64_t offset);
 // True when the data at `stored` are those that the node had when it shut down.
 bool HasAllWrites(const StoredPosition& stored, const ShutdownPosition& shutdown);
+
+using Lineage = std::vector<ReplicationLog::Ancestor>;
+
+// `<id>:<end>`, separated by commas.
+std::string LineageText(const Lineage& lineage);
+// Returns an empty lineage for a text that is malformed or too long.
+Lineage ParseLineage(std::string_view text);
+// Returns the offset up to which data with that lineage include the writes of `log`, or nothing if
+// the two have no stream in common.
+std::optional<int64_t> ForkOffset(const ReplicationLog& log, const Lineage& lineage);
 
 }  // namespace gossamer
 

@@ -1,6 +1,5 @@
 #include "core/storage/outdated_aof.h"
 
-#include <array>
 #include <string_view>
 #include <vector>
 
@@ -13,22 +12,6 @@
 
 namespace gossamer {
 namespace {
-
-// Returns at most `limit_bytes` from the start of a file, and nothing of a missing one.
-absl::StatusOr<std::string> ReadHead(Storage* storage, const std::string& path,
-                                     size_t limit_bytes = 4096) {
-  const auto file = storage->Open(path, Storage::Mode::kRead);
-  if (absl::IsNotFound(file.status())) return std::string();
-  std::string head;
-  std::array<char, 4096> piece;
-  while (head.size() < limit_bytes) {
-    const absl::StatusOr<size_t> got = file.ok() ? (*file)->Read(piece) : file.status();
-    if (!got.ok()) return Explained(got.status(), "cannot read " + path);
-    if (*got == 0) break;
-    head.append(piece.data(), *got);
-  }
-  return head.substr(0, limit_bytes);
-}
 
 std::vector<AofFile> PartsOf(const AofManifest& manifest) {
   std::vector<AofFile> parts = manifest.increments;
@@ -49,7 +32,7 @@ std::string OutdatedAof::MarkerPath() const {
 // The files may belong to another running server, so this neither locks nor changes them.
 absl::StatusOr<AofManifest> OutdatedAof::ReadManifest() const {
   constexpr size_t kManifestLimitBytes = size_t{16} << 20;
-  const auto text = ReadHead(&storage_, PathOf(ManifestName()), kManifestLimitBytes);
+  const auto text = ReadFileHead(&storage_, PathOf(ManifestName()), kManifestLimitBytes);
   AofManifest manifest;
   const absl::Status parsed = text.ok() ? ParseAofManifest(*text, &manifest) : text.status();
   if (!parsed.ok()) return parsed;
@@ -66,7 +49,7 @@ absl::StatusOr<OutdatedAof::Fingerprints> OutdatedAof::TakeFingerprints() const 
     absl::StrAppend(&sizes, part.name, " ", *bytes, " ");
   }
   const std::string path = DumpPath(options_);
-  const absl::StatusOr<std::string> head = ReadHead(&storage_, path);
+  const absl::StatusOr<std::string> head = ReadFileHead(&storage_, path);
   if (!head.ok()) return head.status();
   const absl::StatusOr<uint64_t> bytes = head->empty() ? 0 : storage_.Stat(path);
   if (!bytes.ok()) return Explained(bytes.status(), "cannot read " + path);
@@ -86,7 +69,7 @@ absl::StatusOr<std::string> OutdatedAof::PrepareMarker(WallTime now) const {
 }
 
 absl::StatusOr<OutdatedAof::Verdict> OutdatedAof::Judge() const {
-  const absl::StatusOr<std::string> marker = ReadHead(&storage_, MarkerPath());
+  const absl::StatusOr<std::string> marker = ReadFileHead(&storage_, MarkerPath());
   if (!marker.ok()) return marker.status();
   if (marker->empty()) return Verdict::kCurrent;
   const std::vector<std::string_view> words = SplitWords(*marker, " \n");
@@ -121,13 +104,13 @@ absl::StatusOr<std::string> OutdatedAof::Preserve(WallTime now) const {
 
 absl::StatusOr<bool> OutdatedAof::IsSnapshotAhead(const AofManifest& manifest,
                                                   int64_t offset) const {
-  const absl::StatusOr<std::string> head = ReadHead(&storage_, DumpPath(options_));
+  const absl::StatusOr<std::string> head = ReadFileHead(&storage_, DumpPath(options_));
   if (!head.ok()) return head.status();
   const SnapshotHeader snapshot = ReadSnapshotHeader(*head);
   if (head->empty() || snapshot.is_beside_aof || snapshot.offset <= offset) return false;
   if (!manifest.base) return true;
   // The offset of a snapshot from before the base may belong to another history.
-  const absl::StatusOr<std::string> base = ReadHead(&storage_, PathOf(manifest.base->name));
+  const absl::StatusOr<std::string> base = ReadFileHead(&storage_, PathOf(manifest.base->name));
   if (!base.ok()) return base.status();
   // The base may be this very snapshot.
   return *base != *head && snapshot.created_s >= ReadSnapshotHeader(*base).created_s;

@@ -1,5 +1,6 @@
 #include "core/storage/snapshot_header.h"
 
+#include <array>
 #include <span>
 
 #include "core/base/integer_text.h"
@@ -14,6 +15,7 @@ struct HeaderSink final : RdbSink {
     if (name == "repl-offset") header.offset = ParseInteger(value).value_or(0);
     if (name == kBesideAofField) header.is_beside_aof = true;
     if (name == kBackupField) header.is_backup = true;
+    if (name == kBackupField) header.is_precaution = value == kPrecaution;
   }
   absl::Status OnString(DatabaseId, std::string_view, std::string_view,
                         const RdbKeyFacts&) override {
@@ -28,6 +30,21 @@ struct HeaderSink final : RdbSink {
 };
 
 }  // namespace
+
+absl::StatusOr<std::string> ReadFileHead(Storage* storage, const std::string& path,
+                                         size_t limit_bytes) {
+  const auto file = storage->Open(path, Storage::Mode::kRead);
+  if (absl::IsNotFound(file.status())) return std::string();
+  std::string head;
+  std::array<char, 4096> piece;
+  while (head.size() < limit_bytes) {
+    const absl::StatusOr<size_t> got = file.ok() ? (*file)->Read(piece) : file.status();
+    if (!got.ok()) return Explained(got.status(), "cannot read " + path);
+    if (*got == 0) break;
+    head.append(piece.data(), *got);
+  }
+  return head.substr(0, limit_bytes);
+}
 
 SnapshotHeader ReadSnapshotHeader(std::string_view head) {
   HeaderSink sink;

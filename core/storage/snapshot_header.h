@@ -1,11 +1,16 @@
 // The fields that precede the keys of an RDB file.
 //
-// Thread safety: a pure function. Errors: none; a field that is missing or damaged is zero.
+// Thread safety: that of the storage. Errors: a field that is missing or damaged is zero.
 #ifndef GOSSAMER_CORE_STORAGE_SNAPSHOT_HEADER_H_
 #define GOSSAMER_CORE_STORAGE_SNAPSHOT_HEADER_H_
 
+#include <cstddef>
 #include <cstdint>
+#include <string>
 #include <string_view>
+
+#include "absl/status/statusor.h"
+#include "core/storage/storage.h"
 
 namespace gossamer {
 
@@ -13,13 +18,20 @@ namespace gossamer {
 inline constexpr char kBesideAofField[] = "gossamer-beside-aof";
 // That of the backups that count against cluster-discard-backups.
 inline constexpr char kBackupField[] = "gossamer-backup";
+// Its value if the node could not tell whether anything would be lost.
+inline constexpr char kPrecaution[] = "precaution";
 
 struct SnapshotHeader {
   int64_t created_s = 0;
   int64_t offset = 0;  // of the replication stream
   bool is_beside_aof = false;
   bool is_backup = false;
+  bool is_precaution = false;
 };
+
+// Returns at most `limit_bytes` from the start of a file, and nothing of a missing one.
+absl::StatusOr<std::string> ReadFileHead(Storage* storage, const std::string& path,
+                                         size_t limit_bytes = 4096);
 
 // `head` is the beginning of the file; 4 KiB are enough.
 SnapshotHeader ReadSnapshotHeader(std::string_view head);

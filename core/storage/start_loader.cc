@@ -5,6 +5,8 @@
 
 #include "core/base/check.h"
 #include "core/base/quoted_words.h"
+#include "core/storage/snapshot_comparer.h"
+#include "core/storage/snapshot_header.h"
 
 namespace gossamer {
 namespace {
@@ -96,6 +98,7 @@ absl::Status StartLoader::Take(std::string_view bytes) {
     if (!reader_->done()) return absl::OkStatus();
     TellOfEmptyKeys();
     position_ = loader_->stored_position();
+    ExtendLineage(loader_->lineage());
     log_term_ = loader_->log_term();
     stream_database_ = loader_->stream_database();
     data_.migrations.OnLoaded(loader_->imports());
@@ -145,6 +148,7 @@ absl::Status StartLoader::End(const StartFile& file) {
   NoteChecksum(file);
   if (replay_ && (replay_->commands() != 0 || replay_->stream_position())) {
     position_ = replay_->stream_position();
+    ExtendLineage(replay_->lineage());
     tail_in_replay_ = true;
     if (replay_->commands() != 0) stream_database_ = replay_->database();
   }
@@ -177,6 +181,29 @@ void StartLoader::NoteChecksum(const StartFile& file) {
                        " (see runbook.md#writes-may-be-missing)");
 }
 
+void StartLoader::ExtendLineage(const Lineage& earlier) {
+  lineage_.insert(lineage_.end(), earlier.begin(), earlier.end());
+  if (position_ && !position_->id.empty()) lineage_.push_back({position_->id, position_->offset});
+}
+
+bool StartLoader::CompareSome() {
+  if (std::exchange(compares_, false) && append_only() && (!position_ || position_->id.empty())) {
+    const std::string path = DumpPath(options_);
+    // A standalone server would compare its own files at each start.
+    if (ReadSnapshotHeader(ReadFileHead(&storage_, path).value_or("")).is_beside_aof) return false;
+    file_ = storage_.Open(path, Storage::Mode::kRead).value_or(nullptr);
+    comparer_ = std::make_shared<SnapshotComparer>(&data_);
+  }
+  if (file_ == nullptr) return false;
+  const size_t got = file_->Read(buffer_).value_or(0);
+  if (got == 0 || !comparer_->Feed({buffer_.data(), got})) file_ = nullptr;
+  return true;
+}
+
+const DumpLoader* StartLoader::equal_dump() const {
+  return comparer_ != nullptr && comparer_->equal() ? &comparer_->loader() : nullptr;
+}
+
 absl::StatusOr<bool> StartLoader::Step() {
   if (at_ < files_.size()) {
     const StartFile& file = files_[at_];
@@ -185,6 +212,7 @@ absl::StatusOr<bool> StartLoader::Step() {
     return true;
   }
   if (read_bytes_ == 0) return false;
+  if (CompareSome()) return true;
   const char* const source = files_.front().kind == Kind::kDump ? "disk" : "append only file";
   storage_.Notice({DataEventType::kDataLoaded, EventVariant(files_.front().kind)},
                   "DB loaded from " + std::string(source) + ": " +

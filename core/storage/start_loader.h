@@ -26,6 +26,8 @@
 
 namespace gossamer {
 
+class SnapshotComparer;
+
 struct StartFile {
   // The RDB file (kDump) may be missing. The base of an append-only file holds RDB data, commands,
   // or RDB data followed by commands; increments hold commands.
@@ -50,6 +52,8 @@ class StartLoader {
     keeps_libraries_ = true;
     replaces_libraries_ = replace;
   }
+  // Has the data of an append-only file that names no stream compared with the RDB file.
+  void CompareWithDump() { compares_ = true; }
   // Says whether the first file has an RDB header that this build reads. It changes no data.
   absl::Status CheckDumpVersion();
 
@@ -72,6 +76,10 @@ class StartLoader {
   const DumpLoader* dump() const {
     return loader_ && files_.back().kind == StartFile::Kind::kDump ? &*loader_ : nullptr;
   }
+  // After that comparison: the RDB file's loader if the file has the same data, otherwise null.
+  const DumpLoader* equal_dump() const;
+  // The streams that the files have followed, including that of position().
+  const Lineage& lineage() const { return lineage_; }
   // Once all is loaded: where the data are in the replication stream. Nothing for an append-only
   // file whose commands have no position.
   const std::optional<StoredPosition>& position() const { return position_; }
@@ -100,6 +108,9 @@ class StartLoader {
   std::string FindDamage(const StartFile& file) const;
   void NoteChecksum(const StartFile& file);
   void TellOfEmptyKeys();
+  void ExtendLineage(const Lineage& earlier);
+  // Returns whether there is more to compare.
+  bool CompareSome();
 
   const StorageOptions& options_;
   const std::vector<StartFile> files_;
@@ -130,6 +141,9 @@ class StartLoader {
   mutable bool tail_in_replay_ = false;  // stream_tail_ is yet to be copied from replay_
   DatabaseId stream_database_;
   UninitializedVector<char> buffer_;
+  Lineage lineage_;
+  bool compares_ = false;
+  std::shared_ptr<SnapshotComparer> comparer_;
 };
 
 }  // namespace gossamer

@@ -107,6 +107,7 @@ std::vector<std::pair<std::string, std::string>> HistoryFacts(const DataState& d
                      PositionText(data.unchecked_position.value_or(PositionOf(log))));
   if (log.id_to_follow() != log.id()) facts.emplace_back(kFormerIdField, log.id_to_follow());
   if (!data.log_term.shard.empty()) facts.emplace_back(kShardField, LogTermText(data.log_term));
+  if (!log.lineage().empty()) facts.emplace_back(kLineageField, LineageText(log.lineage()));
   // Only the last snapshot of a process can restart an in-sync copy.
   const int64_t from = std::max(data.commit.kept_from, log.begin());
   if (data.commit.leaving && from < log.end())

@@ -21,6 +21,7 @@ void DumpLoader::OnAux(std::string_view name, std::string_view value) {
   if (name == "ctime") has_time_ = true;
   if (name == kFormerIdField) former_id_ = value;
   if (name == kBacklogField) backlog_ = value;
+  if (name == kLineageField) lineage_ = ParseLineage(value);
   if (name == kOpenSlotsField) open_slots_ = value;
   if (name == "repl-offset") position_.offset = number;
   const bool is_database = number > 0 && number < int64_t{into_.databases()};

@@ -58,6 +58,7 @@ class DumpLoader final : public RdbSink {
   StoredPosition stored_position() const {
     return stored_position_.value_or(StoredPosition{position_.offset, position_.id});
   }
+  const Lineage& lineage() const { return lineage_; }
   const LogTerm& log_term() const { return log_term_; }
   // True if a Gossamer cluster node has saved the file, as opposed to streaming it to a replica.
   bool is_own_save() const { return has_time_ && stored_position_.has_value(); }
@@ -104,6 +105,7 @@ class DumpLoader final : public RdbSink {
   bool has_time_ = false;
   std::string former_id_;
   std::string backlog_;
+  Lineage lineage_;
 };
 
 }  // namespace gossamer

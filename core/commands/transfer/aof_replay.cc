@@ -75,11 +75,15 @@ void AofReplay::Verify(std::string_view word, std::string_view bytes) {
 
 void AofReplay::CountInStream(std::string_view word, std::string_view bytes) {
   if (word.starts_with(kPositionAnnotation)) {
-    const int64_t counted = stream_position_ ? stream_position_->offset : -1;
+    const StoredPosition last = stream_position_.value_or(StoredPosition{-1});
     stream_position_ = ParsePosition(word.substr(kPositionAnnotation.size()), stream_position_);
     if (stream_position_ && std::exchange(begins_with_term_, false))
       first_offset_ = stream_position_->offset;
-    if (!stream_position_ || stream_position_->offset != counted) tail_.clear();
+    if (!stream_position_ || stream_position_->offset != last.offset) tail_.clear();
+    if (stream_position_ && !last.id.empty() && stream_position_->id != last.id) {
+      if (lineage_.size() == ReplicationLog::kLongestLineage) lineage_.erase(lineage_.begin());
+      lineage_.push_back({last.id, std::min(last.offset, stream_position_->offset)});
+    }
   } else if (stream_position_ && word.starts_with(kUncommittedAnnotation)) {
     uncommitted_bytes_ = ParseInteger(word.substr(kUncommittedAnnotation.size())).value_or(0);
     uncommitted_at_ = stream_position_->offset;

@@ -49,6 +49,8 @@ class AofReplay {
   // The last bytes of the stream before that position, as far as the file has them without a gap:
   // kAofTailBytes, or all that were uncommitted.
   std::string_view stream_tail() const;
+  // The streams that the file has followed before that of stream_position().
+  const Lineage& lineage() const { return lineage_; }
   // The database that the commands have selected last.
   DatabaseId database() const { return session_.database; }
   // How many writes or transactions failed and were skipped, and the first one with its error.
@@ -89,6 +91,7 @@ class AofReplay {
   AofChecksum checksum_;
   uint64_t whole_crc_ = 0;
   std::optional<uint64_t> wrong_checksum_at_;
+  Lineage lineage_;
 };
 
 }  // namespace gossamer

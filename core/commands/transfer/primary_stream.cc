@@ -128,10 +128,12 @@ absl::Status PrimaryStream::OnDumpEnd() {
   for (const OpenSlotFact& open : open_slots_) data_.foreign_slots.imported.set(open.slot);
   OpenSlots();
   data_.stream_database = loader_->stream_database();
+  const Lineage lineage = loader_->lineage();
   DiscardSnapshot();
   // The backlog is that of the old data, even if the offsets happen to be equal.
   data_.log.Deactivate();
   data_.log.Adopt(position_.id, position_.offset);
+  data_.log.SetLineage(lineage);
   data_.log.Activate();
   Begin();
   return absl::OkStatus();

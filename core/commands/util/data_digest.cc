@@ -71,7 +71,20 @@ void AppendValue(const Entry& entry, Sha1Digest* digest) {
   if (entry.expires()) Join("!!expire!!", digest);
 }
 
+bool HasMoreThanItsDigest(const Entry& entry) {
+  if (entry.type() == ValueType::kStream) return !StreamOf(entry).groups.by_name().empty();
+  return entry.type() == ValueType::kHash &&
+         static_cast<const FieldTable&>(*CollectionOf(entry)).expires();
+}
+
 }  // namespace
+
+bool HaveSameValue(const Entry& one, const Entry& other) {
+  if (one.type() != other.type()) return false;
+  if (one.type() == ValueType::kString) return one.value() == other.value();
+  return !HasMoreThanItsDigest(one) && !HasMoreThanItsDigest(other) &&
+         DigestOfValue(one) == DigestOfValue(other);
+}
 
 Sha1Digest DigestOfValue(const Entry& entry) {
   Sha1Digest digest{};

@@ -14,6 +14,8 @@ namespace gossamer {
 // Returns the digest of a value and its expiry, excluding the key name.
 Sha1Digest DigestOfValue(const Entry& entry);
 Sha1Digest DigestOfAll(const Keyspace& keys);
+// Values with consumer groups or expiring fields count as different, as digests leave those out.
+bool HaveSameValue(const Entry& one, const Entry& other);
 
 }  // namespace gossamer
 
