@@ -120,6 +120,11 @@ absl::Status NodeDisk::RemoveDurably(const std::string& path) {
   return files_.SizeOf(path) ? absl::UnavailableError("Input/output error") : absl::OkStatus();
 }
 
+std::optional<uint64_t> NodeDisk::FreeBytes(const std::string& /*path*/) const {
+  if (!machine_.ideal && machine_.servers->disk_full(machine_.node)) return 0;
+  return files_.FreeBytes();
+}
+
 absl::StatusOr<std::string> NodeDisk::Read(const std::string& path) const {
   const absl::StatusOr<std::unique_ptr<File>> file = files_.Open(path, Mode::kRead);
   if (!file.ok()) return file.status();

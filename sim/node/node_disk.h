@@ -55,6 +55,7 @@ class NodeDisk final : public server::Disk, private server::FileReader {
   const server::FileReader& reader() const override { return *this; }
   std::unique_ptr<server::FileWriter> BeginFile(server::FileWriter::Options options) override;
   absl::Status RemoveDurably(const std::string& path) override;
+  std::optional<uint64_t> FreeBytes(const std::string& path) const override;
 
  private:
   class TimedFile;

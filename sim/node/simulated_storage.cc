@@ -17,7 +17,7 @@ class SimulatedStorage::OpenFile final : public File {
   }
   absl::Status Append(std::string_view bytes) override {
     const bool runs = !storage_.halted_;
-    absl::Status tried = storage_.Try(Operation::kGrow);
+    absl::Status tried = storage_.Try(Operation::kGrow, bytes.size());
     if (!tried.ok()) bytes = bytes.substr(0, storage_.rng_.Below(bytes.size() + 1));
     if (runs) content_->bytes += bytes;
     if (runs) ++storage_.counts_.appends;
@@ -82,8 +82,16 @@ absl::Status SimulatedStorage::DrawError(uint32_t ErrorRates::*rate_ppm) {
   return fails ? absl::UnavailableError("Input/output error") : absl::OkStatus();
 }
 
-absl::Status SimulatedStorage::Try(Operation operation) {
-  if (!halted_ && !fails_(operation)) {
+std::optional<uint64_t> SimulatedStorage::FreeBytes() const {
+  if (!capacity_bytes_) return std::nullopt;
+  uint64_t bytes = *capacity_bytes_;
+  for (const auto& [path, content] : files_)
+    bytes -= std::min<uint64_t>(bytes, content->bytes.size());
+  return bytes;
+}
+
+absl::Status SimulatedStorage::Try(Operation operation, size_t added_bytes) {
+  if (!halted_ && !fails_(operation) && added_bytes <= FreeBytes().value_or(UINT64_MAX)) {
     return DrawError(operation == Operation::kSync ? &ErrorRates::fsync_ppm
                                                    : &ErrorRates::write_ppm);
   }
@@ -119,7 +127,7 @@ absl::Status SimulatedStorage::MakeDirectory(const std::string& /*path*/) {
 }
 
 absl::Status SimulatedStorage::WriteAtomically(const std::string& path, std::string_view text) {
-  if (absl::Status tried = Try(Operation::kGrow); !tried.ok())
+  if (absl::Status tried = Try(Operation::kGrow, text.size()); !tried.ok())
     return absl::AbortedError(tried.message());
   // The counts tell checkers when the stored keys may have changed.
   if (!path.ends_with("sync.conf") && !path.ends_with(".mode")) ++counts_.replacements;

@@ -58,6 +58,10 @@ class SimulatedStorage final : public Storage {
 
   // Adds I/O errors at the rates that `rates` returns at each operation. A Copy has none.
   void SetErrorRates(std::function<ErrorRates()> rates) { error_rates_ = std::move(rates); }
+  // Makes writes fail that would take all files together beyond that size. A Copy has no limit.
+  void SetCapacity(uint64_t bytes) { capacity_bytes_ = bytes; }
+  // Returns nothing without a capacity.
+  std::optional<uint64_t> FreeBytes() const;
 
   bool halted() const { return halted_; }
   const Counts& counts() const { return counts_; }
@@ -98,7 +102,7 @@ class SimulatedStorage final : public Storage {
     bool stuck = false;  // a sync has failed
   };
 
-  absl::Status Try(Operation operation);
+  absl::Status Try(Operation operation, size_t added_bytes = 0);
   absl::Status DrawError(uint32_t ErrorRates::*rate_ppm);
 
   Rng rng_;
@@ -109,6 +113,7 @@ class SimulatedStorage final : public Storage {
   Counts counts_;
   uint64_t power_losses_ = 0;
   bool halted_ = false;
+  std::optional<uint64_t> capacity_bytes_;
 };
 
 }  // namespace gossamer::sim

@@ -3,8 +3,10 @@
 #ifndef GOSSAMER_CORE_NODE_ENVIRONMENT_DISK_H_
 #define GOSSAMER_CORE_NODE_ENVIRONMENT_DISK_H_
 
+#include <cstdint>
 #include <functional>
 #include <memory>
+#include <optional>
 #include <string>
 
 #include "absl/status/status.h"
@@ -49,6 +51,8 @@ class Disk : public Storage {
   virtual std::unique_ptr<FileWriter> BeginFile(FileWriter::Options options) = 0;
   // Removes a file so that no loss of power brings it back. It is an error if there is none.
   virtual absl::Status RemoveDurably(const std::string& path) = 0;
+  // Returns how much can still be written beside that file, or nothing if that is not known.
+  virtual std::optional<uint64_t> FreeBytes(const std::string& path) const = 0;
 };
 
 }  // namespace gossamer::server

@@ -162,6 +162,15 @@ absl::Status FileStorage::RemoveDurably(const std::string& path) {
   return OkOrErrno(::unlink(path.c_str()) == 0 && SyncDirectoryOf(path));
 }
 
+std::optional<uint64_t> FileStorage::FreeBytes(const std::string& path) const {
+  std::error_code error;
+  const auto space =
+      std::filesystem::space(std::filesystem::path(path).replace_filename("."), error);
+  // Some file systems report no size at all.
+  if (error || space.capacity == 0) return std::nullopt;
+  return space.available;
+}
+
 bool FileStorage::Lock(const std::string& path) {
   // An operator may have removed the directory while it was not in use.
   const auto held = locks_.find(path);

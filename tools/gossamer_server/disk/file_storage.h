@@ -43,6 +43,7 @@ class FileStorage final : public Disk {
   const FileReader& reader() const override { return reader_; }
   std::unique_ptr<FileWriter> BeginFile(FileWriter::Options options) override;
   absl::Status RemoveDurably(const std::string& path) override;
+  std::optional<uint64_t> FreeBytes(const std::string& path) const override;
   bool Lock(const std::string& path) override;
 
  private:
