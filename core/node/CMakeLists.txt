@@ -33,9 +33,11 @@ gossamer_layer(node
     migration/migrate.cc migration/migrate.h
     migration/migration_host.cc migration/migration_host.h
     persistence/background_dump.cc persistence/background_dump.h
+    persistence/backup_files.cc persistence/backup_files.h
     persistence/discard_gate.cc persistence/discard_gate.h
     persistence/dump_pace.h
     persistence/dump_saver.cc persistence/dump_saver.h
+    persistence/lost_writes.cc persistence/lost_writes.h
     persistence/snapshot_budget.cc persistence/snapshot_budget.h
     replication/data_check_host.cc replication/data_check_host.h
     replication/handover.cc replication/handover.h

@@ -84,6 +84,7 @@ absl::Status DataNode::Start() {
   if (absl::Status started = sync_->Start(); !started.ok()) return started;
   loader_ =
       std::make_unique<StartLoader>(config_, *std::move(files), &data_, &commands_, &env_.disk);
+  loader_->CompareWithDump();
   return absl::OkStatus();
 }
 
@@ -126,9 +127,31 @@ bool DataNode::HasExactStream(const std::optional<ShutdownMarker>& marker) const
   return checksum.ok() && *checksum == marker->aof_checksum;
 }
 
-absl::Status DataNode::EndLoading() {
-  if (const DumpLoader* snapshot = loader_->dump())
+void DataNode::ContinueLog(const std::optional<ShutdownMarker>& marker) {
+  const DumpLoader* snapshot = loader_->dump();
+  // Valkey saves a snapshot when it shuts down, and only that names its stream.
+  if (snapshot == nullptr && config_.cluster_enabled && !sync_->has_copy())
+    snapshot = loader_->equal_dump();
+  if (snapshot != nullptr)
     GoOnFromDump(*snapshot, IdAfterRestart(snapshot->position().id, env_.NewId()), &data_);
+  if (std::optional<StoredPosition> position = loader_->position()) {
+    const std::string id = IdAfterRestart(position->id, env_.NewId());
+    if (HasExactStream(marker)) {
+      ContinueStream(*position, loader_->stream_tail(), loader_->stream_database(), id, &data_);
+    } else if (config_.cluster_enabled && !position->id.empty() && !HasDamagedFiles()) {
+      // No replica gets this backlog, but it shows what a full sync would discard.
+      position->id = IdAfterReplay(position->id, id);
+      ContinueStream(*position, loader_->stream_tail(), loader_->stream_database(), id, &data_);
+    } else {
+      ContinueOffset(*position, id, &data_);
+    }
+  }
+  Lineage lineage = loader_->lineage();
+  lineage.insert(lineage.end(), data_.log.lineage().begin(), data_.log.lineage().end());
+  data_.log.SetLineage(lineage);
+}
+
+absl::Status DataNode::EndLoading() {
   const absl::StatusOr<std::optional<ShutdownMarker>> taken = TakeMarker(data_, config_, env_);
   if (!taken.ok()) return taken.status();
   const std::optional<ShutdownMarker>& marker = *taken;
@@ -143,14 +166,9 @@ absl::Status DataNode::EndLoading() {
     append_only_.KeepSnapshotIfAhead(files.position->offset);
   } else if (loader_->append_only() && (!files.position || !config_.cluster_enabled)) {
     // The files of Valkey and of a standalone server record no offset.
-    append_only_.KeepSnapshotIfAhead(-1);
+    if (loader_->equal_dump() == nullptr) append_only_.KeepSnapshotIfAhead(-1);
   }
-  if (files.position && HasExactStream(marker)) {
-    ContinueStream(*files.position, loader_->stream_tail(), loader_->stream_database(),
-                   IdAfterRestart(files.position->id, env_.NewId()), &data_);
-  } else if (files.position) {
-    ContinueOffset(*files.position, IdAfterRestart(files.position->id, env_.NewId()), &data_);
-  }
+  ContinueLog(marker);
   loaded_id_ = data_.log.id();
   if (env_.member != nullptr) data_.log_term = loader_->log_term();
   if (config_.is_cache() && loader_->dump() != nullptr && !loader_->dump()->is_own_save())
@@ -171,6 +189,8 @@ absl::Status DataNode::EndLoading() {
 
 void DataNode::Open() {
   data_.loading = false;
+  if (old_sync_offset_ && config_.cluster_enabled && data_.replica)
+    saver_.NoteReceived(DumpPath(config_));
   if (!sync_->has_copy() && HasOnlyForeignKeys(data_)) primary_.Follow(/*full_sync=*/true);
   if (config_.claims_slots_at_start && !data_.replica && !OwnsSlots(*data_.routing))
     claimable_slots_ = ClaimableSlots(data_);
@@ -216,6 +236,8 @@ void DataNode::RecordShutdown() {
     if (const auto checksum = append_only_.Checksum(); checksum.ok())
       marker.aof_checksum = *checksum;
   }
+  if (!commands_.shutdown().saves() && !append_only_.current())
+    marker.stale_dump = DumpFingerprint(config_, env_);
   if (marker.owner || marker.aof_checksum) WriteMarker(marker, config_, env_);
 }
 
@@ -373,6 +395,8 @@ void DataNode::Cron() {
   }
   NotifyClients();
   discards_.Step();
+  // A restarted primary would serve the values of its last full sync.
+  if (config_.cluster_enabled && config_.is_cache() && !data_.replica) saver_.RemoveReceived();
   primary_.Tick();
   data_.stats.most_memory = std::max(data_.stats.most_memory, data_.keys.memory_bytes());
   if (data_.now.mono < next_second_) return;

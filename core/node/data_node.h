@@ -112,6 +112,8 @@ class DataNode {
   bool HasDamagedFiles() const;
   // Says whether partial syncs may rely on the loaded append-only file.
   bool HasExactStream(const std::optional<ShutdownMarker>& marker) const;
+  // Has the replication log go on where the loaded files end.
+  void ContinueLog(const std::optional<ShutdownMarker>& marker);
   absl::Status EndLoading();
   // To be called after the last save.
   void RecordShutdown();

@@ -98,6 +98,29 @@ class NewerReplicaTest(Shard):
         self.assertEqual(self.primary.log().count("was copied"), 1)
 
 
+class UpgradeTest(Shard):
+    def test_the_files_of_redis_continue_its_stream_and_leave_no_copies(self):
+        options = {"appendonly": "yes", "save": "3600 1"}
+        self.primary, redis, self.keys = self.fleet.redis(**options), self.fleet.redis(**options), 0
+        self.fleet.form([self.primary], [redis])
+        self.fleet.attach(redis, self.primary, [self.primary, redis])
+        until(lambda: "aof_rewrite_in_progress:0" in redis("INFO", "persistence"), "the first rewrite")
+        self.write(10)
+        self.primary("HSET", "{b}1h", "field", 1)
+        self.primary("DEL", "{b}1")
+        self.write(1)
+        redis.stop()
+        self.primary("SET", "{b}2", "changed")
+        ours = self.ours(**options)
+        ours.stop()
+        shutil.rmtree(ours.directory)
+        shutil.copytree(redis.directory, ours.directory)
+        ours.start(port=redis.port)
+        self.replicas = [ours]
+        self.check_shard(self.primary)
+        self.assertEqual(glob.glob(self.file_of(ours) + ".*"), [])
+
+
 class RemainingLossTest(Shard):
     def test_a_late_replica_saves_its_data_first(self):
         self.form()

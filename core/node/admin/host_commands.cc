@@ -419,6 +419,7 @@ void HostCommands::RunReplication(Call& call) {
         "ERR FAILOVER not allowed in cluster mode. Use CLUSTER FAILOVER command instead.");
   }
   if (name == "replconf") {
+    if (parts_.data_check->TellLineage(call)) return;
     if (!parts_.sync->OnReplconf(call)) parts_.replica_links->OnReplconf(call);
     return;
   }

@@ -25,7 +25,16 @@ bool BackgroundDump::Step() {
   if (snapshot_ == nullptr || writer_->full()) return false;
   bool due = false;
   const bool more = pace_.Step(snapshot_.get(), &data_, &clock_, &due);
-  if (!more || snapshot_->waiting_bytes() > kSnapshotChunkBytes) writer_->Add(snapshot_->Take());
+  if (!more || snapshot_->waiting_bytes() > kSnapshotChunkBytes) {
+    std::string bytes = snapshot_->Take();
+    too_large_ = bytes.size() > room_bytes_;
+    if (too_large_) {
+      EndSnapshot();
+      return false;
+    }
+    room_bytes_ -= bytes.size();
+    writer_->Add(std::move(bytes));
+  }
   if (!more) {
     writer_->Finish();
     EndSnapshot();

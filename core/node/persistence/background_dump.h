@@ -5,6 +5,7 @@
 #ifndef GOSSAMER_CORE_NODE_PERSISTENCE_BACKGROUND_DUMP_H_
 #define GOSSAMER_CORE_NODE_PERSISTENCE_BACKGROUND_DUMP_H_
 
+#include <cstdint>
 #include <memory>
 #include <string>
 
@@ -27,6 +28,10 @@ class BackgroundDump final : public Storage::Dump {
   BackgroundDump(const BackgroundDump&) = delete;
   BackgroundDump& operator=(const BackgroundDump&) = delete;
 
+  // Has the dump stop, without a call of on_done, instead of writing more than that.
+  void Limit(uint64_t bytes) { room_bytes_ = bytes; }
+  bool too_large() const { return too_large_; }
+
   bool Step() override;
   bool needs_keys() const override { return snapshot_ != nullptr; }
 
@@ -38,6 +43,8 @@ class BackgroundDump final : public Storage::Dump {
   std::unique_ptr<Snapshot> snapshot_;
   DumpPace pace_;
   std::unique_ptr<FileWriter> writer_;
+  uint64_t room_bytes_ = UINT64_MAX;
+  bool too_large_ = false;
 };
 
 // Implements Storage::BeginDump for a Disk.

@@ -1,36 +1,14 @@
 #include "core/node/persistence/discard_gate.h"
 
-#include <algorithm>
-#include <array>
-#include <vector>
-
 #include "absl/strings/str_cat.h"
-#include "core/base/integer_text.h"
 #include "core/commands/dispatch/data_orders.h"
-#include "core/storage/snapshot_header.h"
+#include "core/node/persistence/lost_writes.h"
 
 namespace gossamer::server {
 namespace {
 
-constexpr char kBackupInfix[] = ".newer-";
 constexpr char kSlotsLost[] =
     "This node has keys in slots that belong to another shard, which may not have them";
-
-std::string GlobLiteral(std::string_view text) {
-  std::string pattern;
-  for (const char c : text) {
-    if (c == '*' || c == '?' || c == '[' || c == '\\') pattern += '\\';
-    pattern += c;
-  }
-  return pattern;
-}
-
-bool IsMarkedAsBackup(Storage* storage, const std::string& path) {
-  std::array<char, 4096> head;
-  const auto file = storage->Open(path, Storage::Mode::kRead);
-  const size_t bytes = file.ok() ? (*file)->Read(head).value_or(0) : 0;
-  return ReadSnapshotHeader({head.data(), bytes}).is_backup;
-}
 
 }  // namespace
 
@@ -38,9 +16,15 @@ DiscardGate::DiscardGate(const ServerConfig& config, DataState* data, DumpSaver*
                          const Environment& env)
     : config_(config), data_(*data), saver_(*saver), env_(env) {}
 
-bool DiscardGate::MayDiscard(DiscardReason reason, bool saved, std::string_view cause) {
+bool DiscardGate::MayDiscard(DiscardReason reason, bool saved, const Loss& loss) {
   if (saved || !NeedsBackup(reason)) return true;
-  BeginBackup(cause);
+  if (loss.fork) {
+    if (saved_writes_ == std::pair(version(), *loss.fork)) return true;
+    const auto writes = WritesAfter(data_.log, *loss.fork, data_.keys.databases());
+    // Acknowledged writes are kept in a form that does not depend on the new primary's data.
+    if (writes && (writes->empty() || !acknowledged_)) return SaveWrites(loss, *writes);
+  }
+  BeginBackup(loss);
   return false;
 }
 
@@ -57,10 +41,11 @@ bool DiscardGate::ProtectsData() const {
   return IsEnabled() && has_data && saved_.version != version();
 }
 
-bool DiscardGate::MayReplaceData(DiscardReason reason, std::string_view cause, bool acknowledged) {
-  acknowledged_ = acknowledged;
+bool DiscardGate::MayReplaceData(DiscardReason reason, const Loss& loss) {
+  acknowledged_ = loss.kind == Loss::Kind::kAcknowledged;
+  if (given_up_ && loss.kind > *given_up_) saved_.version.reset();
   // A successor need not have the keys of the lost slots.
-  return !lost_slots_ && MayDiscard(reason, !ProtectsData(), cause);
+  return !lost_slots_ && MayDiscard(reason, !ProtectsData(), loss);
 }
 
 bool DiscardGate::HasExportedAll() const {
@@ -124,7 +109,7 @@ void DiscardGate::DropLostSlots() {
   lost_slots_ = lost;
   SlotSet unsaved = lost;
   unsaved -= saved_.lost_slots;
-  if (!MayDiscard(DiscardReason::kNone, unsaved.empty(), kSlotsLost)) return;
+  if (!MayDiscard(DiscardReason::kNone, unsaved.empty(), {.cause = kSlotsLost})) return;
   if (data_.replica) {
     // A replica deletes only what its primary does, or at its promotion.
     data_.departed_slots |= lost;
@@ -148,56 +133,71 @@ void DiscardGate::DeleteKeys(const SlotSet& slots) {
 
 // ---- Backups ----
 
-void DiscardGate::BeginBackup(std::string_view cause) {
+bool DiscardGate::SaveWrites(const Loss& loss, const std::string& writes) {
+  if (writes.empty()) return true;
+  if (data_.now.mono < next_attempt_) return false;
+  const std::string path = files_.NewPath(BackupFiles::Kind::kWrites, data_.now.wall);
+  std::string error = DumpSaver::kNoRoom;
+  if (writes.size() <= files_.RoomBytes() || files_.MakeRoom(data_.now.wall))
+    error = std::string(env_.disk.WriteAtomically(path, writes).message());
+  if (!Conclude(BackupFiles::Kind::kWrites, path, loss, error)) return false;
+  saved_writes_ = {version(), *loss.fork};
+  return true;
+}
+
+void DiscardGate::BeginBackup(const Loss& loss) {
   if (saver_.running() || data_.snapshot_under_way || data_.now.mono < next_attempt_) return;
   saving_ = {version(), lost_slots_.value_or(SlotSet())};
-  const std::string path = absl::StrCat(DumpPath(config_), kBackupInfix, data_.now.wall.ms());
+  const std::string path = files_.NewPath(BackupFiles::Kind::kDataSet, data_.now.wall);
+  // Only the save itself tells how large the file is.
   saver_.SaveSeparately(
-      path, [this, path, cause](const std::string& error) { EndBackup(path, cause, error); });
+      {.path = path,
+       .is_precaution = loss.kind == Loss::Kind::kPossible,
+       .room_bytes = files_.RoomBytes(),
+       .on_done = [this, path, loss](const std::string& error) { EndBackup(path, loss, error); }});
 }
 
-void DiscardGate::EndBackup(const std::string& path, std::string_view cause,
-                            const std::string& error) {
-  const bool gives_up = config_.is_cache() && !acknowledged_;
-  if (error.empty() || gives_up) saved_ = saving_;
+void DiscardGate::EndBackup(const std::string& path, const Loss& loss, const std::string& error) {
+  const bool lacks_room = error == DumpSaver::kNoRoom;
+  if (lacks_room && files_.MakeRoom(data_.now.wall)) return;
+  if (Conclude(BackupFiles::Kind::kDataSet, path, loss, error)) {
+    saved_ = saving_;
+    given_up_ = error.empty() ? std::nullopt : std::optional(loss.kind);
+  } else if (lacks_room) {
+    // Attempts that are bound to fail must not keep the disk busy.
+    next_attempt_ = next_attempt_ + (data_.now.mono - saver_.began()) * 4;
+  }
+}
+
+bool DiscardGate::Conclude(BackupFiles::Kind kind, const std::string& path, const Loss& loss,
+                           const std::string& error) {
+  const bool is_cache = config_.is_cache() && !acknowledged_;
+  const bool gives_up =
+      is_cache || (loss.kind == Loss::Kind::kPossible && error == DumpSaver::kNoRoom);
   // Two backups must not get the same name.
   next_attempt_ = data_.now.mono + (error.empty() ? Millis(10) : Seconds(5));
-  std::string outcome =
-      "The dataset was saved to " + path + " (see runbook.md#writes-may-be-missing)";
+  const bool whole = kind == BackupFiles::Kind::kDataSet;
+  std::string outcome = absl::StrCat(whole ? "The dataset was" : "The lost writes were",
+                                     " saved to ", path, " (see runbook.md#writes-may-be-missing)");
   if (!error.empty()) {
-    outcome =
-        "The dataset could not be saved: " + error +
-        (gives_up ? ". It is discarded all the same, since persistence is off"
-                  : ". Nothing is discarded until that succeeds, or cluster-discard-backups is 0") +
-        " (see runbook.md#data-cannot-be-saved)";
+    outcome = absl::StrCat(
+        whole ? "The dataset" : "The lost writes", " could not be saved: ", error,
+        !gives_up  ? ". Nothing is discarded until that succeeds, or cluster-discard-backups is 0"
+        : is_cache ? ". It is discarded all the same, since persistence is off"
+                   : ". It is discarded all the same, since no loss is known",
+        " (see runbook.md#data-cannot-be-saved)");
   }
   env_.log.Warning({DataEventType::kReplicaBackupEnded, EventVariant(error.empty(), holds_slots())},
-                   std::string(cause) + ". " + outcome);
-  if (!error.empty()) return;
+                   std::string(loss.cause) + ". " + outcome);
+  if (!error.empty()) return gives_up;
   ++backups_;
-  RemoveOldBackups(path);
+  files_.RemoveSurplus(kind, path, data_.now.wall);
+  return true;
 }
 
-void DiscardGate::RemoveOldBackups(const std::string& newest) {
-  const std::string prefix = DumpPath(config_) + kBackupInfix;
-  std::vector<std::string> older = env_.disk.reader().Glob(GlobLiteral(prefix) + "*");
-  const auto saved_at_ms = [](const std::string& path) {
-    return ParseInteger(path.substr(path.rfind(kBackupInfix) + sizeof(kBackupInfix) - 1));
-  };
-  // A file that an operator has renamed stays. So does one of a release that has promised that.
-  std::erase_if(older, [&](const std::string& path) {
-    return path == newest || !saved_at_ms(path) || !IsMarkedAsBackup(&env_.disk, path);
-  });
-  while (config_.discard_backups > 0 && std::ssize(older) >= config_.discard_backups) {
-    // The first file of an incident has the most data.
-    constexpr Duration kIncident = Seconds(86'400);
-    const bool outdated = saved_at_ms(older.front()) < data_.now.wall.ms() - kIncident.ms();
-    const auto removed = outdated ? older.begin() : older.end() - 1;
-    env_.log.Warning({DataEventType::kOldBackupRemoved},
-                     "Removing " + *removed + ", as cluster-discard-backups allows no more files");
-    env_.disk.Remove(*removed);
-    older.erase(removed);
-  }
+void DiscardGate::RemoveExpired() {
+  next_expiry_ = data_.now.mono + Seconds(3600);
+  if (IsEnabled()) files_.RemoveExpired(data_.now.wall);
 }
 
 }  // namespace gossamer::server

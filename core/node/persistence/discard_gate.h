@@ -1,6 +1,6 @@
 // The DiscardGate decides whether a cluster node may discard data: all of them in a full sync or a
-// change of shard, or the keys of some slots. Without a reason it saves them to a backup file
-// first, so that a fault of the protocol or of a procedure costs time and not data.
+// change of shard, or the keys of some slots. Without a reason it first saves what would be
+// lost, so that a fault of the protocol or of a procedure costs time and not data.
 //
 // SOURCE: tools/manual/server/data_safety.md, "Before data are discarded". Thread safety: the data
 // lock is held. Errors: a failed save is logged and retried.
@@ -17,9 +17,21 @@
 #include "core/commands/state/data_state.h"
 #include "core/config/server_config.h"
 #include "core/node/environment/environment.h"
+#include "core/node/persistence/backup_files.h"
 #include "core/node/persistence/dump_saver.h"
 
 namespace gossamer::server {
+
+// What a node knows about the loss that discarding its data would be.
+struct Loss {
+  // What happens if the backup cannot be saved: a possible loss is accepted for lack of space, a
+  // certain one only by a node without persistence, and that of acknowledged writes never.
+  enum class Kind : uint8_t { kPossible, kCertain, kAcknowledged };
+
+  Kind kind = Kind::kCertain;
+  std::string_view cause = {};       // a literal for the log
+  std::optional<int64_t> fork = {};  // the writes up to this offset are safe
+};
 
 class DiscardGate {
  public:
@@ -28,9 +40,12 @@ class DiscardGate {
               const Environment& env);
 
   // Says whether a full sync may replace all data now. If not, a backup is on its way, and the
-  // caller asks again later. `cause` is a literal for the log. With `acknowledged`, even a node
-  // without persistence waits for its disk.
-  bool MayReplaceData(DiscardReason reason, std::string_view cause, bool acknowledged = false);
+  // caller asks again later.
+  bool MayReplaceData(DiscardReason reason, const Loss& loss);
+  // A full sync has failed for lack of space.
+  void MakeRoom() {
+    if (IsEnabled()) files_.MakeRoom(data_.now.wall);
+  }
   // Says whether MayReplaceData would need a reason.
   bool ProtectsData() const;
   // Says whether all keys are in slots that an atomic migration has granted to its target.
@@ -42,6 +57,7 @@ class DiscardGate {
   // To be called after each change of the routing, and from the cron.
   void Step() {
     if (lost_slots_) DropLostSlots();
+    if (data_.now.mono >= next_expiry_) RemoveExpired();
   }
 
   uint64_t backups() const { return backups_; }  // saved by this process
@@ -60,7 +76,7 @@ class DiscardGate {
   };
 
   // The one decision. `saved`: a backup has the data in question, or there are none.
-  bool MayDiscard(DiscardReason reason, bool saved, std::string_view cause);
+  bool MayDiscard(DiscardReason reason, bool saved, const Loss& loss);
   bool NeedsBackup(DiscardReason reason) const {
     return reason == DiscardReason::kNone && IsEnabled();
   }
@@ -70,19 +86,28 @@ class DiscardGate {
   SlotSet MigratedSlots() const;
   void DropLostSlots();
   void DeleteKeys(const SlotSet& slots);
-  void BeginBackup(std::string_view cause);
-  void EndBackup(const std::string& path, std::string_view cause, const std::string& error);
-  void RemoveOldBackups(const std::string& newest);
+  // Returns whether the data may go now.
+  bool SaveWrites(const Loss& loss, const std::string& writes);
+  void BeginBackup(const Loss& loss);
+  void EndBackup(const std::string& path, const Loss& loss, const std::string& error);
+  // Logs the outcome of a save, and returns whether it lets the data go.
+  bool Conclude(BackupFiles::Kind kind, const std::string& path, const Loss& loss,
+                const std::string& error);
+  void RemoveExpired();
 
   const ServerConfig& config_;
   DataState& data_;
   DumpSaver& saver_;
   const Environment& env_;
+  BackupFiles files_{config_, env_};
   std::optional<SlotSet> lost_slots_;  // their keys wait for a backup
   Contents saving_;
-  Contents saved_;             // or given up, on a cache
-  bool acknowledged_ = false;  // as in the last MayReplaceData
+  Contents saved_;                      // or given up
+  std::optional<Loss::Kind> given_up_;  // the loss that was accepted instead
+  std::optional<std::pair<DataVersion, int64_t>> saved_writes_;  // and the offset where they begin
+  bool acknowledged_ = false;                                    // as in the last MayReplaceData
   Instant next_attempt_;
+  Instant next_expiry_;
   uint64_t backups_ = 0;
 };
 

@@ -31,7 +31,10 @@ void DumpSaver::BeginAt(const std::string& path, std::function<void(const std::s
                            .incremental_sync = config_.rdb_incremental_sync,
                            .on_done = std::move(on_done)};
   Snapshot::Options options = DumpOptions(config_, data_);
-  if (path != DumpPath(config_)) options.facts.insert(options.facts.begin(), {kBackupField, "1"});
+  if (path != DumpPath(config_)) {
+    options.facts.insert(options.facts.begin(),
+                         {kBackupField, backup_.is_precaution ? kPrecaution : "1"});
+  }
   dump_ = std::make_unique<BackgroundDump>(std::move(file), std::move(options), &data_, &env_.disk,
                                            &env_.clock);
 }
@@ -45,12 +48,15 @@ void DumpSaver::Begin() {
   log_.Notice({DataEventType::kSnapshotStarted}, "Background saving started");
 }
 
-void DumpSaver::SaveSeparately(const std::string& path,
-                               std::function<void(const std::string&)> on_done) {
-  BeginAt(path, [this, on_done = std::move(on_done)](const std::string& error) {
-    on_done(error);
-    dump_ = nullptr;
-  });
+void DumpSaver::SaveSeparately(Backup backup) {
+  backup_ = std::move(backup);
+  BeginAt(backup_.path, [this](const std::string& error) { EndBackup(error); });
+  dump_->Limit(backup_.room_bytes);
+}
+
+void DumpSaver::EndBackup(const std::string& error) {
+  backup_.on_done(error);
+  dump_ = nullptr;
 }
 
 bool DumpSaver::Step() {
@@ -60,7 +66,10 @@ bool DumpSaver::Step() {
     if (!scheduled_) SaveNow();
   }
   if (dump_ == nullptr && scheduled_ && !data_.snapshot_under_way && data_.savable()) Begin();
-  return dump_ != nullptr && dump_->Step();
+  if (dump_ == nullptr) return false;
+  const bool more = dump_->Step();
+  if (dump_->too_large()) EndBackup(kNoRoom);
+  return more;
 }
 
 void DumpSaver::OnWritten(const std::string& error) {
@@ -87,7 +96,11 @@ void DumpSaver::NoteSaved(uint64_t changes) {
 
 void DumpSaver::AfterFlush() {
   flushed_ = !config_.save_points.empty();
-  if (!flushed_ && !received_path_.empty()) env_.disk.Remove(std::exchange(received_path_, {}));
+  if (!flushed_) RemoveReceived();
+}
+
+void DumpSaver::RemoveReceived() {
+  if (!received_path_.empty()) env_.disk.Remove(std::exchange(received_path_, {}));
 }
 
 void DumpSaver::NoteReceived(const std::string& path) {

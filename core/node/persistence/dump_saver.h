@@ -23,14 +23,22 @@ std::string UnfinishedDumpPath(const ServerConfig& config, int64_t process_id);
 
 class DumpSaver {
  public:
+  struct Backup {
+    std::string path;
+    bool is_precaution = false;
+    uint64_t room_bytes = UINT64_MAX;  // a larger one fails with kNoRoom
+    // Gets the error, or an empty string. It is not called if the save is cancelled.
+    std::function<void(const std::string&)> on_done;
+  };
+  static constexpr char kNoRoom[] = "it would leave too little disk space for a sync or a save";
+
   // All of them outlive the saver.
   DumpSaver(const ServerConfig& config, DataState* data, const Environment& env);
 
   // Begins a save in the background. REQUIRES: data->snapshot_under_way is false.
   void Begin();
-  // The same for another file than the RDB file. `on_done` gets the error, or an empty string. It
-  // is not called if the save is cancelled.
-  void SaveSeparately(const std::string& path, std::function<void(const std::string&)> on_done);
+  // The same for another file than the RDB file.
+  void SaveSeparately(Backup backup);
   // When the save in progress began; kNever without one.
   Instant began() const { return running() ? began_ : kNever; }
   bool running() const { return dump_ != nullptr; }
@@ -48,6 +56,8 @@ class DumpSaver {
   bool SaveAtEnd(Duration delay);
   // Notes that a full sync has put the current data into the file at `path`.
   void NoteReceived(const std::string& path);
+  // Removes the RDB file if it came from a full sync.
+  void RemoveReceived();
   // Keeps a restart from bringing back flushed keys. With save points the emptied data are saved
   // when the turn ends. Without, the file is removed if it came from a full sync.
   void AfterFlush();
@@ -56,6 +66,7 @@ class DumpSaver {
 
  private:
   void BeginAt(const std::string& path, std::function<void(const std::string&)> on_done);
+  void EndBackup(const std::string& error);
   void OnWritten(const std::string& error);
   void NoteSaved(uint64_t changes);
   // Writes the file, and returns an empty text or why it failed.
@@ -66,6 +77,7 @@ class DumpSaver {
   const Environment& env_;
   Log& log_;
   std::unique_ptr<BackgroundDump> dump_;
+  Backup backup_;  // the last one that was begun
   bool scheduled_ = false;
   bool flushed_ = false;
   std::string received_path_;  // empty unless a full sync wrote the file last

@@ -22,7 +22,12 @@ void DataCheckHost::OnLoaded(const std::optional<StoredPosition>& position,
     data_.unchecked_position = marker->position.end;
     return;
   }
-  files_replaced_ = marker && marker->owner && !config_.is_cache();
+  if (marker && marker->owner) {
+    // After a shutdown without a save, the node's own file is old too.
+    files_replaced_ = marker->stale_dump.empty()
+                          ? !config_.is_cache()
+                          : marker->stale_dump != DumpFingerprint(config_, env_);
+  }
   loaded_ = *position == StoredPosition{} ? LoadedData::kUnreplicated : LoadedData::kAtOffset;
   data_.unchecked_position = position;
 }
@@ -94,6 +99,15 @@ void DataCheckHost::OnDemotion() {
 }
 
 // ---- Replicas ----
+
+bool DataCheckHost::TellLineage(Call& call) const {
+  if (call.words.size() != 3 || !IsWord(call.words[1], "capa") || call.words[2] != kWantsLineage)
+    return false;
+  Lineage lineage = data_.log.lineage();
+  lineage.push_back({data_.log.id(), data_.log.end()});
+  call.reply.Simple(std::string(kLineageReply) + LineageText(lineage));
+  return true;
+}
 
 bool DataCheckHost::HasLostWrites(std::string_view id, int64_t offset) const {
   if (!restarted_at_ || own_ids_.contains(id) || data_.log.CanContinue(id, offset)) return false;

@@ -43,6 +43,8 @@ class DataCheckHost {
   void OnDemotion();
   // To be called in every turn.
   void Step();
+  // Replies, and returns true, if REPLCONF has no other option than kWantsLineage.
+  bool TellLineage(Call& call) const;
   // Replies with an error, and returns true, if PSYNC or SYNC cannot be served now. `saves`: the
   // replica has announced kSavesNewerData, and `followed` kHasFollowed. `left_ids`: see
   // kLeftIdPrefix.

@@ -1,6 +1,7 @@
 #include "core/node/replication/primary_link.h"
 
 #include <algorithm>
+#include <functional>
 #include <utility>
 
 #include "absl/status/status.h"
@@ -52,13 +53,13 @@ void PrimaryLink::Follow(bool full_sync) {
 void PrimaryLink::Begin(bool full_sync) {
   if (up()) down_since_ = data_.now.mono;
   if (full_sync && permit_ == DiscardReason::kNone) permit_ = ReasonToLeave();
-  backup_cause_ = {};
+  awaited_.reset();
   End();
   full_sync_ = full_sync_ || full_sync;
   // Data of another shard are as good as none: this node must not be elected with them.
   if (full_sync && config_.foreign_data_are_stale) down_since_ = kLongBefore;
   following_ = true;
-  has_synced_ = false;
+  has_synced_ = knows_fork_ = false;
   pause_after_problem_ = Seconds(1);
   next_try_ = data_.now.mono;
   Tick();
@@ -87,7 +88,7 @@ void PrimaryLink::ApplyTail(std::string_view id, std::string_view commands) {
 
 void PrimaryLink::Stop() {
   permit_ = DiscardReason::kNone;
-  backup_cause_ = {};
+  awaited_.reset();
   copies_ = false;
   source_.reset();
   following_ = false;
@@ -189,12 +190,11 @@ PrimaryLink::Primary PrimaryLink::FindPrimary() const {
 void PrimaryLink::Connect() {
   if (!claim_) return;
   if (guard_ != nullptr && guard_->MustSaveData()) {
-    backup_cause_ = "The new primary may lack acknowledged writes";
-    if (!discards_.MayReplaceData(DiscardReason::kNone, backup_cause_, /*acknowledged=*/true))
-      return;
+    const Loss loss{Loss::Kind::kAcknowledged, "The new primary may lack acknowledged writes"};
+    if (!MayReplaceData(DiscardReason::kNone, loss)) return;
     guard_->OnDataSaved();
   }
-  if (awaits_backup() && !MayReplaceData(DiscardReason::kNone, backup_cause_)) return;
+  if (awaits_backup() && !MayReplaceData(DiscardReason::kNone, *awaited_)) return;
   const Primary primary = FindPrimary();
   // Its address may be known in a moment.
   if (primary.host.empty()) return;
@@ -219,12 +219,7 @@ void PrimaryLink::Connect() {
   options.node_id = primary.node_id;
   options.hand_over = hand_over_;
   options.sync_copy = *claim_;
-  received_.PassTo(stream_.get(), [this](const ReplicationPosition& snapshot) {
-    return MayReplaceData(
-        ReasonToReplace(snapshot),
-        full_sync_ ? "This node has joined another shard, and knows of no other copy of its data"
-                   : "The primary's data may not include all of those of this node");
-  });
+  received_.PassTo(stream_.get(), std::bind_front(&PrimaryLink::Judge, this));
   options.sink = &received_;
   // The stream at hand counts if the data belongs to it.
   if (!full_sync_ && data_.complete && data_.log.active()) {
@@ -234,6 +229,7 @@ void PrimaryLink::Connect() {
     if (options.has_followed) options.left_ids = LeftIds(data_.log);
   }
   if (config_.cluster_enabled) options.capability = Capability();
+  options.wants_lineage = !full_sync_ && discards_.ProtectsData();
   session_.emplace(options);
 }
 
@@ -255,27 +251,65 @@ DiscardReason PrimaryLink::ReasonToLeave() const {
   return primary_lives ? DiscardReason::kSameHistory : DiscardReason::kNone;
 }
 
-DiscardReason PrimaryLink::ReasonToReplace(const ReplicationPosition& snapshot) const {
+DiscardReason PrimaryLink::ReasonToReplace() const {
   if (copies_) return DiscardReason::kSameHistory;
   if (full_sync_) return chosen_ == peer_ ? DiscardReason::kOperator : permit_;
   if (guard_ != nullptr && guard_->RecordCoversData()) return DiscardReason::kRecord;
   if (config_.cluster.data_check_timeout.us == 0) return DiscardReason::kOperator;
-  // A primary that is still behind this node lacks some of its writes for certain.
-  const bool continues =
-      IsSameHistory(data_.log.id(), snapshot.id) && snapshot.offset >= data_.log.last_write_end();
-  return continues ? DiscardReason::kSameHistory : DiscardReason::kNone;
+  return DiscardReason::kNone;
 }
 
-bool PrimaryLink::MayReplaceData(DiscardReason reason, std::string_view cause) {
-  backup_cause_ =
-      discards_.MayReplaceData(reason, cause, /*acknowledged=*/claim_ != "") ? "" : cause;
+Loss PrimaryLink::LossBy(const ReplicationPosition& snapshot) const {
+  if (full_sync_)
+    return {.cause = "This node has joined another shard, and knows of no other copy of its data"};
+  Lineage lineage = ParseLineage(session_->lineage());
+  // The primary's data may have been replaced since it answered.
+  if (!lineage.empty() && lineage.back().id != snapshot.id) lineage.clear();
+  const bool told = !lineage.empty();
+  lineage.push_back({snapshot.id, snapshot.offset});
+  constexpr char kLacks[] = "The primary lacks writes that this node has";
+  if (const std::optional<int64_t> fork = ForkOffset(data_.log, lineage))
+    return {.cause = kLacks, .fork = fork};
+  if (IsSameHistory(data_.log.id(), snapshot.id)) {
+    if (snapshot.offset < data_.log.last_write_end()) return {.cause = kLacks};
+    // Otherwise each full sync from an earlier release would leave a file.
+    if (!told) return {.fork = data_.log.end()};
+  }
+  return {Loss::Kind::kPossible, "The primary's data may not include all of those of this node"};
+}
+
+ReceivedSnapshot::Verdict PrimaryLink::Judge(const ReplicationPosition& snapshot,
+                                             ReceivedSnapshot::Contents contents) {
+  using enum ReceivedSnapshot::Verdict;
+  using enum ReceivedSnapshot::Contents;
+  const DiscardReason reason = ReasonToReplace();
+  Loss loss = LossBy(snapshot);
+  if (contents == kEmpty) loss.kind = Loss::Kind::kCertain;
+  const bool in_doubt = reason == DiscardReason::kNone && loss.kind == Loss::Kind::kPossible &&
+                        claim_ == "" && discards_.ProtectsData() && !discards_.holds_slots();
+  if (in_doubt && contents == kNotCompared && config_.sync_load != SyncLoad::kFlushBeforeLoad)
+    return kCompare;
+  return MayReplaceData(reason, loss) ? kReplace : kRefuse;
+}
+
+void PrimaryLink::OnNewerData() {
+  // Then the snapshot shows what is lost. In a synchronous shard the record would waive that.
+  knows_fork_ = claim_ == "" && ForkOffset(data_.log, ParseLineage(session_->lineage()));
+  if (knows_fork_) return;
+  MayReplaceData(DiscardReason::kNone,
+                 {.cause = "The primary restarted without writes that this replica has"});
+}
+
+bool PrimaryLink::MayReplaceData(DiscardReason reason, Loss loss) {
+  if (claim_ != "") loss.kind = Loss::Kind::kAcknowledged;
+  awaited_ = discards_.MayReplaceData(reason, loss) ? std::nullopt : std::optional(loss);
   return !awaits_backup();
 }
 
 std::string_view PrimaryLink::Capability() const {
   if (copies_) return kCopiesReplica;
   const bool checks = config_.cluster.data_check_timeout.us > 0;
-  return checks && discards_.ProtectsData() ? kSavesNewerData : "";
+  return checks && !knows_fork_ && discards_.ProtectsData() ? kSavesNewerData : "";
 }
 
 void PrimaryLink::OnConnected() {
@@ -393,17 +427,17 @@ void PrimaryLink::Take(std::string_view bytes) {
   }
   if (!taken.ok()) {
     refused_ = taken.code() == absl::StatusCode::kFailedPrecondition;
-    if (refused_ && ToStd(taken.message()).ends_with(kNewerDataError))
-      MayReplaceData(DiscardReason::kNone,
-                     "The primary restarted without writes that this replica has");
+    if (refused_ && ToStd(taken.message()).ends_with(kNewerDataError)) OnNewerData();
     Disconnect(Cause::kRejected, std::string(taken.message()), taken.code());
     peer_loading_ = ToStd(taken.message()).ends_with("is loading the dataset in memory");
-    if (absl::IsResourceExhausted(taken)) BackOff();
+    if (!absl::IsResourceExhausted(taken)) return;
+    if (disk_error().find("No space left") != std::string::npos) discards_.MakeRoom();
+    BackOff();
     return;
   }
   if (streaming() && std::exchange(full_sync_, false)) chosen_.reset();
   if (streaming()) {
-    hand_over_ = false;
+    hand_over_ = knows_fork_ = false;
     permit_ = DiscardReason::kNone;
   }
   if (data_.loading_sync) {

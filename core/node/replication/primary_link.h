@@ -100,7 +100,7 @@ class PrimaryLink final : private OutboundLink::Owner {
   bool up() const { return streaming() && !data_.loading_sync; }
   // True from Follow until Stop, whatever the state of the connection.
   bool following() const { return following_; }
-  bool awaits_backup() const { return !backup_cause_.empty(); }
+  bool awaits_backup() const { return awaited_.has_value(); }
   const SyncLoader* loader() const { return received_.loader(); }
   const std::string& disk_error() const { return received_.disk_error(); }
   // The last attempt failed because the other node was loading its data.
@@ -155,9 +155,14 @@ class PrimaryLink final : private OutboundLink::Owner {
   bool HasRoom() const;
   // Returns why the present data may go when this node leaves their shard.
   DiscardReason ReasonToLeave() const;
-  DiscardReason ReasonToReplace(const ReplicationPosition& snapshot) const;
+  DiscardReason ReasonToReplace() const;
+  Loss LossBy(const ReplicationPosition& snapshot) const;
+  ReceivedSnapshot::Verdict Judge(const ReplicationPosition& snapshot,
+                                  ReceivedSnapshot::Contents contents);
+  // The primary has refused PSYNC with kNewerDataError.
+  void OnNewerData();
   // Asks the gate. After a refusal the link stays closed until the gate agrees.
-  bool MayReplaceData(DiscardReason reason, std::string_view cause);
+  bool MayReplaceData(DiscardReason reason, Loss loss);
   // Returns what a cluster node adds to REPLCONF capa; it may be empty.
   std::string_view Capability() const;
   // Processes bytes received from the primary.
@@ -192,7 +197,7 @@ class PrimaryLink final : private OutboundLink::Owner {
   std::optional<std::string> claim_ = "";        // Guard::claim() of the link or the last attempt
   bool has_synced_ = false;                      // with the primary of the last Follow()
   DiscardReason permit_ = DiscardReason::kNone;  // for the next full sync
-  std::string_view backup_cause_;                // while the link waits for the gate
+  std::optional<Loss> awaited_;                  // while the link waits for the gate
   std::optional<NodeName> chosen_;               // by an operator, until a sync has succeeded
   std::optional<NodeName> source_;               // as in CopyFromReplica
   Endpoint last_address_;
@@ -202,6 +207,7 @@ class PrimaryLink final : private OutboundLink::Owner {
   bool copies_ = false;
   bool hand_over_ = false;
   bool refused_ = false;
+  bool knows_fork_ = false;  // with a primary that has replied kNewerDataError
   bool peer_loading_ = false;
   bool reading_stopped_ = false;
   Duration pause_after_problem_ = Seconds(1);

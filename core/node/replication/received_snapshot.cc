@@ -12,8 +12,9 @@ ReceivedSnapshot::ReceivedSnapshot(const ServerConfig& config, DataState* data, 
                                    AppendOnlyFile* append_only, const Environment& env)
     : config_(config), data_(*data), saver_(*saver), append_only_(*append_only), env_(env) {}
 
-void ReceivedSnapshot::PassTo(PrimaryStream* sink, MayReplace may_replace) {
-  may_replace_ = std::move(may_replace);
+void ReceivedSnapshot::PassTo(PrimaryStream* sink, Judge judge) {
+  judge_ = std::move(judge);
+  comparer_ = nullptr;
   sink_ = sink;
   writer_ = nullptr;
   early_commands_.clear();
@@ -29,9 +30,16 @@ bool ReceivedSnapshot::HasRoomForTwo() const {
   return data_.options.max_memory == 0 || data_.keys.memory_bytes() <= data_.options.max_memory / 2;
 }
 
+absl::Status ReceivedSnapshot::Ask(Contents contents) {
+  const Verdict verdict = judge_(position_, contents);
+  comparer_ = verdict == Verdict::kCompare ? std::make_unique<SnapshotComparer>(&data_) : nullptr;
+  if (verdict != Verdict::kRefuse) return absl::OkStatus();
+  return absl::AbortedError("the dataset has to be saved before this full sync");
+}
+
 absl::Status ReceivedSnapshot::OnDumpBegin(const ReplicationPosition& position) {
-  if (!may_replace_(position))
-    return absl::AbortedError("the dataset has to be saved before this full sync");
+  position_ = position;
+  if (absl::Status accepted = Ask(Contents::kNotCompared); !accepted.ok()) return accepted;
   const bool by_disk = config_.sync_load == SyncLoad::kDisabled ||
                        (config_.sync_load == SyncLoad::kOnEmptyDb && data_.keys.size() != 0);
   path_ = DumpPath(config_);
@@ -52,7 +60,9 @@ absl::Status ReceivedSnapshot::OnDumpBegin(const ReplicationPosition& position) 
 absl::Status ReceivedSnapshot::OnDump(std::string_view bytes) {
   if (loads_later_ && writer_->failed()) return OnDiskError(writer_->FinishAndWait());
   if (writer_ != nullptr) writer_->Add(std::string(bytes));
-  return sink_->OnDump(bytes);
+  absl::Status taken = sink_->OnDump(bytes);
+  if (!taken.ok() || comparer_ == nullptr || comparer_->Feed(bytes)) return taken;
+  return Ask(Contents::kDifferent);
 }
 
 absl::Status ReceivedSnapshot::OnDiskError(std::string_view error) {
@@ -115,6 +125,10 @@ absl::Status ReceivedSnapshot::OnCommands(std::string_view bytes, std::string* o
 }
 
 absl::Status ReceivedSnapshot::OnDumpEnd() {
+  if (const auto comparer = std::move(comparer_); comparer != nullptr && !comparer->covers()) {
+    absl::Status accepted = Ask(comparer->empty() ? Contents::kEmpty : Contents::kDifferent);
+    if (!accepted.ok()) return accepted;
+  }
   if (loads_later_) return BeginLoading();
   disk_error_.clear();
   const std::unique_ptr<FileWriter> writer = std::move(writer_);

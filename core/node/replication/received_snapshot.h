@@ -29,20 +29,25 @@
 #include "core/node/replication/sync_loader.h"
 #include "core/replication/replica_session.h"
 #include "core/storage/append_only_file.h"
+#include "core/storage/snapshot_comparer.h"
 
 namespace gossamer::server {
 
 class ReceivedSnapshot final : public ReplicationSink {
  public:
-  using MayReplace = std::function<bool(const ReplicationPosition&)>;
+  // What is known of a snapshot's keys, compared with the present ones.
+  enum class Contents : uint8_t { kNotCompared, kDifferent, kEmpty };
+  enum class Verdict : uint8_t { kRefuse, kReplace, kCompare };
+  // After kCompare it is called once more, unless the snapshot has all present data.
+  using Judge = std::function<Verdict(const ReplicationPosition&, Contents)>;
 
   // All of them outlive this.
   ReceivedSnapshot(const ServerConfig& config, DataState* data, DumpSaver* saver,
                    AppendOnlyFile* append_only, const Environment& env);
 
   // Passes everything on to `sink` from now on, and abandons an incomplete file. Null: the link has
-  // ended. A snapshot is refused unless `may_replace` accepts its position.
-  void PassTo(PrimaryStream* sink, MayReplace may_replace = nullptr);
+  // ended. A snapshot is refused unless `judge` accepts it.
+  void PassTo(PrimaryStream* sink, Judge judge = nullptr);
   // Says that the link must not be read until the disk has caught up.
   bool waits_for_disk() const { return writer_ != nullptr && writer_->full(); }
   // Why a snapshot could not be stored. Empty once a sync has succeeded.
@@ -70,6 +75,7 @@ class ReceivedSnapshot final : public ReplicationSink {
   bool KeepsNoFile() const;
   // Says whether maxmemory allows a second dataset of the present size.
   bool HasRoomForTwo() const;
+  absl::Status Ask(Contents contents);
   absl::Status BeginLoading();
   absl::Status OnDiskError(std::string_view error);
 
@@ -79,7 +85,9 @@ class ReceivedSnapshot final : public ReplicationSink {
   AppendOnlyFile& append_only_;
   const Environment& env_;
   PrimaryStream* sink_ = nullptr;
-  MayReplace may_replace_;
+  Judge judge_;
+  ReplicationPosition position_;
+  std::unique_ptr<SnapshotComparer> comparer_;
   std::string path_;
   std::unique_ptr<FileWriter> writer_;
   bool loads_later_ = false;  // the incoming snapshot is only validated, and loaded later

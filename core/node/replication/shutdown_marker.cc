@@ -5,12 +5,15 @@
 
 #include "absl/strings/str_split.h"
 #include "core/base/integer_text.h"
+#include "core/base/sha1.h"
 #include "core/base/strings.h"
+#include "core/storage/snapshot_header.h"
 
 namespace gossamer::server {
 namespace {
 
 constexpr std::string_view kAofChecksumKey = "aof=";
+constexpr std::string_view kStaleDumpKey = "stale-dump=";
 
 std::string MarkerPath(const ServerConfig& config) {
   return StoredPath(config, config.nodes_conf + ".shutdown");
@@ -25,6 +28,7 @@ std::string MarkerText(const ShutdownMarker& marker) {
   if (marker.asynchronous) text += "asynchronous\n";
   if (marker.aof_checksum)
     text.append(kAofChecksumKey).append(std::to_string(*marker.aof_checksum) + "\n");
+  if (!marker.stale_dump.empty()) text.append(kStaleDumpKey).append(marker.stale_dump + "\n");
   return text;
 }
 
@@ -42,12 +46,21 @@ std::optional<ShutdownMarker> ParseMarker(std::string_view text) {
       marker.owner = false;
     } else if (line == "asynchronous") {
       marker.asynchronous = true;
+    } else if (line.starts_with(kStaleDumpKey)) {
+      marker.stale_dump = line.substr(kStaleDumpKey.size());
     } else if (!line.starts_with(kAofChecksumKey) ||
                !ParseU64(line.substr(kAofChecksumKey.size()), &marker.aof_checksum.emplace())) {
       return std::nullopt;
     }
   }
   return marker;
+}
+
+std::string DumpFingerprint(const ServerConfig& config, const Environment& env) {
+  const std::string path = DumpPath(config);
+  const absl::StatusOr<std::string> head = ReadFileHead(&env.disk, path);
+  if (!head.ok()) return "";
+  return TextOf(Sha1(std::to_string(env.disk.SizeOf(path).value_or(0)) + *head));
 }
 
 void WriteMarker(const ShutdownMarker& marker, const ServerConfig& config, const Environment& env) {

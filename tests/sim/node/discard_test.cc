@@ -3,14 +3,39 @@
 #include <gtest/gtest.h>
 
 #include <cstdint>
+#include <memory>
 #include <string>
 #include <vector>
 
+#include "absl/strings/str_replace.h"
+#include "core/node/persistence/lost_writes.h"
+#include "core/replication/stored_position.h"
 #include "core/slots/key_slot.h"
 #include "tests/sim/node/shard_rig.h"
 
 namespace gossamer::sim {
 namespace {
+
+using ::testing::HasSubstr;
+using ::testing::Not;
+
+SimulatedStorage& FilesOf(Shard* shard, uint32_t node) {
+  return const_cast<SimulatedStorage&>(shard->rig.machines().files(node));
+}
+
+std::string DumpOf(Shard* shard, uint32_t node) {
+  return DumpPath(shard->rig.machines().process(node)->config());
+}
+
+// The next step expects one file with those commands, or none if they are empty.
+void ExpectLostWrites(Shard* shard, uint32_t node, const std::string& commands) {
+  shard->Inspect([=] {
+    const SimulatedStorage& files = FilesOf(shard, node);
+    const std::vector<std::string> paths = files.PathsWith(DumpOf(shard, node) + ".lost-writes-");
+    ASSERT_EQ(paths.size(), commands.empty() ? 0 : 1) << shard->rig.log;
+    for (const std::string& path : paths) EXPECT_EQ(files.BytesOf(path, true), commands);
+  });
+}
 
 // The next step expects so many backups, and the first key in the oldest one.
 void ExpectBackups(Shard* shard, uint32_t node, size_t count) {
@@ -113,18 +138,186 @@ TEST(DiscardGateTest, AReplicaSavesWhenItLeavesAPrimaryThatHasJustDied) {
   shard.Run();
 }
 
-TEST(DiscardGateTest, APrimarySavesWhatAnOutdatedSuccessorLacks) {
+// Node 0 runs the commands alone and stops. Node 3 takes over, and adds to the one key it has.
+void Diverge(Shard* shard, const std::vector<std::vector<std::string>>& commands, int more_keys) {
+  shard->Write(1);
+  shard->Wait(Seconds(8));
+  shard->ShutDown(3);
+  for (const auto& command : commands) shard->Call(0, command);
+  shard->ShutDown(0);
+  shard->Start({3});
+  shard->Call(3, {"CLUSTER", "FAILOVER", "TAKEOVER"});
+  shard->Wait(Seconds(20));
+  shard->Write(more_keys, 3);
+}
+
+const std::vector<std::string> kLostWrite = {"SET", NodeRig::Key("lost"), "x"};
+
+TEST(DiscardGateTest, OnlyTheLostWritesAreSavedHoweverMuchTheSuccessorHasWritten) {
+  for (const int keys : {1, 1000}) {
+    Shard shard;
+    shard.Set("appendonly", "yes");
+    Diverge(&shard, {kLostWrite, kLostWrite}, keys);
+    shard.Start({0});
+    shard.Expect(3, 1 + keys);
+    ExpectBackups(&shard, 0, 0);
+    ExpectLostWrites(
+        &shard, 0,
+        WireCommand({"SELECT", "0"}) + WireCommand(kLostWrite) + WireCommand(kLostWrite));
+    shard.Run();
+  }
+}
+
+TEST(DiscardGateTest, WithoutABacklogTheDataSetIsSaved) {
   Shard shard;
-  shard.Set("appendonly", "yes");
-  shard.Kill({3});
-  shard.Write(10);
-  shard.ShutDown(0);
-  shard.Start({3});
-  shard.Call(3, {"CLUSTER", "FAILOVER", "TAKEOVER"});
+  shard.Set("save", "3600 1000000");
+  Diverge(&shard, {kLostWrite}, 1000);
   shard.Start({0});
-  shard.Expect(3, 0);
+  shard.Expect(3, 1001);
   ExpectBackups(&shard, 0, 1);
   shard.Run();
+}
+
+TEST(DiscardGateTest, TheSuccessorRemembersTheForkThroughRestarts) {
+  for (const bool rewrites : {false, true}) {
+    Shard shard;
+    shard.Set("appendonly", "yes");
+    shard.rig.scenario.config["cluster-data-check-timeout"] = "1000";
+    Diverge(&shard, {kLostWrite}, 1);
+    for (int i = 0; i < 2; ++i) {
+      if (rewrites) shard.Call(3, {"BGREWRITEAOF"});
+      shard.Start({3});
+      shard.Wait(Seconds(20));
+      shard.Write(1, 3);
+    }
+    shard.Start({0});
+    shard.Expect(3, 4);
+    ExpectBackups(&shard, 0, 0);
+    ExpectLostWrites(&shard, 0, WireCommand({"SELECT", "0"}) + WireCommand(kLostWrite));
+    shard.Run();
+  }
+}
+
+TEST(DiscardGateTest, AKnownLossWaitsForRoomBesideTheSync) {
+  Shard shard;
+  shard.Set("save", "3600 1000000");
+  shard.Set("rdbcompression", "no");
+  Diverge(&shard, {{"SET", NodeRig::Key("lost"), std::string(100'000, 'x')}}, 1);
+  // The RDB file and the backup would fit, but no third copy.
+  shard.Inspect([&shard] { FilesOf(&shard, 0).SetCapacity(250'000); });
+  shard.Start({0});
+  shard.Wait(Seconds(30));
+  ExpectBackups(&shard, 0, 0);
+  const auto info = shard.Call(0, {"INFO", "persistence"});
+  shard.Inspect([&shard] { FilesOf(&shard, 0).SetCapacity(350'000); });
+  shard.Expect(3, 2);
+  ExpectBackups(&shard, 0, 1);
+  shard.Run();
+  EXPECT_THAT(info->text, HasSubstr("discard_postponed:1"));
+}
+
+// Node 0 begins an unrelated history, as Valkey does at a restart, and node 3 has to follow it.
+void ChangeHistory(Shard* shard, const std::vector<std::string>& command) {
+  shard->ShutDown(3);
+  shard->Call(0, command);
+  const auto path = std::make_shared<std::string>();
+  shard->Inspect([=] { *path = DumpOf(shard, 0); });
+  shard->ShutDown(0);
+  shard->Wait(Seconds(1));
+  shard->Inspect([=] {
+    const std::string bytes(FilesOf(shard, 0).BytesOf(*path, true));
+    const std::string nameless =
+        absl::StrReplaceAll(bytes, {{"repl-", "none-"}, {"gossamer-", "unwanted-"}});
+    ASSERT_TRUE(FilesOf(shard, 0).WriteAtomically(*path, nameless).ok());
+  });
+  shard->Start({0});
+  shard->Start({3});
+  shard->Wait(Seconds(30));
+}
+
+void WriteLargeKey(Shard* shard) {
+  shard->Set("save", "3600 1000000");
+  shard->Set("rdbcompression", "no");
+  shard->Set("rdbchecksum", "no");
+  shard->Configure(0, "cluster-data-check-timeout", "0");
+  shard->Write(1);
+  shard->Call(0, {"SET", NodeRig::Key("large"), std::string(100'000, 'x')});
+  shard->Call(0, {"HSET", NodeRig::Key("hash"), "field", "1"});
+  shard->Wait(Seconds(8));
+}
+
+TEST(DiscardGateTest, AnUnrelatedSnapshotNeedsABackupOnlyIfItLacksData) {
+  Shard shard;
+  WriteLargeKey(&shard);
+  ChangeHistory(&shard, {"SET", NodeRig::Key("new"), "x"});
+  ExpectBackups(&shard, 3, 0);
+  ChangeHistory(&shard, {"HSET", NodeRig::Key("hash"), "field", "2"});
+  ExpectBackups(&shard, 3, 1);
+  ChangeHistory(&shard, {"DEL", NodeRig::Key("new")});
+  ExpectBackups(&shard, 3, 2);
+  shard.Expect(0, 3);
+  shard.Run();
+}
+
+TEST(DiscardGateTest, APrecautionNeverTakesTheSpaceOfASync) {
+  // With room for one backup, each replaces the last.
+  for (const size_t backups : {0, 1}) {
+    Shard shard;
+    WriteLargeKey(&shard);
+    shard.Inspect([&] { FilesOf(&shard, 3).SetCapacity(250'000 + backups * 100'000); });
+    for (int i = 0; i < 3; ++i)
+      ChangeHistory(&shard, {"HINCRBY", NodeRig::Key("hash"), "field", "1"});
+    ExpectBackups(&shard, 3, backups);
+    shard.Expect(0, 3);
+    shard.Run();
+    EXPECT_THAT(shard.rig.log, Not(HasSubstr("No space left")));
+  }
+}
+
+TEST(DiscardGateTest, OldFilesExpireUnlessTheyAreRenamedOrOfAnEarlierRelease) {
+  Shard shard;
+  shard.Inspect([&shard] {
+    for (const char* name : {".lost-writes-1", ".lost-writes-keep-1", ".newer-1"})
+      ASSERT_TRUE(FilesOf(&shard, 3).WriteAtomically(DumpOf(&shard, 3) + name, "REDIS0010").ok());
+  });
+  shard.Start({3});
+  shard.Wait(Seconds(2));
+  shard.Inspect([&shard] {
+    const std::string dump = DumpOf(&shard, 3);
+    EXPECT_THAT(FilesOf(&shard, 3).PathsWith(dump + "."),
+                testing::ElementsAre(dump + ".lost-writes-keep-1", dump + ".newer-1"));
+  });
+  shard.Run();
+}
+
+TEST(LineageTest, AMalformedOrLongTextTellsNothing) {
+  const std::string entry = std::string(40, 'a') + ":7";
+  EXPECT_EQ(LineageText(ParseLineage(entry + "," + entry)), entry + "," + entry);
+  std::string many;
+  for (int i = 0; i < 100; ++i) many += entry + ",";
+  for (const std::string& text :
+       {many, entry + "x", entry + ",,", entry.substr(1), entry.substr(0, 41)})
+    EXPECT_TRUE(ParseLineage(text).empty()) << text;
+}
+
+TEST(LostWritesTest, HaveTheirDatabaseAndNothingThatChangesNoData) {
+  using Words = std::vector<std::string_view>;
+  ReplicationLog log(std::string(40, 'a'));
+  log.Activate();
+  log.Append(2, Words{"SET", "safe", "1"});
+  const int64_t fork = log.end();
+  log.Append(WireCommand({"PING"}) + WireCommand({"PUBLISH", "channel", "text"}));
+  EXPECT_EQ(server::WritesAfter(log, fork, 16), "");
+  log.Append(2, Words{"DEL", "a"});
+  log.Append(3, Words{"DEL", "b"});
+  EXPECT_EQ(server::WritesAfter(log, fork, 16),
+            WireCommand({"SELECT", "2"}) + WireCommand({"DEL", "a"}) +
+                WireCommand({"SELECT", "3"}) + WireCommand({"DEL", "b"}));
+  // A value that looks like a SELECT is none.
+  log.Append(3, Words{"SET", "safe", WireCommand({"SELECT", "5"})});
+  const int64_t later = log.end();
+  log.Append(3, Words{"DEL", "c"});
+  EXPECT_EQ(server::WritesAfter(log, later, 16), std::nullopt);
 }
 
 // Node 1 and its replica, node 4, get all keys of the first shard, but not the slots.

@@ -145,6 +145,51 @@ TEST(NewerReplica, FlushedKeysDoNotComeBack) {
   shard.Run();
 }
 
+TEST(NewerReplica, AnEmptyOneLosesOnlyToAFileThatAnOperatorBrought) {
+  for (const bool restores : {false, true}) {
+    Shard shard;
+    shard.Set("save", "3600 1000000");
+    shard.Write(10);
+    shard.Call(0, {"SAVE"});
+    std::string path;
+    std::string backup;
+    shard.Inspect([&] {
+      path = DumpPath(shard.rig.machines().process(0)->config());
+      backup = shard.rig.machines().files(0).BytesOf(path, /*synced_only=*/true);
+    });
+    shard.Write(1);
+    shard.Call(0, {"SAVE"});
+    shard.Call(0, {"FLUSHDB"});
+    shard.Call(0, {"SHUTDOWN", "NOSAVE"});
+    shard.Wait(Seconds(1));
+    shard.Inspect([&] {
+      auto& files = const_cast<SimulatedStorage&>(shard.rig.machines().files(0));
+      ASSERT_TRUE(!restores || files.WriteAtomically(path, backup).ok());
+    });
+    shard.Start({0});
+    restores ? shard.Expect(0, 10) : shard.Expect(3, 0);
+    shard.Run();
+  }
+}
+
+TEST(Cache, ComesBackEmptyDespiteTheFileOfAFullSync) {
+  for (const uint32_t primary : {0U, 3U}) {
+    Shard shard;
+    shard.Set("repl-diskless-sync", "no");
+    shard.Set("enable-debug-command", "yes");
+    shard.Write(10);
+    shard.Call(0, {"DEBUG", "CHANGE-REPL-ID"});
+    shard.Wait(Seconds(3));
+    shard.Start({3});
+    shard.Wait(Seconds(3));
+    if (primary == 3) shard.Call(3, {"CLUSTER", "FAILOVER"});
+    shard.Wait(Seconds(3));
+    shard.Start({0, 3});
+    shard.Expect(primary, 0);
+    shard.Run();
+  }
+}
+
 TEST(NewerReplica, OnlyOneOfTwoIsNewer) {
   Shard shard(3, 2);
   shard.Write(10);

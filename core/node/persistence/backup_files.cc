@@ -1,0 +1,90 @@
+#include "core/node/persistence/backup_files.h"
+
+#include <algorithm>
+#include <optional>
+
+#include "core/base/integer_text.h"
+#include "core/storage/snapshot_header.h"
+
+namespace gossamer::server {
+namespace {
+
+constexpr Duration kIncident = Seconds(86'400);
+constexpr Duration kLifetime = kIncident * 7;
+
+std::string GlobLiteral(std::string_view text) {
+  std::string pattern;
+  for (const char c : text) {
+    if (c == '*' || c == '?' || c == '[' || c == '\\') pattern += '\\';
+    pattern += c;
+  }
+  return pattern;
+}
+
+}  // namespace
+
+std::string BackupFiles::Prefix(Kind kind) const {
+  return DumpPath(config_) + (kind == Kind::kDataSet ? ".newer-" : ".lost-writes-");
+}
+
+std::string BackupFiles::NewPath(Kind kind, WallTime now) const {
+  return Prefix(kind) + std::to_string(now.ms());
+}
+
+// A full sync or a save writes a file of the same size beside the old one, and so does a rewrite.
+uint64_t BackupFiles::RoomBytes() const {
+  const std::optional<uint64_t> free_bytes = env_.disk.FreeBytes(DumpPath(config_));
+  return free_bytes ? *free_bytes / (config_.append_only ? 3 : 2) : UINT64_MAX;
+}
+
+std::vector<BackupFiles::File> BackupFiles::List(Kind kind, WallTime now) const {
+  const std::string prefix = Prefix(kind);
+  std::vector<File> files;
+  for (const std::string& path : env_.disk.reader().Glob(GlobLiteral(prefix) + "*")) {
+    const int64_t saved_ms = ParseInteger(path.substr(path.rfind('-') + 1)).value_or(-1);
+    if (saved_ms < 0 || path != prefix + std::to_string(saved_ms)) continue;
+    SnapshotHeader header{.is_backup = true};
+    if (kind == Kind::kDataSet)
+      header = ReadSnapshotHeader(ReadFileHead(&env_.disk, path).value_or(""));
+    const Duration age = Millis(now.ms() - std::min(saved_ms, now.ms()));
+    if (header.is_backup) files.push_back({path, age, header.is_precaution});
+  }
+  return files;
+}
+
+void BackupFiles::Remove(const File& file, std::string_view why) {
+  env_.log.Warning({DataEventType::kOldBackupRemoved},
+                   "Removing " + file.path + ", as " + std::string(why));
+  env_.disk.Remove(file.path);
+}
+
+void BackupFiles::RemoveSurplus(Kind kind, const std::string& newest, WallTime now) {
+  std::vector<File> older = List(kind, now);
+  std::erase_if(older, [&](const File& file) { return file.path == newest; });
+  while (config_.discard_backups > 0 && std::ssize(older) >= config_.discard_backups) {
+    // The first file of an incident has the most data.
+    const auto removed = older.front().age > kIncident ? older.begin() : older.end() - 1;
+    Remove(*removed, "cluster-discard-backups allows no more files");
+    older.erase(removed);
+  }
+}
+
+void BackupFiles::RemoveExpired(WallTime now) {
+  for (const Kind kind : {Kind::kDataSet, Kind::kWrites}) {
+    for (const File& file : List(kind, now)) {
+      if (file.age > kLifetime) Remove(file, "it is more than seven days old");
+    }
+  }
+}
+
+bool BackupFiles::MakeRoom(WallTime now) {
+  for (const File& file : List(Kind::kDataSet, now)) {
+    // An operator gets some time for writes that are known to be lost.
+    if (!file.is_precaution && file.age <= kIncident) continue;
+    Remove(file, "the disk has too little space");
+    return !env_.disk.SizeOf(file.path);
+  }
+  return false;
+}
+
+}  // namespace gossamer::server

@@ -1,0 +1,55 @@
+// BackupFiles names the files that the DiscardGate saves, and decides when they are removed.
+//
+// A file that an operator has renamed stays. So does one of a release that has promised that. Each
+// removal is logged. SOURCE: tools/manual/server/data_safety.md, "Before data are discarded".
+// Thread safety: the data lock is held.
+#ifndef GOSSAMER_CORE_NODE_PERSISTENCE_BACKUP_FILES_H_
+#define GOSSAMER_CORE_NODE_PERSISTENCE_BACKUP_FILES_H_
+
+#include <cstdint>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "core/base/time.h"
+#include "core/config/server_config.h"
+#include "core/node/environment/environment.h"
+
+namespace gossamer::server {
+
+class BackupFiles {
+ public:
+  enum class Kind : uint8_t { kDataSet, kWrites };
+
+  // Both outlive this.
+  BackupFiles(const ServerConfig& config, const Environment& env) : config_(config), env_(env) {}
+
+  std::string NewPath(Kind kind, WallTime now) const;
+  // Returns how large a new file may become without taking the space that the node needs.
+  uint64_t RoomBytes() const;
+
+  // Removes files of the kind of `newest` until cluster-discard-backups are left.
+  void RemoveSurplus(Kind kind, const std::string& newest, WallTime now);
+  void RemoveExpired(WallTime now);
+  // Removes the oldest data set that may go for the sake of space. Returns false if there is none.
+  bool MakeRoom(WallTime now);
+
+ private:
+  struct File {
+    std::string path;
+    Duration age;
+    bool is_precaution = false;
+  };
+
+  std::string Prefix(Kind kind) const;
+  // Returns those that may be removed, the oldest first.
+  std::vector<File> List(Kind kind, WallTime now) const;
+  void Remove(const File& file, std::string_view why);
+
+  const ServerConfig& config_;
+  const Environment& env_;
+};
+
+}  // namespace gossamer::server
+
+#endif  // GOSSAMER_CORE_NODE_PERSISTENCE_BACKUP_FILES_H_
