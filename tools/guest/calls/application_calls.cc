@@ -1,6 +1,5 @@
 // The system calls that only applications have.
 #include <linux/capability.h>
-#include <sys/statfs.h>
 #include <sys/syscall.h>
 #include <sys/times.h>
 
@@ -85,17 +84,6 @@ Result GetAllIds(Call& call) {
   return 0;
 }
 
-Result GetDiskStatus(Call& call) {
-  constexpr int kExt4 = 0xef53;
-  struct statfs status = {};
-  status.f_type = kExt4;
-  status.f_bsize = status.f_frsize = 4096;
-  status.f_blocks = status.f_bfree = status.f_bavail = status.f_files = status.f_ffree = 1 << 24;
-  status.f_namelen = 255;
-  call.Store(call.Word(1), status);
-  return 0;
-}
-
 Result WithoutEffect(Call& call) {
   Missing(call);
   return 0;
@@ -117,8 +105,6 @@ constexpr SystemCall kApplicationCalls[] = {
     {SYS_getpgrp, "getpgrp", Always<1>},
     {SYS_getpgid, "getpgid", Always<1>},
     {SYS_getsid, "getsid", Always<1>},
-    {SYS_statfs, "statfs", GetDiskStatus},
-    {SYS_fstatfs, "fstatfs", GetDiskStatus},
     {SYS_getpriority, "getpriority", Always<20>},
     {SYS_sched_getscheduler, "sched_getscheduler", Always<0>},
     {SYS_sched_getparam, "sched_getparam", StoreZero<1, int>},

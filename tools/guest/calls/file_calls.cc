@@ -4,6 +4,7 @@
 #include <elf.h>
 #include <sys/file.h>
 #include <sys/mman.h>
+#include <sys/statfs.h>
 #include <sys/syscall.h>
 #include <unistd.h>
 
@@ -293,6 +294,17 @@ Result StoreStatus(Call& call, mode_t type, const Inode* inode, uint64_t address
   return 0;
 }
 
+Result GetDiskStatus(Call& call) {
+  constexpr int kExt4 = 0xef53;
+  struct statfs status = {};
+  status.f_type = kExt4;
+  status.f_bsize = status.f_frsize = 4096;
+  status.f_blocks = status.f_bfree = status.f_bavail = status.f_files = status.f_ffree = 1 << 24;
+  status.f_namelen = 255;
+  call.Store(call.Word(1), status);
+  return 0;
+}
+
 Result StatusOfPath(Call& call, const std::string& path, uint64_t address) {
   if (LookupFails(call, path)) return -EIO;
   const InodePtr inode = Find(call, path);
@@ -465,6 +477,8 @@ constexpr SystemCall kFileCalls[] = {
     {SYS_lstat, "lstat", [](Call& c) { return StatusOfPath(c, NameIn(c, 0), c.Word(1)); }},
     {SYS_fstat, "fstat", [](Call& c) { return StatusOfFile(c, c.Word(1)); }},
     {SYS_newfstatat, "newfstatat", [](Call& c) { return StatusAt(c, c.Int(3), c.Word(2)); }},
+    {SYS_statfs, "statfs", GetDiskStatus},
+    {SYS_fstatfs, "fstatfs", GetDiskStatus},
     {SYS_statx, "statx", [](Call& c) { return StatusAt(c, c.Int(2), c.Word(4)); }},
     {SYS_lseek, "lseek", OnDiskFile<Seek, ESPIPE>},
     {SYS_pread64, "pread64", OnDiskFile<ReadAt, ESPIPE>},
