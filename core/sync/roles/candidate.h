@@ -1,7 +1,7 @@
 // A Candidate is the role of a primary without a term. If its shard has a record and MayLead allows
 // it, it holds a pre-vote and a vote, and collects the tails of the other logs. After a restart it
 // first needs a second member's answer, and the best log. SOURCE: core/sync/README.md, "Taking
-// over" and "Restarts". Thread safety: none.
+// over". Thread safety: none.
 #ifndef GOSSAMER_CORE_SYNC_ROLES_CANDIDATE_H_
 #define GOSSAMER_CORE_SYNC_ROLES_CANDIDATE_H_
 

@@ -7,7 +7,7 @@ cluster:
   shards: 3
   replicas_per_shard: 2
   config: {cluster-node-timeout: 1s, cluster-replica-no-failover: true, cluster-require-full-coverage: false}
-workload: {clients: 60, rate: 3000, keys: 15, reads: 90%, timeout: 500ms, refresh_every: 80ms, persistence: aof-no, server: {sync-replica-timeout: 300, sync-replication: yes, sync-witnesses: 3}, mixed: {clients: 2, rate: 10, tags: 1}}
+workload: {clients: 60, rate: 3000, keys: 15, reads: 90%, timeout: 500ms, refresh_every: 80ms, persistence: none, server: {sync-replica-timeout: 300, sync-replication: yes, sync-witnesses: 3}, mixed: {clients: 2, rate: 10, tags: 1}}
 duration: 14s
 timeline:
   - {at: 3s, for: 2.082s, fault: partition, between: [{node: 0}, {node: 4}]}
