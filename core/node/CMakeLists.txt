@@ -44,7 +44,7 @@ gossamer_layer(node
     replication/inherited_slots.cc replication/inherited_slots.h
     replication/primary_link.cc replication/primary_link.h
     replication/received_snapshot.cc replication/received_snapshot.h
-    replication/replica_links.cc replication/replica_links.h
+    replication/replica_links.cc replication/replica_links.h replication/replica_snapshots.cc
     replication/shutdown_marker.cc replication/shutdown_marker.h
     replication/sync_loader.cc replication/sync_loader.h
     sync/gossip_view.cc sync/gossip_view.h

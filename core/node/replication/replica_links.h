@@ -72,6 +72,9 @@ class ReplicaLinks {
   std::string CheckInvariants() const;
 
  private:
+  // While so much waits for the slowest replica it gets nothing more.
+  static constexpr size_t kMaxWaiting = size_t{4} << 20;
+
   enum class Stage : uint8_t {
     kAnnounced,    // has sent REPLCONF but not yet PSYNC or SYNC
     kWaits,        // waiting for a snapshot
