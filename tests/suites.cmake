@@ -20,6 +20,7 @@ set(GOSSAMER_SUITE_data
   interop_durable_mixed
   interop_durable_operations
   interop_durable_partition
+  interop_durable_damage
   interop_durable_recovery
   interop_durable_stalls)
 

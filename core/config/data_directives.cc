@@ -259,7 +259,8 @@ constexpr Directive kDataDirectives[] = {
     Choice<&C::data, &D::tries_any_dump>("rdb-version-check", kVersionChecks),
     Flag<&C::checksum_dumps>("rdbchecksum")
         .Fixed()
-        .Partly("A checksum that a file has is always verified."),
+        .Partly("A checksum that a file has is always verified, and a synchronous shard always "
+                "writes one."),
     Flag<&C::compress_dumps>("rdbcompression")
         .Partly("The payloads of DUMP and MIGRATE are always compressed."),
     Memory<&C::backlog_bytes>("repl-backlog-size", 1),

@@ -14,6 +14,7 @@
 #include "core/config/user_directives.h"
 #include "core/node/replication/inherited_slots.h"
 #include "core/node/sync/sync_host.h"
+#include "core/storage/snapshot_header.h"
 
 namespace gossamer::server {
 namespace {
@@ -237,7 +238,7 @@ void DataNode::RecordShutdown() {
       marker.aof_checksum = *checksum;
   }
   if (!commands_.shutdown().saves() && !append_only_.current())
-    marker.stale_dump = DumpFingerprint(config_, env_);
+    marker.stale_dump = FileFingerprint(&env_.disk, DumpPath(config_));
   if (marker.owner || marker.aof_checksum) WriteMarker(marker, config_, env_);
 }
 

@@ -8,13 +8,14 @@ namespace gossamer {
 
 Snapshot::Snapshot(Keyspace* keys, const Options& options)
     : keys_(*keys),
-      checksum_(options.as_commands ? !options.shard_line.empty() : options.format.checksum),
+      checksum_(options.as_commands ? !options.first_line.empty() : options.format.checksum),
+      last_line_(options.last_line),
       freezes_(options.drain == nullptr),
       usage_(options.usage),
       writer_({options.format.compress, /*checksum=*/false}) {
   if (options.as_commands) {
     commands_.emplace();
-    out_ = options.shard_line;
+    out_ = options.first_line;
     if (options.stamp_s) commands_->Stamp(*options.stamp_s);
     for (const std::string& code : options.functions) commands_->Functions(code);
     for (const PendingImport& import : options.imports) commands_->Plain(EstablishWords(import));
@@ -125,6 +126,7 @@ void Snapshot::Finish() {
   Output(TakeWritten());
   if (!checksum_) return;
   if (commands_) {
+    out_ += last_line_;
     out_ += AofChecksum{.crc = Crc64(crc_, out_)}.SumText() + "\r\n";
     return;
   }

@@ -45,8 +45,9 @@ class Snapshot final : public Keyspace::Barrier {
     // commands.
     RdbWriter::Drain drain = nullptr;
     std::function<KeyUsage(const Entry&)> usage = nullptr;
-    // If set, command output starts with this annotation and ends with a checksum: see AofChecksum.
-    std::string shard_line = {};
+    // If set, command output is between these annotations, and a checksum follows: see AofChecksum.
+    std::string first_line = {};
+    std::string last_line = {};
   };
 
   // Begins one. REQUIRES: the last snapshot of the keyspace was destroyed. `keys` outlives this.
@@ -85,6 +86,7 @@ class Snapshot final : public Keyspace::Barrier {
 
   Keyspace& keys_;
   const bool checksum_;
+  const std::string last_line_;
   const bool freezes_;
   const std::function<KeyUsage(const Entry&)> usage_;
   RdbWriter writer_;

@@ -28,6 +28,7 @@ void ReplicationLog::Deactivate() {
   first_.clear();
   transaction_open_ = false;
   blocks_.clear();
+  automatic_ends_.clear();
   kept_ = 0;
 }
 
@@ -74,6 +75,15 @@ void ReplicationLog::Append(uint32_t database, std::span<const std::string_view>
     OpenTransaction();
   }
   AppendNow(database, words);
+}
+
+void ReplicationLog::AppendAutomatic(uint32_t database, std::span<const std::string_view> words) {
+  Append(database, words);
+  if (active_ && transactions_ == 0) automatic_ends_.push_back(end_);
+}
+
+bool ReplicationLog::IsAutomatic(int64_t command_end) const {
+  return std::ranges::binary_search(automatic_ends_, command_end);
 }
 
 void ReplicationLog::OpenTransaction() {
@@ -176,6 +186,8 @@ void ReplicationLog::Trim(uint64_t backlog_bytes, int64_t needed) {
          begin() + static_cast<int64_t>(kBlockBytes) <= needed) {
     blocks_.pop_front();
     kept_ -= kBlockBytes;
+    automatic_ends_.erase(automatic_ends_.begin(),
+                          std::ranges::upper_bound(automatic_ends_, begin()));
   }
 }
 
@@ -229,6 +241,7 @@ void ReplicationLog::Adopt(std::string id, int64_t end) {
   if (end == end_) return;
   end_ = end;
   blocks_.clear();
+  automatic_ends_.clear();
   kept_ = 0;
 }
 

@@ -53,6 +53,10 @@ class ReplicationLog {
   void Append(std::string_view bytes);
   // Appends a command for a database, with a SELECT before it where the last one was for another.
   void Append(uint32_t database, std::span<const std::string_view> words);
+  // The same for a deletion that no client has asked for: an expiration or an eviction.
+  void AppendAutomatic(uint32_t database, std::span<const std::string_view> words);
+  // Says whether the backlog has such a command, outside a transaction, that ends at that offset.
+  bool IsAutomatic(int64_t command_end) const;
   // Appends a command that belongs to no database and changes no data: PING, REPLCONF.
   void AppendPlain(std::initializer_list<std::string_view> words);
   // Commands appended between these calls are wrapped in MULTI and EXEC if there is more than one.
@@ -146,6 +150,7 @@ class ReplicationLog {
   std::deque<std::string> blocks_;  // all but the last are full
   size_t kept_ = 0;                 // bytes in them
   std::vector<Ancestor> lineage_;
+  std::deque<int64_t> automatic_ends_;  // ascending
 };
 
 }  // namespace gossamer

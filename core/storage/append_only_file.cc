@@ -50,8 +50,9 @@ Snapshot::Options AppendOnlyFile::BaseOptions() const {
   options.facts.emplace_back("aof-base", "1");
   options.as_commands = !options_.aof_begins_with_dump;
   if (!data_.log_term.shard.empty()) {
-    options.format.checksum = true;
-    options.shard_line = ShardLine(data_.log_term);
+    options.first_line = ShardLine(data_.log_term);
+    options.last_line =
+        std::string(kPositionAnnotation) + PositionText(PositionOf(data_.log)) + "\r\n";
   }
   if (options_.aof_timestamps) options.stamp_s = data_.now.wall.ms() / 1000;
   return options;

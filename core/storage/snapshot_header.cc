@@ -4,6 +4,7 @@
 #include <span>
 
 #include "core/base/integer_text.h"
+#include "core/base/sha1.h"
 #include "core/persistence/rdb_reader.h"
 
 namespace gossamer {
@@ -44,6 +45,12 @@ absl::StatusOr<std::string> ReadFileHead(Storage* storage, const std::string& pa
     head.append(piece.data(), *got);
   }
   return head.substr(0, limit_bytes);
+}
+
+std::string FileFingerprint(Storage* storage, const std::string& path) {
+  const absl::StatusOr<std::string> head = ReadFileHead(storage, path);
+  if (!head.ok()) return "";
+  return TextOf(Sha1(std::to_string(storage->SizeOf(path).value_or(0)) + *head));
 }
 
 SnapshotHeader ReadSnapshotHeader(std::string_view head) {

@@ -33,6 +33,9 @@ struct SnapshotHeader {
 absl::StatusOr<std::string> ReadFileHead(Storage* storage, const std::string& path,
                                          size_t limit_bytes = 4096);
 
+// Returns a word that changes when an RDB file is replaced, or an empty string after an error.
+std::string FileFingerprint(Storage* storage, const std::string& path);
+
 // `head` is the beginning of the file; 4 KiB are enough.
 SnapshotHeader ReadSnapshotHeader(std::string_view head);
 

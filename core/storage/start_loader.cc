@@ -59,7 +59,7 @@ absl::Status StartLoader::Open(const StartFile& file) {
   reader_.reset();
   // The next file may have no commands, and then the stream ends with this one.
   stream_tail();
-  // A base of commands has no position.
+  // A base of commands has a position only in a synchronous shard.
   const bool known = position_ && (!replay_ || replay_->stream_position());
   preceding_offset_ = known ? std::optional(position_->offset) : std::nullopt;
   replay_.reset();
@@ -162,7 +162,8 @@ std::string StartLoader::FindDamage(const StartFile& file) const {
     return "the bytes before offset " + std::to_string(replay_from_ + *wrong_at) +
            " do not match their checksum";
   }
-  if (file.kind == Kind::kBase && replay_->checksum().unstated) return "it ends without a checksum";
+  if (file.kind == Kind::kBase)
+    return replay_->checksum().unstated ? "it ends without a checksum" : "";
   const std::optional<int64_t> first = replay_->first_offset();
   if (!first || !preceding_offset_ || first == preceding_offset_) return "";
   return "it begins at replication offset " + std::to_string(*first) +

@@ -18,9 +18,13 @@ std::string DumpPath(const StorageOptions& options) {
   return StoredPath(options, options.dump_file);
 }
 
+RdbWriter::Options DumpFormat(const StorageOptions& storage, const DataState& data) {
+  return {storage.compress_dumps, storage.checksum_dumps || !data.log_term.shard.empty()};
+}
+
 Snapshot::Options DumpOptions(const StorageOptions& storage, const DataState& data) {
   Snapshot::Options options;
-  options.format = {storage.compress_dumps, storage.checksum_dumps};
+  options.format = DumpFormat(storage, data);
   options.facts.emplace_back("ctime", std::to_string(data.now.wall.ms() / 1000));
   for (auto& fact : HistoryFacts(data)) options.facts.push_back(std::move(fact));
   // A cluster node needs no such field, since it compares replication offsets.

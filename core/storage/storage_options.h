@@ -42,6 +42,8 @@ struct StorageOptions {
 // Resolves a name against the data directory. An absolute path is returned unchanged.
 std::string StoredPath(const StorageOptions& options, const std::string& name);
 std::string DumpPath(const StorageOptions& options);
+// A synchronous shard has checksums even with rdbchecksum no.
+RdbWriter::Options DumpFormat(const StorageOptions& storage, const DataState& data);
 // Returns the format and metadata for an RDB snapshot of the data.
 Snapshot::Options DumpOptions(const StorageOptions& storage, const DataState& data);
 

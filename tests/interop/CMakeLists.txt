@@ -77,6 +77,7 @@ gossamer_interop_data(durable_failover 190)
 gossamer_interop_data(durable_mixed 135)
 gossamer_interop_data(durable_operations 85)
 gossamer_interop_data(durable_partition 20)
+gossamer_interop_data(durable_damage 30)
 gossamer_interop_data(durable_recovery 160)
 gossamer_interop_data(durable_stalls 50)
 

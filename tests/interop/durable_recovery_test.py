@@ -213,51 +213,6 @@ class Files(fixture.PatientCase):
         primary.start()
         self.assert_all_copies_have("key", "new")
 
-    def test_a_log_beyond_the_backlog_is_copied_by_a_full_sync_and_survives_the_next_restart(self):
-        primary, replica = self.pair(appendonly="yes", cluster_replica_no_failover="yes")
-        primary("SET", "first", "value")
-        primary("INCR", "counter")
-        # The replica's files then have no commands from which to restore a backlog.
-        replica("BGREWRITEAOF")
-        until(lambda: info(replica)["aof_rewrites"] == "1" and info(replica)["aof_rewrite_in_progress"] == "0", "the rewrite to end")
-        self.damage_files(primary, replica)
-        cut_append_only_file(primary, b"*3\r\n$3\r\nSET\r\n$5\r\nfirst")
-        replica.start()
-        primary.start()
-        self.assertEqual(until_served(primary, "INCR", "counter"), 2)
-        self.assertIn(f"Copying the data of {replica.id}", primary.log())
-        self.assert_all_copies_have("key", "new")
-        primary.kill()
-        replica.kill()
-        primary.start()
-        replica.start()
-        self.assert_all_copies_have("counter", "2")
-        self.assertEqual(list(pathlib.Path(self.directory).rglob("*.newer-*")), [])
-
-    def assert_damage_is_found(self, damage, finding, **options):
-        primary, replica = self.pair(appendonly="yes", **options)
-        primary("SET", "key", "in the base")
-        primary("BGREWRITEAOF")
-        until(lambda: info(primary)["aof_rewrites"] == "1" and info(primary)["aof_rewrite_in_progress"] == "0", "the rewrite to end")
-        primary("SET", "other", "value")
-        primary.kill()
-        replica.kill()
-        base = max(pathlib.Path(primary.directory, "appendonlydir").glob("*.base.*"))
-        base.write_bytes(damage(base.read_bytes()))
-        primary.start()
-        replica.start()
-        self.assert_all_copies_have("key", "in the base")
-        self.assertIn(finding, primary.log())
-
-    def test_a_changed_base_of_commands_is_not_served(self):
-        self.assert_damage_is_found(lambda data: data.replace(b"base", b"case"), "do not match their checksum", aof_use_rdb_preamble="no")
-
-    def test_a_base_that_is_cut_between_two_commands_is_not_served(self):
-        self.assert_damage_is_found(lambda data: data[:data.index(b"*3")], "ends without a checksum", aof_use_rdb_preamble="no")
-
-    def test_an_emptied_base_is_not_served(self):
-        self.assert_damage_is_found(lambda data: b"", "the files before it end at 0")
-
     def test_the_successor_of_a_primary_without_state_files_does_not_wait_for_a_dead_replica(self):
         shard, = self.form(3, spares=2, appendonly="yes", sync_witnesses=3, cluster_data_check_timeout=10 * PATIENCE_MS)
         primary, replica, dead = shard.members

@@ -55,7 +55,7 @@ bool EndsNow(const Call& call, Expiry expiry) {
 void RemoveExpired(DataState* data, DatabaseId database, const Key& key, Entry* entry) {
   const std::array<std::string_view, 2> words = {"UNLINK", key.text};
   if (!data->replica && !data->Has(Bug::kExpiryNotReplicated)) {
-    data->log.Append(database.value, words);
+    data->log.AppendAutomatic(database.value, words);
   }
   data->keys.Erase(database, key, entry);
   NoteKeyEvent(data, KeyEventKind::kExpired, "expired", database, key.text);

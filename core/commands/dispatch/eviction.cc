@@ -106,7 +106,7 @@ void Evict(DataState* data, const Victim& victim) {
   const std::array<std::string_view, 2> words = {"UNLINK", name};
   // The log of a replica is a copy of its primary's.
   if (!data->replica && !data->Has(Bug::kEvictionNotReplicated)) {
-    data->log.Append(victim.database.value, words);
+    data->log.AppendAutomatic(victim.database.value, words);
   }
   data->unreplicated |= data->replica;
   data->keys.Erase(victim.database, data->keys.KeyOf(name), victim.entry);
@@ -175,7 +175,8 @@ size_t ExpireFieldsOf(DataState* data, DatabaseId database, const std::string& n
   std::vector<std::string> words = {"HDEL", name};
   for (size_t i = 0; i < removed; ++i)
     fields.Erase(words.emplace_back(fields.soonest().name.view()));
-  data->log.Append(database.value, std::vector<std::string_view>(words.begin(), words.end()));
+  data->log.AppendAutomatic(database.value,
+                            std::vector<std::string_view>(words.begin(), words.end()));
   data->stats.expired_fields += removed;
   NoteKeyEvent(data, KeyEventKind::kExpired, "hexpired", database, name);
   if (fields.size() != 0) {

@@ -42,7 +42,9 @@ std::vector<BackupFiles::File> BackupFiles::List(Kind kind, WallTime now) const 
   std::vector<File> files;
   for (const std::string& path : env_.disk.reader().Glob(GlobLiteral(prefix) + "*")) {
     const int64_t saved_ms = ParseInteger(path.substr(path.rfind('-') + 1)).value_or(-1);
-    if (saved_ms < 0 || path != prefix + std::to_string(saved_ms)) continue;
+    // A smaller number is no time of a save, but a name that an operator has chosen.
+    constexpr int64_t kYear2001Ms = 1'000'000'000'000;
+    if (saved_ms < kYear2001Ms || path != prefix + std::to_string(saved_ms)) continue;
     SnapshotHeader header{.is_backup = true};
     if (kind == Kind::kDataSet)
       header = ReadSnapshotHeader(ReadFileHead(&env_.disk, path).value_or(""));

@@ -100,11 +100,15 @@ void DumpSaver::AfterFlush() {
 }
 
 void DumpSaver::RemoveReceived() {
-  if (!received_path_.empty()) env_.disk.Remove(std::exchange(received_path_, {}));
+  if (received_path_.empty()) return;
+  const std::string path = std::exchange(received_path_, {});
+  // An operator may have put another file there.
+  if (FileFingerprint(&env_.disk, path) == received_fingerprint_) env_.disk.Remove(path);
 }
 
 void DumpSaver::NoteReceived(const std::string& path) {
   received_path_ = path;
+  received_fingerprint_ = FileFingerprint(&env_.disk, path);
   data_.save.last_ok = true;
   data_.save.interrupted = false;
   data_.save.changes_saved = data_.stats.changes;

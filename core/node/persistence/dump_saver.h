@@ -81,6 +81,7 @@ class DumpSaver {
   bool scheduled_ = false;
   bool flushed_ = false;
   std::string received_path_;  // empty unless a full sync wrote the file last
+  std::string received_fingerprint_;
   uint64_t changes_at_cut_ = 0;
   Instant began_;
   Instant failed_at_;

@@ -53,12 +53,15 @@ std::optional<std::string> WritesAfter(const ReplicationLog& log, int64_t fork,
   std::string select =
       databases == 1 ? std::string(kSelectHead) + "$1\r\n0\r\n" : SelectBefore(log, fork);
   std::string writes;
+  int64_t offset = fork;
   bool selected = false;
   bool changes = false;
   const absl::Status read = CommandStream().Feed(
       log.Copy(fork, SIZE_MAX),
       [&](std::span<const std::string_view> words, std::string_view taken) {
-        if (words.empty()) return absl::OkStatus();
+        offset += std::ssize(taken);
+        // The successor expires and evicts keys by itself, and clients may have set them again.
+        if (words.empty() || log.IsAutomatic(offset)) return absl::OkStatus();
         if (IsWord(words[0], "select")) select = taken;
         const bool is_write = ChangesData(words);
         if (!is_write && !IsWord(words[0], "multi") && !IsWord(words[0], "exec"))

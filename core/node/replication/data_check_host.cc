@@ -6,6 +6,7 @@
 #include "core/base/integer_text.h"
 #include "core/base/strings.h"
 #include "core/commands/dispatch/data_orders.h"
+#include "core/storage/snapshot_header.h"
 
 namespace gossamer::server {
 
@@ -26,7 +27,7 @@ void DataCheckHost::OnLoaded(const std::optional<StoredPosition>& position,
     // After a shutdown without a save, the node's own file is old too.
     files_replaced_ = marker->stale_dump.empty()
                           ? !config_.is_cache()
-                          : marker->stale_dump != DumpFingerprint(config_, env_);
+                          : marker->stale_dump != FileFingerprint(&env_.disk, DumpPath(config_));
   }
   loaded_ = *position == StoredPosition{} ? LoadedData::kUnreplicated : LoadedData::kAtOffset;
   data_.unchecked_position = position;
@@ -58,7 +59,7 @@ void DataCheckHost::AdoptCopy() {
 }
 
 void DataCheckHost::Step() {
-  if (link_.up()) restarted_at_.reset();
+  if (link_.up() || data_.data_sets != 0) restarted_at_.reset();
   AdoptCopy();
   // The check also runs on a node that has lost its record. A term proves more than the check can.
   if (data_.commit.term != 0 && !copied_) loaded_ = LoadedData::kLatest;
@@ -161,7 +162,7 @@ bool DataCheckHost::RefuseSync(Call& call, bool saves, bool followed,
                "Replica " + call.session.address +
                    " has writes that this primary lost when it restarted" +
                    (saves ? "; it must save its dataset before the full sync"
-                          : "; the full sync will discard them") +
+                          : "; the full sync discards them unless it has saved them") +
                    " (see runbook.md#writes-may-be-missing)");
   if (saves) call.reply.Error(kNewerDataError);
   return saves;

@@ -267,7 +267,7 @@ Loss PrimaryLink::LossBy(const ReplicationPosition& snapshot) const {
   if (!lineage.empty() && lineage.back().id != snapshot.id) lineage.clear();
   const bool told = !lineage.empty();
   lineage.push_back({snapshot.id, snapshot.offset});
-  constexpr char kLacks[] = "The primary lacks writes that this node has";
+  static constexpr char kLacks[] = "The primary lacks writes that this node has";
   if (const std::optional<int64_t> fork = ForkOffset(data_.log, lineage))
     return {.cause = kLacks, .fork = fork};
   if (IsSameHistory(data_.log.id(), snapshot.id)) {

@@ -15,7 +15,7 @@ namespace gossamer::server {
 void ReplicaLinks::ReplyWithoutKeys(Call& call, Feed* feed) {
   Keyspace none({.by_slot = false});
   Snapshot::Options options;
-  options.format = {config_.compress_dumps, config_.checksum_dumps};
+  options.format = DumpFormat(config_, data_);
   if (feed->with_functions) options.functions = data_.scripting.libraries.Codes();
   Snapshot snapshot(&none, options);
   while (snapshot.Step(1)) {
@@ -87,7 +87,7 @@ void ReplicaLinks::BeginDump(bool by_file) {
                                        .on_done = std::bind_front(&ReplicaLinks::SendFile, this)});
   }
   Snapshot::Options options;
-  options.format = {config_.compress_dumps, config_.checksum_dumps};
+  options.format = DumpFormat(config_, data_);
   options.usage = UsageToSave(data_);
   options.facts = HistoryFacts(data_);
   if (std::string open = OpenSlotsText(*data_.routing); !open.empty()) {

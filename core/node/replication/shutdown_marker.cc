@@ -5,9 +5,7 @@
 
 #include "absl/strings/str_split.h"
 #include "core/base/integer_text.h"
-#include "core/base/sha1.h"
 #include "core/base/strings.h"
-#include "core/storage/snapshot_header.h"
 
 namespace gossamer::server {
 namespace {
@@ -54,13 +52,6 @@ std::optional<ShutdownMarker> ParseMarker(std::string_view text) {
     }
   }
   return marker;
-}
-
-std::string DumpFingerprint(const ServerConfig& config, const Environment& env) {
-  const std::string path = DumpPath(config);
-  const absl::StatusOr<std::string> head = ReadFileHead(&env.disk, path);
-  if (!head.ok()) return "";
-  return TextOf(Sha1(std::to_string(env.disk.SizeOf(path).value_or(0)) + *head));
 }
 
 void WriteMarker(const ShutdownMarker& marker, const ServerConfig& config, const Environment& env) {

@@ -21,16 +21,13 @@ struct ShutdownMarker {
   bool owner = true;                          // the node was a primary with slots and verified data
   bool asynchronous = false;                  // it replicated without a record
   std::optional<uint64_t> aof_checksum = {};  // if those files held exactly the stream
-  std::string stale_dump = {};                // DumpFingerprint, if the data were not saved
+  std::string stale_dump = {};                // FileFingerprint, if the data were not saved
 };
 
 // Two lines for the position, then one for each other field that differs from its default.
 std::string MarkerText(const ShutdownMarker& marker);
 // Returns nothing for a text that is incomplete or has an unknown line.
 std::optional<ShutdownMarker> ParseMarker(std::string_view text);
-
-// Returns a word that changes when the RDB file is replaced, or an empty string after an error.
-std::string DumpFingerprint(const ServerConfig& config, const Environment& env);
 
 // A failure is logged.
 void WriteMarker(const ShutdownMarker& marker, const ServerConfig& config, const Environment& env);

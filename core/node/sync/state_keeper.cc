@@ -9,13 +9,6 @@ namespace gossamer::server {
 using sync_replication::CopyProof;
 using sync_replication::Durability;
 
-namespace {
-
-// The files are of other data, or cannot be trusted.
-bool AwaitsRewrite(const DataState& data) { return data.aof.synced == INT64_MIN; }
-
-}  // namespace
-
 // Nodes that share a directory differ in their cluster-config-file.
 std::string SyncConfPath(const ServerConfig& config) {
   const bool usual = config.nodes_conf == "nodes.conf";
@@ -76,13 +69,13 @@ uint64_t StateKeeper::aof_name() const {
 
 bool StateKeeper::aof_fails() const {
   return data_.aof.on &&
-         (!data_.aof.error.empty() || (AwaitsRewrite(data_) && !append_only_.Facts().last_ok));
+         (!data_.aof.error.empty() || (aof_outdated() && !append_only_.Facts().last_ok));
 }
 
 bool StateKeeper::MayAcknowledge() {
   if (!aof_fails()) return UpdateProof();
   // After a failed append the file still has all that was acknowledged, so its proof stays.
-  if (AwaitsRewrite(data_)) UpdateProof();
+  if (aof_outdated()) UpdateProof();
   return false;
 }
 
@@ -107,15 +100,18 @@ Durability StateKeeper::configured() const {
   return config_.append_fsync == AppendFsync::kAlways ? Durability::kSynced : Durability::kWritten;
 }
 
-std::optional<LogTerm> StateKeeper::TakeTermFile() {
-  const std::string path = Path() + ".term";
-  const absl::StatusOr<std::string> text = env_.disk.reader().Read(path);
-  if (!text.ok()) return std::nullopt;
-  env_.disk.Remove(path);
-  LogTerm term = sync_replication::ParseTermFile(*text, data_.log.end()).value_or(LogTerm());
-  const sync_replication::Entry* const entry = store_.Find(term.shard);
-  if (entry != nullptr && entry->record.term == term.term) term.primary = entry->record.primary;
-  return term;
+void StateKeeper::ReadTermFile(LogTerm* term) {
+  const absl::StatusOr<std::string> text = env_.disk.reader().Read(Path() + ".term");
+  has_term_file_ = text.ok();
+  if (!has_term_file_) return;
+  LogTerm read = sync_replication::ParseTermFile(*text, data_.log.end()).value_or(LogTerm());
+  const sync_replication::Entry* const entry = store_.Find(read.shard);
+  if (entry != nullptr && entry->record.term == read.term) read.primary = entry->record.primary;
+  if (term->shard.empty() || read.term > term->term) *term = std::move(read);
+}
+
+void StateKeeper::RemoveTermFile() {
+  if (std::exchange(has_term_file_, false)) env_.disk.Remove(Path() + ".term");
 }
 
 void StateKeeper::OnShutdown() {

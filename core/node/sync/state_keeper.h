@@ -42,12 +42,15 @@ class StateKeeper {
   bool MayAcknowledge();
   // Says whether the append-only file is on and cannot be written. Then nothing is acknowledged.
   bool aof_fails() const;
+  // Says whether it is on, and its files are of other data or cannot be trusted until a rewrite.
+  bool aof_outdated() const { return data_.aof.on && data_.aof.synced == INT64_MIN; }
   // What `appendonly` and `appendfsync` ask for.
   sync_replication::Durability configured() const;
 
-  // Returns the term of the loaded data if an earlier release has kept that in sync.conf.term, and
-  // removes the file.
-  std::optional<LogTerm> TakeTermFile();
+  // Releases 0.4.0 and 0.5.0 keep the term of the data in sync.conf.term. This raises *term to it.
+  void ReadTermFile(LogTerm* term);
+  // To be called once the data files have to state their term themselves.
+  void RemoveTermFile();
   // To be called after the last save of the data.
   void OnShutdown();
 
@@ -63,6 +66,7 @@ class StateKeeper {
   sync_replication::Store& store_;
   const Environment& env_;
   std::optional<std::string> boot_id_;
+  bool has_term_file_ = false;
   sync_replication::SavedMode loaded_mode_;
   Instant next_attempt_;  // after a failure
 };

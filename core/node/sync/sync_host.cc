@@ -50,7 +50,8 @@ absl::Status SyncHost::OnLoaded(sync_replication::LoadedFiles loaded) {
   loaded.aof_name = keeper_.aof_name();
   loaded.mode = keeper_.loaded_mode();
   LogTerm& term = data_.log_term;
-  if (env_.member != nullptr) term = keeper_.TakeTermFile().value_or(term);
+  if (env_.member != nullptr) keeper_.ReadTermFile(&term);
+  loaded.names_shard = !term.shard.empty();
   if (loaded.damaged) term.term = 0;
   never_synchronous_ = !has_copy() && (loaded.exist || !config_.sync.enabled);
   participant_.OnLoaded(loaded, data_.now.mono);
@@ -198,6 +199,7 @@ void SyncHost::LogStatus() {
 void SyncHost::UpdateLogTerm() {
   LogTerm& own = data_.log_term;
   const std::string& shard = participant_.store().state().shard;
+  if (!participant_.facts().restarted && !parts_.append_only->behind()) keeper_.RemoveTermFile();
   if (const Leader* const leader = participant_.leader()) {
     SetLogTerm(leader->record().term, leader->record().primary);
   } else if (participant_.has_caught_up()) {
@@ -219,6 +221,14 @@ void SyncHost::SetLogTerm(uint64_t term, const std::string& primary) {
   data_.log_term = {shard, term, primary, {log.end(), log.id(), log.id_to_follow()}};
   parts_.append_only->Write();
   parts_.primary->Acknowledge();
+}
+
+bool SyncHost::SaveMode(const sync_replication::SavedMode& saved) {
+  // With the mode saved, a log that does not name its shard proves nothing.
+  const std::string& shard = participant_.store().state().shard;
+  if (has_copy() && data_.log_term.shard != shard) data_.log_term = {shard};
+  parts_.append_only->Write();
+  return keeper_.SaveMode(saved);
 }
 
 void SyncHost::AdoptTerm(uint64_t stream, const sync_replication::LogPosition& position) {
@@ -297,7 +307,8 @@ sync_replication::DataView SyncHost::ViewOfData() {
       .slots_unsettled = participant_.facts().has_record()
                              ? handover_.DelaysDisabling()
                              : data_.commit.enabled() || found_asynchronous_,
-      .streamed_term = parts_.primary->up() ? followed_term_.value_or(0) : 0};
+      .streamed_term = parts_.primary->up() ? followed_term_.value_or(0) : 0,
+      .aof_outdated = keeper_.aof_outdated()};
 }
 
 void SyncHost::Advance() {

@@ -130,9 +130,7 @@ class SyncHost final : private sync_replication::Participant::Host, private Prim
     env_.log.Notice(event, "Sync replication: " + text);
   }
   void Mark(RarePath path) override { data_.Mark(path); }
-  bool SaveMode(const sync_replication::SavedMode& saved) override {
-    return keeper_.SaveMode(saved);
-  }
+  bool SaveMode(const sync_replication::SavedMode& saved) override;
   void ProveCopy() override { keeper_.MayAcknowledge(); }
   void TakeOver(bool without_voters) override;
   void ExtendLog(uint64_t stream, int64_t offset, std::string_view commands,

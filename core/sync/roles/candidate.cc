@@ -32,7 +32,8 @@ bool Candidate::IsReady() const {
   if (facts_.view.may_be_forgotten) return false;
   // A node that has restarted may have been replaced, and must not depose its successor.
   if (!facts_.view.settled && facts_.record()->primary != facts_.view.myself) return false;
-  return !facts_.restarted || !AwaitsMembers();
+  // After a copy, a write that is acknowledged before the rewrite would be in no file.
+  return !facts_.restarted || !(facts_.data.aof_outdated || AwaitsMembers());
 }
 
 bool Candidate::AwaitsMembers() const {
@@ -141,6 +142,8 @@ std::string Candidate::Missing() const {
   if (!copy_.source.empty())
     return "this primary has restarted, and is copying the more recent data of " +
            facts_.Named(copy_.source);
+  if (facts_.restarted && facts_.data.aof_outdated)
+    return "this primary has restarted, and is rewriting its append-only file";
   if (!facts_.restarted || (election_ && !election_->won())) return ExplainElection(facts_);
   if (facts_.LacksSecondMember() && !facts_.options.restarts_alone && !facts_.LacksReplicas()) {
     std::vector<Holder> others = facts_.record()->copies;

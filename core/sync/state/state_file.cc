@@ -90,6 +90,8 @@ bool Proves(const CopyProof& proof, const LoadedFiles& loaded) {
     // The files are older than the node's last write, whatever else speaks for them.
     if (loaded.position->offset < proof.shutdown->last_write_end) return false;
   }
+  // The log names its shard before that mode is saved, so these files are from somewhere else.
+  if (loaded.mode.mode == Mode::kOn && !loaded.names_shard) return false;
   // A configuration that was rolled back may name the files of an earlier time.
   if (!loaded.append_only || (proof.aof_name != 0 && proof.aof_name != loaded.aof_name)) {
     return false;

@@ -46,6 +46,7 @@ struct LoadedFiles {
   bool exist = false;         // there was a file to load
   bool asynchronous = false;  // the node was serving without a record when it shut down
   SavedMode mode = {};
+  bool names_shard = true;  // as in LogTerm
 };
 bool Proves(const CopyProof& proof, const LoadedFiles& loaded);
 

@@ -130,6 +130,7 @@ struct DataView {
   // yet to drop or claim some, or gossip does not show a handover that the record has decided.
   bool slots_unsettled = false;
   uint64_t streamed_term = 0;  // with `streaming`: the term in which the link was made
+  bool aof_outdated = false;   // the append-only file has earlier data until a rewrite ends
 };
 
 }  // namespace gossamer::sync_replication

@@ -277,7 +277,8 @@ TEST(DiscardGateTest, APrecautionNeverTakesTheSpaceOfASync) {
 TEST(DiscardGateTest, OldFilesExpireUnlessTheyAreRenamedOrOfAnEarlierRelease) {
   Shard shard;
   shard.Inspect([&shard] {
-    for (const char* name : {".lost-writes-1", ".lost-writes-keep-1", ".newer-1"})
+    for (const char* name : {".lost-writes-1000000000000", ".lost-writes-20270105",
+                             ".lost-writes-keep-1", ".newer-1000000000000"})
       ASSERT_TRUE(FilesOf(&shard, 3).WriteAtomically(DumpOf(&shard, 3) + name, "REDIS0010").ok());
   });
   shard.Start({3});
@@ -285,7 +286,8 @@ TEST(DiscardGateTest, OldFilesExpireUnlessTheyAreRenamedOrOfAnEarlierRelease) {
   shard.Inspect([&shard] {
     const std::string dump = DumpOf(&shard, 3);
     EXPECT_THAT(FilesOf(&shard, 3).PathsWith(dump + "."),
-                testing::ElementsAre(dump + ".lost-writes-keep-1", dump + ".newer-1"));
+                testing::ElementsAre(dump + ".lost-writes-20270105", dump + ".lost-writes-keep-1",
+                                     dump + ".newer-1000000000000"));
   });
   shard.Run();
 }
@@ -307,6 +309,7 @@ TEST(LostWritesTest, HaveTheirDatabaseAndNothingThatChangesNoData) {
   log.Append(2, Words{"SET", "safe", "1"});
   const int64_t fork = log.end();
   log.Append(WireCommand({"PING"}) + WireCommand({"PUBLISH", "channel", "text"}));
+  log.AppendAutomatic(2, Words{"UNLINK", "expired"});
   EXPECT_EQ(server::WritesAfter(log, fork, 16), "");
   log.Append(2, Words{"DEL", "a"});
   log.Append(3, Words{"DEL", "b"});
