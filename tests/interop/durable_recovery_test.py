@@ -276,7 +276,7 @@ class Files(fixture.PatientCase):
         # That depends on whether a heartbeat has told the committee of the last write.
         until(lambda: re.search(f"state:serving|ACCEPT-LOSS to {replica.id}", primary("INFO", "sync")), "the primary to find the damage")
         if sync_info(primary)["state"] == "serving":
-            self.assertEqual(primary("GET", "key"), "new")
+            self.assertEqual(until_served(primary, "GET", "key"), "new")
         else:
             replica(*ACCEPT_LOSS)
             self.assertEqual(until_served(replica, "GET", "key"), "new")
