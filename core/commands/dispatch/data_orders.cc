@@ -103,8 +103,10 @@ std::vector<std::pair<std::string, std::string>> HistoryFacts(const DataState& d
   }
   if (!data.keys.shape().by_slot) return facts;
   const ReplicationLog& log = data.log;
+  // The position from the start does not hold for data that were copied from a replica since.
+  const bool as_loaded = data.unchecked_position && data.data_sets == 0;
   facts.emplace_back(kPositionField,
-                     PositionText(data.unchecked_position.value_or(PositionOf(log))));
+                     PositionText(as_loaded ? *data.unchecked_position : PositionOf(log)));
   if (log.id_to_follow() != log.id()) facts.emplace_back(kFormerIdField, log.id_to_follow());
   if (!data.log_term.shard.empty()) facts.emplace_back(kShardField, LogTermText(data.log_term));
   if (!log.lineage().empty()) facts.emplace_back(kLineageField, LineageText(log.lineage()));
