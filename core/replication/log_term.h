@@ -29,6 +29,7 @@ struct LogTerm {
 
 // `<shard>:<term>:<primary>:<joined>`, or an empty string without a shard.
 std::string LogTermText(const LogTerm& term);
+// Returns nothing for a text of another form.
 std::optional<LogTerm> ParseLogTerm(std::string_view text);
 
 }  // namespace gossamer

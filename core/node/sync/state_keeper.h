@@ -42,7 +42,7 @@ class StateKeeper {
   bool MayAcknowledge();
   // Says whether the append-only file is on and cannot be written. Then nothing is acknowledged.
   bool aof_fails() const;
-  // Says whether it is on, and its files are of other data or cannot be trusted until a rewrite.
+  // Says whether the append-only file is on, but has other data or is untrusted until a rewrite.
   bool aof_outdated() const { return data_.aof.on && data_.aof.synced == INT64_MIN; }
   // What `appendonly` and `appendfsync` ask for.
   sync_replication::Durability configured() const;

@@ -19,7 +19,7 @@ void Follower::Step() {
   if (election_ && election_->IsOutdated(facts_)) election_.reset();
   replaced_ = replaced_ && facts_.has_record() && !contacts_.HearsMajority();
   if (!facts_.has_record()) return;
-  // Such a replica acknowledges nothing until it knows its goal.
+  // A restarted or dropped replica acknowledges nothing until its primary has answered in the term.
   const uint64_t term = facts_.record()->term;
   if ((facts_.restarted || !facts_.in_sync()) && std::exchange(asked_in_term_, term) != term)
     contacts_.AskAgain();
