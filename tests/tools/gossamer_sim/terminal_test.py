@@ -24,18 +24,26 @@ def piped(*arguments):
     return subprocess.run([GOSSAMER_SIM, *map(str, arguments), "--quiet"], capture_output=True, text=True)
 
 
+def read_until_closed(terminal):
+    output = b""
+    try:
+        while chunk := terminal.read(4096):
+            output += chunk
+    except OSError:  # how Linux says that the other side is closed
+        pass
+    return output
+
+
 def on_terminal(*arguments, columns=0, quiet=True):
     options = ["--color", "never", *(["--quiet"] if quiet else [])]
     reader, writer = pty.openpty()
     termios.tcsetwinsize(writer, (24, columns))
-    with subprocess.Popen([GOSSAMER_SIM, *arguments, *options], stdout=writer), open(reader, "rb", 0) as terminal:
+    with subprocess.Popen([GOSSAMER_SIM, *arguments, *options], stdout=writer) as program, open(reader, "rb", 0) as terminal:
         os.close(writer)
-        output = b""
-        try:
-            while chunk := terminal.read(4096):
-                output += chunk
-        except OSError:  # how Linux says that the other side is closed
-            pass
+        output = read_until_closed(terminal)
+        assert program.wait() >= 0, f"{arguments} ended with signal {-program.returncode}"
+        # A read first checks for input and then for the close, so it misses what the program writes between the two checks.
+        output += read_until_closed(terminal)
     return output.decode().replace("\r\n", "\n")
 
 
