@@ -182,7 +182,7 @@ absl::Status DataNode::EndLoading() {
   // What ran in the last process counts no more.
   data_.stats = {};
   std::fill(data_.stats_by_command.begin(), data_.stats_by_command.end(), CommandStats());
-  absl::Status begun = append_only_.Begin(loader_->checksum());
+  absl::Status begun = append_only_.Begin(loader_.get());
   // The next start must not find the same damage in files that have a new proof by then.
   if (begun.ok() && files.damaged && sync_->has_copy()) append_only_.Rewrite(/*at_once=*/false);
   return begun;

@@ -67,7 +67,7 @@ absl::Status AppendOnlyFile::WriteEmptyBase(AofManifest* manifest) {
   return Explained(storage_.WriteAtomically(path, snapshot.Take()), "cannot write " + path);
 }
 
-absl::Status AppendOnlyFile::Begin(const AofChecksum& loaded) {
+absl::Status AppendOnlyFile::Begin(const StartLoader* loaded) {
   keeps_obsolete_ = options_.aof_keeps_obsolete;
   on_ = options_.append_only;
   data_.aof.on = on_;
@@ -114,7 +114,8 @@ absl::Status AppendOnlyFile::Begin(const AofChecksum& loaded) {
   if (!bytes.ok()) return Explained(bytes.status(), "cannot read " + path);
   facts_.bytes = *bytes;
   GoOnIn(*std::move(file), facts_.bytes);
-  if (*bytes != 0) checksum_ = loaded;
+  if (loaded != nullptr && *bytes != 0) checksum_ = loaded->checksum();
+  has_unchecked_writes_ = loaded != nullptr && loaded->has_unchecked_writes();
   if (manifest.base) facts_.bytes += storage_.SizeOf(files_.PathOf(*manifest.base)).value_or(0);
   facts_.bytes_at_rewrite = facts_.bytes;
   return absl::OkStatus();
@@ -201,7 +202,7 @@ void AppendOnlyFile::ContinueFrom(const std::string& path) {
         "The RDB file of the full sync cannot be the base of the append-only file: " +
             std::string(begun.message()));
   }
-  anew_ = damaged_ = facts_.scheduled = false;
+  anew_ = damaged_ = has_unchecked_writes_ = facts_.scheduled = false;
   data_.aof.error.clear();
   data_.aof.synced = position_;
   // To scripts that wait for the new files, this is a rewrite like any other.
@@ -247,6 +248,8 @@ bool AppendOnlyFile::AppendStream(int64_t end) {
   if (!written.ok()) checksum_.crc = crc;
   if (!EndAppend(written, static_cast<uint64_t>(end - position_))) return false;
   position_ = end;
+  // Without a change of the data, the stream has only PINGs.
+  if (!checksum_.on && data_.stats.changes != 0) has_unchecked_writes_ = true;
   return true;
 }
 

@@ -55,10 +55,10 @@ class AppendOnlyFile {
   // If the RDB file is beyond `offset`, where the loaded append-only file ends, this warns and
   // gives it a second name, which the next save does not replace.
   void KeepSnapshotIfAhead(int64_t offset);
-  // Begins to write, if it is on. To be called once the files are loaded, with the checksum of the
-  // last one.
-  absl::Status Begin(const AofChecksum& loaded);
-  absl::Status Begin() { return Begin({}); }
+  // Begins to write, if it is on. To be called once the files are loaded, with their loader if
+  // there is one.
+  absl::Status Begin(const StartLoader* loaded);
+  absl::Status Begin() { return Begin(nullptr); }
   // Follows a change of the configuration.
   void Configure();
 
@@ -161,6 +161,7 @@ class AppendOnlyFile {
   LogTerm stated_term_;                  // the term that it gave last
   LogTerm due_term_;                     // the term that holds at position_
   AofChecksum checksum_;                 // of file_
+  bool has_unchecked_writes_ = false;    // in any of the files
   bool position_due_ = false;
   bool uncommitted_due_ = false;
   bool syncing_ = false;  // in the background

@@ -20,7 +20,10 @@ Duration DelayAfter(uint64_t failures) {
 }  // namespace
 
 bool AppendOnlyFile::IsRewriteDue() const {
-  if (!on_ || rewrite_ != nullptr || options_.aof_rewrite_percentage == 0) return false;
+  if (!on_ || rewrite_ != nullptr) return false;
+  // A synchronous shard could not tell whether such writes were damaged.
+  if (checksum_.on && has_unchecked_writes_) return true;
+  if (options_.aof_rewrite_percentage == 0) return false;
   const uint64_t before = std::max<uint64_t>(facts_.bytes_at_rewrite, 1);
   const uint64_t grown = facts_.bytes - std::min(facts_.bytes, before);
   return facts_.bytes > options_.aof_rewrite_min_bytes &&
@@ -79,6 +82,9 @@ absl::Status AppendOnlyFile::BeginRewrite() {
   }
   facts_.scheduled = false;
   if (!on_) changes_in_files_ = changes();
+  const bool base_is_checked =
+      !data_.log_term.shard.empty() || (options_.aof_begins_with_dump && options_.checksum_dumps);
+  has_unchecked_writes_ = !base_is_checked;
   new_base_ = files_.NextBase(options_.aof_begins_with_dump);
   rewrite_ = storage_.BeginDump(files_.PathOf(new_base_), BaseOptions(), &data_,
                                 [this](const absl::Status& saved) { OnRewritten(saved); });

@@ -173,6 +173,7 @@ std::string StartLoader::FindDamage(const StartFile& file) const {
 void StartLoader::NoteChecksum(const StartFile& file) {
   checksum_ = replay_ && file.kind == Kind::kIncrement ? replay_->checksum() : AofChecksum();
   if (!replay_) return;
+  has_unchecked_writes_ = has_unchecked_writes_ || replay_->has_unchecked_writes();
   if (replay_->log_term()) log_term_ = *replay_->log_term();
   const std::string damage = FindDamage(file);
   if (damage.empty() || std::exchange(damaged_, true)) return;

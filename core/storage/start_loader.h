@@ -96,6 +96,8 @@ class StartLoader {
   bool damaged() const { return damaged_; }
   // That of the last file, as far as it was kept.
   const AofChecksum& checksum() const { return checksum_; }
+  // Says whether any file has a write that no checksum covers.
+  bool has_unchecked_writes() const { return has_unchecked_writes_; }
   // The last one that any file has stated.
   const LogTerm& log_term() const { return log_term_; }
 
@@ -123,6 +125,7 @@ class StartLoader {
   bool truncated_ = false;
   bool skipped_writes_ = false;
   bool damaged_ = false;
+  bool has_unchecked_writes_ = false;
   AofChecksum checksum_;
   LogTerm log_term_;
   bool keeps_libraries_ = false;

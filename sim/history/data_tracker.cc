@@ -132,7 +132,7 @@ void DataTracker::Update(uint32_t node, Cause cause) {
   const std::shared_ptr<const DataSet> before = p.data_set;
   std::vector<bool> touched = p.any_dirty ? p.dirty : std::vector<bool>();
   const bool changed =
-      p.Read(p.data.loading_sync ? machines_.process(node)->HeldKeys() : p.data.keys, &values_);
+      p.Read(p.data.loading ? p.data.keys : machines_.process(node)->HeldKeys(), &values_);
   const bool evicted = std::exchange(p.evictions, p.data.stats.evicted) != p.data.stats.evicted;
   const bool removed = std::exchange(p.removals, RemovalsOf(p.data)) != RemovalsOf(p.data);
   Stream* const stream = FindStream(p.data.log.id());

@@ -40,7 +40,8 @@ NodeProcess::~NodeProcess() {
 
 const Keyspace& NodeProcess::HeldKeys() const {
   const DataState& data = data_.data();
-  if (!data.loading_sync) return data.keys;
+  const bool load_failed = halted_ && !data.complete && !data.primary.error.empty();
+  if (!data.loading_sync && !load_failed) return data.keys;
   const std::string path = DumpPath(config_);
   if (file_keys_ == nullptr || file_version_ != files_.VersionOf(path)) {
     file_version_ = files_.VersionOf(path);

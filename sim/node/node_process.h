@@ -90,8 +90,8 @@ class NodeProcess final : private DataThread,
   // Returns why synchronous replication keeps the node from serving any key, or an empty string.
   std::string SyncObstacle() const;
   const server::DataNode& data() const { return data_; }
-  // Returns the keys that the node's offset stands for. While it loads a full sync, they are those
-  // of its RDB file.
+  // Returns the keys that the node's offset stands for. While it loads a full sync, or exits
+  // because that has failed, they are those of its RDB file.
   const Keyspace& HeldKeys() const;
   void NoteFirstStart() { data_.NoteFirstStart(); }
   server::ServerConfig& config() { return config_; }

@@ -124,6 +124,31 @@ class Damage(Case):
         replica.start()
         self.assert_all_copies_have("key", "own")
 
+    def assert_earlier_writes_get_a_checksum(self, restart):
+        primary, replica = self.pair(appendonly="yes", sync_replication="no")
+        primary("SET", "key", "from before the mode")
+        if restart:
+            primary.stop()
+            primary.start()
+            self.settle()
+        until_served(primary, "CLUSTER", "SYNC", "ENABLE")
+        self.shards[0].sync = True
+        self.settle()
+        until(lambda: info(primary)["aof_rewrites"] != "0", "a rewrite")
+        self.stop_all()
+        for path in pathlib.Path(primary.directory, "appendonlydir").glob("*.incr.aof"):
+            path.write_bytes(path.read_bytes().replace(b"before", b"beware"))
+        primary.start()
+        replica.start()
+        self.assert_all_copies_have("key", "from before the mode")
+        self.assertEqual(info(primary)["aof_rewrites"], "0")
+
+    def test_writes_from_before_the_mode_get_a_checksum(self):
+        self.assert_earlier_writes_get_a_checksum(restart=False)
+
+    def test_loaded_writes_from_before_the_mode_get_a_checksum(self):
+        self.assert_earlier_writes_get_a_checksum(restart=True)
+
     def test_the_snapshot_of_a_full_sync_has_a_checksum_despite_rdbchecksum_no(self):
         _, replica = self.pair(appendonly="yes", rdbchecksum="no")
         self.assertNotEqual(base_of(replica).read_bytes()[-8:], bytes(8))

@@ -159,6 +159,9 @@ void TakeOver(std::string history, DataState* data) {
   data->expiring_on_replica.clear();
   data->primary.error.clear();
   if (data->complete && data->Has(Bug::kPromotionKeepsId)) return data->log.ForgetDatabase();
+  // An inactive log does not count writes, so its offset cannot say where the former ID ends.
+  if (data->complete && !data->log.active())
+    return data->log.Adopt(std::move(history), data->log.end());
   if (std::exchange(data->complete, true)) return data->log.Fork(std::move(history));
   data->Mark(RarePath::kPromotedWithIncompleteData);
   // These data match no offset of the old stream, so neither siblings nor files can continue it.

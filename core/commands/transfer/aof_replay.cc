@@ -132,7 +132,9 @@ absl::Status AofReplay::Run(std::span<const std::string_view> words) {
                                           : "unknown command " + name + FirstKeyNote(words));
   }
   reply_.clear();
+  const uint64_t changes = data_.stats.changes;
   gossamer::Run(request, &data_, &host_, &session_, &reply_);
+  if (!checksum_.on && data_.stats.changes != changes) has_unchecked_writes_ = true;
   ++commands_;
   const std::string failure = std::exchange(session_.replay_failure, {});
   if (failure.starts_with("select:")) {

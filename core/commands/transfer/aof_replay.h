@@ -59,6 +59,8 @@ class AofReplay {
   // The checksum at whole_bytes(), and the offset of the first line that states a wrong one.
   AofChecksum checksum() const { return {checksum_.on, whole_crc_, checksum_.unstated}; }
   std::optional<uint64_t> wrong_checksum_at() const { return wrong_checksum_at_; }
+  // Says whether the file has a write that precedes its checksums.
+  bool has_unchecked_writes() const { return has_unchecked_writes_; }
   // The replication offset at which the file begins, if it has checksums from its start.
   std::optional<int64_t> first_offset() const { return first_offset_; }
   // The last one that the file states.
@@ -92,6 +94,7 @@ class AofReplay {
   uint64_t whole_crc_ = 0;
   std::optional<uint64_t> wrong_checksum_at_;
   Lineage lineage_;
+  bool has_unchecked_writes_ = false;
 };
 
 }  // namespace gossamer
