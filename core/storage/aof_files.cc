@@ -69,8 +69,9 @@ absl::Status AofFiles::TakeOverOldFile() {
   if (!empty() && !begun) return absl::OkStatus();
   if (const absl::Status found = storage_.Stat(old).status(); !found.ok())
     return OkIfMissing(found, old);
-  const absl::Status taken = begun ? storage_.Link(old, PathOf(base)) : AdoptBase(old, base);
-  if (taken.ok()) storage_.Remove(old);
+  absl::Status taken = MakeDirectory();
+  if (taken.ok() && !begun) taken = Replace({base, {}, {}});
+  if (taken.ok()) taken = storage_.Rename(old, PathOf(base));
   return Explained(taken, "cannot adopt " + old);
 }
 
@@ -101,29 +102,42 @@ absl::Status AofFiles::MakeDirectory() const {
   return Explained(storage_.MakeDirectory(path), "cannot make " + path);
 }
 
-absl::Status AofFiles::Replace(AofManifest next) {
+AofFiles::Change AofFiles::Plan(AofManifest next) const {
   next.obsolete.clear();
   std::vector<AofFile> known = manifest_.increments;
   if (manifest_.base) known.push_back(*manifest_.base);
-  for (const AofFile& file : manifest_.obsolete) {
-    if (!absl::IsNotFound(storage_.Stat(PathOf(file)).status())) known.push_back(file);
-  }
+  known.insert(known.end(), manifest_.obsolete.begin(), manifest_.obsolete.end());
   for (AofFile& file : known) {
     if (!Names(next, file)) next.obsolete.push_back(std::move(file));
   }
-  absl::Status written = storage_.WriteAtomically(ManifestPath(), next.Text());
+  return {ManifestPath(), PathOf({"", 0}), std::move(next)};
+}
+
+void AofFiles::Change::Write(Storage* storage) {
+  std::erase_if(next.obsolete, [&](const AofFile& file) {
+    return absl::IsNotFound(storage->Stat(directory + file.name).status());
+  });
+  status = storage->WriteAtomically(path, next.Text());
+  in_force = true;
+  if (status.ok()) return;
   // An error may have come when the file had its name already. Then the next process reads it.
-  const auto may_be_in_force = [&] {
-    const absl::StatusOr<std::string> text = ReadWhole(&storage_, ManifestPath());
-    if (text.ok()) return *text == next.Text();
-    // With Aborted, a storage says that it has not replaced the file.
-    return !absl::IsNotFound(text.status()) && !absl::IsAborted(written);
-  };
-  if (written.ok() || may_be_in_force()) {
-    manifest_ = std::move(next);
-    NoteNumbers();
-  }
-  return written;
+  const absl::StatusOr<std::string> text = ReadWhole(storage, path);
+  // With Aborted, a storage says that it has not replaced the file.
+  in_force = text.ok() ? *text == next.Text()
+                       : !absl::IsNotFound(text.status()) && !absl::IsAborted(status);
+}
+
+void AofFiles::Commit(const Change& change) {
+  if (!change.in_force) return;
+  manifest_ = change.next;
+  NoteNumbers();
+}
+
+absl::Status AofFiles::Replace(AofManifest next) {
+  Change change = Plan(std::move(next));
+  change.Write(&storage_);
+  Commit(change);
+  return change.status;
 }
 
 std::vector<std::string> AofFiles::ObsoletePaths() const {
@@ -133,9 +147,18 @@ std::vector<std::string> AofFiles::ObsoletePaths() const {
 }
 
 absl::Status AofFiles::AdoptBase(const std::string& path, const AofFile& base) {
-  absl::Status linked = MakeDirectory();
-  if (linked.ok()) linked = storage_.Link(path, PathOf(base));
-  return linked.ok() ? Replace({base, {}, {}}) : linked;
+  if (absl::Status made = MakeDirectory(); !made.ok()) return made;
+  absl::Status copied = storage_.Copy(path, PathOf(base));
+  if (copied.ok()) return Replace({base, {}, {}});
+  if (copied.message().find("No space left") == std::string::npos) return copied;
+  absl::Status moved = storage_.Link(path, PathOf(base));
+  if (moved.ok()) moved = Replace({base, {}, {}});
+  if (!moved.ok()) return moved;
+  storage_.Remove(path);
+  storage_.Warning(
+      {DataEventType::kAofCreatedFromSnapshot, 1},
+      "There is no room for a copy of " + path + ", so it was moved to " + PathOf(base));
+  return moved;
 }
 
 }  // namespace gossamer

@@ -19,6 +19,18 @@ namespace gossamer {
 
 class AofFiles {
  public:
+  // The replacement of the manifest, in three steps of which the slow one suits any thread: Plan,
+  // Write and Commit. No other change may come between them.
+  struct Change {
+    void Write(Storage* storage);
+
+    std::string path;
+    std::string directory;  // of the files, with a final slash
+    AofManifest next;
+    absl::Status status = {};
+    bool in_force = false;
+  };
+
   // Both outlive this.
   AofFiles(const StorageOptions& options, Storage* storage)
       : options_(options), storage_(*storage) {}
@@ -38,9 +50,11 @@ class AofFiles {
   // Writes another manifest. What the last one named and this one does not is obsolete. After
   // an error either of them is in force, and manifest() is the new one unless that is ruled out.
   absl::Status Replace(AofManifest next);
+  Change Plan(AofManifest next) const;
+  void Commit(const Change& change);
   // Returns the obsolete files. The caller must delete them, which can be slow.
   std::vector<std::string> ObsoletePaths() const;
-  // Makes the file at `path`, which stays where it is, the base.
+  // Makes a copy of the file at `path` the base. Without room for that, it moves the file.
   absl::Status AdoptBase(const std::string& path, const AofFile& base);
 
  private:

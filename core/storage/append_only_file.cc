@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "absl/cleanup/cleanup.h"
 #include "core/base/check.h"
 #include "core/commands/transfer/aof_replay.h"
 #include "core/persistence/crc64.h"
@@ -25,6 +26,7 @@ AppendOnlyFile::AppendOnlyFile(const StorageOptions& options, DataState* data, S
 absl::StatusOr<std::vector<StartFile>> AppendOnlyFile::FilesToLoad(bool wanted) {
   std::vector<StartFile> files;
   if (wanted) {
+    job_.Finish();
     if (absl::Status read = files_.Read(); !read.ok()) return read;
     const AofManifest& manifest = files_.manifest();
     if (manifest.base) files.push_back({files_.PathOf(*manifest.base), StartFile::Kind::kBase});
@@ -72,6 +74,7 @@ absl::Status AppendOnlyFile::Begin(const StartLoader* loaded) {
   on_ = options_.append_only;
   data_.aof.on = on_;
   begun_ = true;
+  SeparateDumpFromBase(options_, &storage_);
   if (!on_) {
     changes_in_files_ = changes();
     if (options_.aof_falls_back_to_dump) WatchForMissedWrites();
@@ -84,7 +87,6 @@ absl::Status AppendOnlyFile::Begin(const StartLoader* loaded) {
     return absl::OkStatus();
   }
   if (absl::Status replaced = ReplaceIfOutdated(); !replaced.ok()) return replaced;
-  RemoveObsolete();
   // DEVIATION: Valkey begins with no data where there is only an RDB file. A user who turns the
   // directive on wants to keep what there is.
   const std::string dump = DumpPath(options_);
@@ -97,7 +99,22 @@ absl::Status AppendOnlyFile::Begin(const StartLoader* loaded) {
     storage_.Notice({DataEventType::kAofCreatedFromSnapshot},
                     "Creating the append-only file from " + dump);
   }
+  if (absl::Status opened = OpenLastIncrement(); !opened.ok()) return opened;
+  if (loaded != nullptr && file_bytes_ != 0) checksum_ = loaded->checksum();
+  has_unchecked_writes_ = loaded != nullptr && loaded->has_unchecked_writes();
+  RemoveObsolete();
+  return absl::OkStatus();
+}
+
+absl::Status AppendOnlyFile::OpenLastIncrement() {
   AofManifest manifest = files_.manifest();
+  // The last process may have ended before it synced them, and new commands must not follow a gap.
+  for (size_t i = 0; i + 1 < manifest.increments.size(); ++i) {
+    const std::string path = files_.PathOf(manifest.increments[i]);
+    const auto file = storage_.Open(path, Storage::Mode::kAppend);
+    const absl::Status synced = file.ok() ? (*file)->Sync() : file.status();
+    if (!synced.ok()) return Explained(synced, "cannot sync " + path);
+  }
   const bool first = manifest.increments.empty();
   if (first) manifest.increments.push_back(files_.NextIncrement());
   if (absl::Status made = files_.MakeDirectory(); !made.ok()) return made;
@@ -113,9 +130,7 @@ absl::Status AppendOnlyFile::Begin(const StartLoader* loaded) {
   const absl::StatusOr<uint64_t> bytes = storage_.Stat(path);
   if (!bytes.ok()) return Explained(bytes.status(), "cannot read " + path);
   facts_.bytes = *bytes;
-  GoOnIn(*std::move(file), facts_.bytes);
-  if (loaded != nullptr && *bytes != 0) checksum_ = loaded->checksum();
-  has_unchecked_writes_ = loaded != nullptr && loaded->has_unchecked_writes();
+  GoOnIn(manifest.increments.back(), *std::move(file), facts_.bytes);
   if (manifest.base) facts_.bytes += storage_.SizeOf(files_.PathOf(*manifest.base)).value_or(0);
   facts_.bytes_at_rewrite = facts_.bytes;
   return absl::OkStatus();
@@ -126,6 +141,7 @@ void AppendOnlyFile::Configure() {
   if (std::exchange(keeps_obsolete_, options_.aof_keeps_obsolete)) RemoveObsolete();
   if (options_.append_only == on_) return;
   Write();
+  job_.Finish();
   on_ = data_.aof.on = options_.append_only;
   if (on_) {
     storage_.Notice({DataEventType::kAofEnabled},
@@ -135,25 +151,30 @@ void AppendOnlyFile::Configure() {
   if (!anew_) changes_in_files_ = changes();
   WatchForMissedWrites();
   if (file_ != nullptr) SyncInBackground();
-  file_ = nullptr;
-  if (rewrite_ != nullptr)
+  file_ = previous_ = nullptr;
+  if (rewriting())
     storage_.Notice({DataEventType::kAofRewriteAborted}, "Background AOF rewrite aborted");
-  rewrite_ = nullptr;
+  AbortRewrite();
   facts_.scheduled = anew_ = damaged_ = false;
   data_.aof = {};
 }
 
 void AppendOnlyFile::End() {
-  rewrite_ = nullptr;
+  job_.Finish();
+  AbortRewrite();
   Write();
+  job_.Finish();
   if (file_ != nullptr) SyncNow().IgnoreError();
 }
 
 // ---- The increment that is written ----
 
-void AppendOnlyFile::GoOnIn(std::unique_ptr<Storage::File> file, uint64_t bytes) {
+void AppendOnlyFile::GoOnIn(const AofFile& name, std::shared_ptr<Storage::File> file,
+                            uint64_t bytes) {
+  increment_ = name;
   file_ = std::move(file);
   file_bytes_ = bytes;
+  synced_bytes_ = 0;
   checksum_ = {};
   stated_term_ = {};
   due_term_ = data_.log_term;
@@ -179,15 +200,22 @@ void AppendOnlyFile::GoOnIn(std::unique_ptr<Storage::File> file, uint64_t bytes)
 // The files keep the old data until a rewrite has all of the new ones.
 void AppendOnlyFile::StartAnew() {
   if (file_ != nullptr) SyncInBackground();
-  file_ = nullptr;
-  rewrite_ = nullptr;
+  file_ = previous_ = nullptr;
+  AbortRewrite();
   anew_ = facts_.scheduled = true;
   rewrite_not_before_ = {};
   data_set_ = data_.data_sets;
   if (!data_.Has(Bug::kOldFsyncCounts) || !data_.replica) data_.aof.synced = INT64_MIN;
 }
 
+std::string AppendOnlyFile::PathForSnapshot() {
+  return on_ && options_.aof_begins_with_dump && files_.Read().ok() ? SnapshotPath() : "";
+}
+
 void AppendOnlyFile::ContinueFrom(const std::string& path) {
+  const absl::Cleanup remove = [&] {
+    if (path == SnapshotPath()) storage_.Remove(path);
+  };
   if (!on_) return;
   if (data_.Has(Bug::kAofKeepsOldData) && file_ != nullptr) {
     data_set_ = data_.data_sets;
@@ -209,22 +237,26 @@ void AppendOnlyFile::ContinueFrom(const std::string& path) {
   ++facts_.rewrites;
   facts_.last_ok = true;
   facts_.failures = 0;
-  facts_.bytes = facts_.bytes_at_rewrite = storage_.SizeOf(path).value_or(0);
+  facts_.bytes = facts_.bytes_at_rewrite = storage_.SizeOf(files_.PathOf(new_base_)).value_or(0);
   RemoveObsolete();
   storage_.Notice({DataEventType::kAofBaseAdopted},
                   "The RDB file of the full sync is the base of the append-only file");
 }
 
 absl::Status AppendOnlyFile::BeginFilesWith(const std::string& base_path) {
+  job_.Finish();
   absl::Status begun = files_.Read();
   if (begun.ok()) begun = files_.MakeDirectory();
-  const AofFile base = files_.NextBase(true);
-  const AofFile increment = files_.NextIncrement();
-  if (begun.ok()) begun = storage_.Link(base_path, files_.PathOf(base));
   if (!begun.ok()) return begun;
+  new_base_ = files_.NextBase(true);
+  const std::string to = files_.PathOf(new_base_);
+  begun =
+      base_path == SnapshotPath() ? storage_.Rename(base_path, to) : storage_.Copy(base_path, to);
+  if (!begun.ok()) return begun;
+  const AofFile increment = files_.NextIncrement();
   auto file = storage_.Open(files_.PathOf(increment), Storage::Mode::kAppendToEmpty);
-  begun = file.ok() ? files_.Replace({base, {increment}, {}}) : file.status();
-  if (begun.ok()) GoOnIn(*std::move(file), 0);
+  begun = file.ok() ? files_.Replace({new_base_, {increment}, {}}) : file.status();
+  if (begun.ok()) GoOnIn(increment, *std::move(file), 0);
   return begun;
 }
 
@@ -400,7 +432,10 @@ bool AppendOnlyFile::SyncIfAlways() {
 absl::Status AppendOnlyFile::SyncNow() {
   GOSSAMER_CHECK(file_ != nullptr);
   sync_asked_ = position_;
-  absl::Status synced = file_->Sync();
+  absl::Status synced;
+  if (previous_ != nullptr) synced = std::exchange(previous_, nullptr)->Sync();
+  if (synced.ok()) synced = file_->Sync();
+  if (synced.ok()) synced_bytes_ = file_bytes_;
   OnSynced(position_, synced);
   return synced;
 }
@@ -412,7 +447,9 @@ void AppendOnlyFile::SyncInBackground() {
   storage_.InBackground([file = file_] { return file->Sync(); },
                         [this, file = file_, position = position_](const absl::Status& synced) {
                           syncing_ = false;
-                          if (on_ && (file == file_ || !synced.ok())) OnSynced(position, synced);
+                          const bool counts = file == file_ || file == previous_;
+                          if (file == previous_) previous_ = nullptr;
+                          if (on_ && (counts || !synced.ok())) OnSynced(position, synced);
                         });
 }
 
@@ -429,8 +466,7 @@ void AppendOnlyFile::OnSynced(int64_t position, const absl::Status& synced) {
 
 void AppendOnlyFile::EverySecond() {
   Write();
-  const bool rests =
-      options_.no_sync_on_rewrite && (rewrite_ != nullptr || data_.snapshot_under_way);
+  const bool rests = options_.no_sync_on_rewrite && (rewriting() || data_.snapshot_under_way);
   if (file_ != nullptr && sync_asked_ < position_ && !rests &&
       options_.append_fsync == AppendFsync::kEverySecond) {
     if (syncing_) {
@@ -440,21 +476,6 @@ void AppendOnlyFile::EverySecond() {
     }
   }
   if (IsRewriteDue()) facts_.scheduled = true;
-}
-
-void AppendOnlyFile::RemoveObsolete() {
-  const std::vector<std::string> paths = files_.ObsoletePaths();
-  if (paths.empty() || keeps_obsolete_) return;
-  const auto remove = [storage = &storage_, paths] {
-    for (const std::string& path : paths) storage->Remove(path);
-    return absl::OkStatus();
-  };
-  facts_.removing = true;
-  // The manifest need not name them any more.
-  storage_.InBackground(remove, [this](const absl::Status& /*removed*/) {
-    files_.Replace(files_.manifest()).IgnoreError();
-    facts_.removing = false;
-  });
 }
 
 // ---- Facts ----
@@ -478,7 +499,9 @@ absl::StatusOr<uint64_t> AppendOnlyFile::Checksum() const {
 
 AofFacts AppendOnlyFile::Facts() const {
   AofFacts facts = facts_;
-  facts.rewriting = rewrite_ != nullptr;
+  facts.rewriting = rewriting();
+  facts.preparing = phase_ == Phase::kPreparing || phase_ == Phase::kPrepared;
+  facts.syncing = syncing_;
   if (facts.rewriting) facts.current_seconds = (data_.now.mono - rewrite_began_).us / 1'000'000;
   return facts;
 }
@@ -488,7 +511,7 @@ std::string AppendOnlyFile::CheckInvariants() const {
   if (aof.on != on_) return "commands are wrong about whether the append-only file is on";
   if (!on_) return file_ == nullptr ? "" : "the append-only file is open although it is off";
   if (!anew_ && file_ == nullptr) return "the append-only file is on but not open";
-  if (anew_ && !facts_.scheduled && rewrite_ == nullptr) {
+  if (anew_ && !facts_.scheduled && !rewriting()) {
     return "the append-only file is outdated, and no rewrite is scheduled";
   }
   if (damaged_ && (!anew_ || aof.error.empty()))

@@ -6,11 +6,13 @@
 // replaced (a full sync, FLUSHALL by the cluster), a new set of files begins, and the old one stays
 // valid until the new one is complete. SOURCE: Valkey 9.1, aof.c. DEVIATION: what is acknowledged
 // is written at once even while the disk is busy, where Valkey may wait for 2 s.
-// Thread safety: that of DataState.
+// Apart from appendfsync always, only startup, shutdown, ContinueFrom and Configure wait for an
+// fsync. Thread safety: that of DataState.
 #ifndef GOSSAMER_CORE_STORAGE_APPEND_ONLY_FILE_H_
 #define GOSSAMER_CORE_STORAGE_APPEND_ONLY_FILE_H_
 
 #include <cstdint>
+#include <functional>
 #include <memory>
 #include <string>
 #include <string_view>
@@ -21,6 +23,7 @@
 #include "core/commands/state/data_state.h"
 #include "core/persistence/aof_checksum.h"
 #include "core/storage/aof_files.h"
+#include "core/storage/background_job.h"
 #include "core/storage/start_loader.h"
 #include "core/storage/storage.h"
 #include "core/storage/storage_options.h"
@@ -40,6 +43,8 @@ struct AofFacts {
   uint64_t bytes = 0;
   uint64_t bytes_at_rewrite = 0;
   uint64_t delayed_syncs = 0;
+  bool preparing = false;  // the rewrite waits for its files, and has not begun its snapshot
+  bool syncing = false;    // in the background
 };
 
 class AppendOnlyFile {
@@ -53,7 +58,7 @@ class AppendOnlyFile {
   // is no append-only file yet, if it has been superseded (outdated_aof.h) or `wanted` is false.
   absl::StatusOr<std::vector<StartFile>> FilesToLoad(bool wanted);
   // If the RDB file is beyond `offset`, where the loaded append-only file ends, this warns and
-  // gives it a second name, which the next save does not replace.
+  // copies it to a file that the next save does not replace.
   void KeepSnapshotIfAhead(int64_t offset);
   // Begins to write, if it is on. To be called once the files are loaded, with their loader if
   // there is one.
@@ -80,8 +85,12 @@ class AppendOnlyFile {
   bool Rewrite(bool at_once);
   // All keys are about to go, so a rewrite has to begin anew.
   void BeforeFlush();
+  // Returns where to store the snapshot of a full sync for ContinueFrom, or an empty string if it
+  // cannot become the base. No other server uses that name.
+  std::string PathForSnapshot();
   // Begins a new set of files whose base is the RDB file at `path`, which has exactly the current
   // data, as after a full sync. If that fails or the options rule it out, a rewrite is scheduled.
+  // A file at PathForSnapshot is moved or removed, and any other is copied.
   void ContinueFrom(const std::string& path);
   // Writes and syncs the rest.
   void End();
@@ -89,7 +98,7 @@ class AppendOnlyFile {
   int64_t needed() const { return file_ == nullptr ? INT64_MAX : position_; }
 
   // Says whether this process uses files in the directory.
-  bool has_files() const { return on_ || !files_.empty() || rewrite_ != nullptr; }
+  bool has_files() const { return on_ || !files_.empty() || rewriting(); }
   AofFacts Facts() const;
   // Reads the files of commands, and returns their CRC-64.
   absl::StatusOr<uint64_t> Checksum() const;
@@ -98,6 +107,13 @@ class AppendOnlyFile {
   std::string CheckInvariants() const;
 
  private:
+  // The steps of a rewrite. The first and the last one write the manifest in the background.
+  enum class Phase : uint8_t { kNone, kPreparing, kPrepared, kSnapshot, kSaved, kCommitting };
+  struct FileChange;
+
+  bool rewriting() const { return phase_ != Phase::kNone; }
+  std::string SnapshotPath() const { return files_.PathOf({options_.aof_name + ".sync", 0}); }
+  absl::Status OpenLastIncrement();
   // Returns a number that changes with the data.
   uint64_t changes() const { return data_.stats.changes + data_.data_sets; }
   absl::Status ReplaceIfOutdated();
@@ -107,7 +123,7 @@ class AppendOnlyFile {
   Snapshot::Options BaseOptions() const;
   // Writes a base file for an empty data set and adds it to *manifest.
   absl::Status WriteEmptyBase(AofManifest* manifest);
-  void GoOnIn(std::unique_ptr<Storage::File> file, uint64_t bytes);
+  void GoOnIn(const AofFile& name, std::shared_ptr<Storage::File> file, uint64_t bytes);
   void StartAnew();
   absl::Status BeginFilesWith(const std::string& base_path);
   bool Append(std::string_view bytes);
@@ -134,9 +150,15 @@ class AppendOnlyFile {
   void Fail(DataEventType type, const std::string& what, const absl::Status& why);
   // The files cannot be trusted or continued: a rewrite has to make new ones.
   void GiveUpFiles();
+  absl::Status PrepareRewrite();
   absl::Status BeginIncrement();
-  absl::Status BeginRewrite();
-  void OnRewritten(absl::Status status);
+  absl::Status BeginSnapshot();
+  void CommitRewrite();
+  // Runs the change in the background, and then calls `done` if the rewrite is still in `phase`.
+  void ChangeFiles(Phase phase, std::shared_ptr<FileChange> change,
+                   std::function<void(FileChange*)> done);
+  void OnRewritten(const absl::Status& status);
+  void AbortRewrite();
   void RemoveObsolete();
   bool IsRewriteDue() const;
 
@@ -144,33 +166,39 @@ class AppendOnlyFile {
   DataState& data_;
   Storage& storage_;
   AofFiles files_;
+  BackgroundJob job_{&storage_};  // changes the manifest or the marker
   bool on_ = false;
   bool keeps_obsolete_ = false;  // the option's last seen value
   // The files on disk hold a different data set until a rewrite finishes.
   bool anew_ = false;
   uint64_t data_set_ = 0;  // DataState::data_sets, of the files that are written
 
-  std::shared_ptr<Storage::File> file_;  // the last increment; a sync under way holds it, too
-  uint64_t file_bytes_ = 0;              // size of file_
-  int64_t position_ = 0;                 // replication offset written so far
-  int64_t batch_end_ = 0;                // where the commands end that are being written
-  int64_t sync_asked_ = 0;               // offset up to which an fsync was requested
-  int64_t stamped_s_ = 0;                // the last timestamp annotation
-  std::string preface_;                  // bytes to write before the next command
-  std::string stated_id_;                // the replication ID that the increment gave last
-  LogTerm stated_term_;                  // the term that it gave last
-  LogTerm due_term_;                     // the term that holds at position_
-  AofChecksum checksum_;                 // of file_
-  bool has_unchecked_writes_ = false;    // in any of the files
+  std::shared_ptr<Storage::File> file_;      // the increment; a sync under way holds it, too
+  std::shared_ptr<Storage::File> previous_;  // the one before, until it is synced
+  AofFile increment_;                        // the name of file_
+  uint64_t file_bytes_ = 0;                  // size of file_
+  uint64_t synced_bytes_ = 0;                // at least so many of them are on disk
+  int64_t position_ = 0;                     // replication offset written so far
+  int64_t batch_end_ = 0;                    // where the commands end that are being written
+  int64_t sync_asked_ = 0;                   // offset up to which an fsync was requested
+  int64_t stamped_s_ = 0;                    // the last timestamp annotation
+  std::string preface_;                      // bytes to write before the next command
+  std::string stated_id_;                    // the replication ID that the increment gave last
+  LogTerm stated_term_;                      // the term that it gave last
+  LogTerm due_term_;                         // the term that holds at position_
+  AofChecksum checksum_;                     // of file_
+  bool has_unchecked_writes_ = false;        // in any of the files
   bool position_due_ = false;
   bool uncommitted_due_ = false;
   bool syncing_ = false;  // in the background
   // The disk may lack what was written. Writes are refused until a rewrite has ended.
   bool damaged_ = false;
 
+  Phase phase_ = Phase::kNone;
   std::unique_ptr<Storage::Dump> rewrite_;
-  AofFile new_base_;       // the base that the rewrite produces
-  AofFile new_increment_;  // the increment that follows new_base_
+  std::shared_ptr<Storage::File> new_file_;  // of new_increment_, until the snapshot begins
+  AofFile new_base_;                         // the base that the rewrite produces
+  AofFile new_increment_;                    // the increment that follows new_base_
   Instant rewrite_began_;
   Instant rewrite_not_before_;
   AofFacts facts_;

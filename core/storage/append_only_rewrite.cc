@@ -1,7 +1,13 @@
 // The rewrites of an AppendOnlyFile.
+//
+// Commands go to the old increment until the manifest on disk names the new one. The snapshot
+// begins at that change, and the old increment is synced after it. A power loss in between can
+// leave a gap, which kAfterAnnotation reveals.
 
 #include <algorithm>
+#include <optional>
 #include <utility>
+#include <vector>
 
 #include "core/base/check.h"
 #include "core/storage/append_only_file.h"
@@ -19,8 +25,51 @@ Duration DelayAfter(uint64_t failures) {
 
 }  // namespace
 
+// What a step of a rewrite does in the background, in this order and up to the first error.
+struct AppendOnlyFile::FileChange {
+  absl::Status Run(Storage* storage) {
+    for (const auto& file : to_sync) {
+      if (file != nullptr && synced.ok()) synced = file->Sync();
+    }
+    if (!synced.ok()) return synced;
+    for (const std::string& path : to_remove) storage->Remove(path);
+    const absl::Status made =
+        directory.empty() ? absl::OkStatus() : storage->MakeDirectory(directory);
+    if (!made.ok()) return Explained(made, "cannot make " + directory);
+    if (!to_create.empty()) {
+      auto file = storage->Open(to_create, Storage::Mode::kAppendToEmpty);
+      if (!file.ok()) return file.status();
+      created = *std::move(file);
+    }
+    if (!manifest) return absl::OkStatus();
+    manifest->Write(storage);
+    return manifest->status;
+  }
+
+  std::vector<std::shared_ptr<Storage::File>> to_sync;
+  std::vector<std::string> to_remove;
+  std::string directory;
+  std::string to_create;
+  std::optional<AofFiles::Change> manifest;
+
+  absl::Status synced;
+  std::shared_ptr<Storage::File> created;
+};
+
+void AppendOnlyFile::ChangeFiles(Phase phase, std::shared_ptr<FileChange> change,
+                                 std::function<void(FileChange*)> done) {
+  phase_ = phase;
+  const auto run = [change, storage = &storage_] { return change->Run(storage); };
+  job_.Start(run, [this, phase, change, done = std::move(done)](const absl::Status& status) {
+    if (change->manifest) files_.Commit(*change->manifest);
+    const bool goes_on = phase_ == phase;
+    if (on_ && !change->synced.ok()) OnSynced(0, change->synced);
+    if (goes_on) status.ok() ? done(change.get()) : OnRewritten(status);
+  });
+}
+
 bool AppendOnlyFile::IsRewriteDue() const {
-  if (!on_ || rewrite_ != nullptr) return false;
+  if (!on_ || rewriting()) return false;
   // A synchronous shard could not tell whether such writes were damaged.
   if (checksum_.on && has_unchecked_writes_) return true;
   if (options_.aof_rewrite_percentage == 0) return false;
@@ -34,43 +83,63 @@ bool AppendOnlyFile::Rewrite(bool at_once) {
   facts_.scheduled = true;
   rewrite_not_before_ = {};
   if (at_once) Step();
-  return rewrite_ != nullptr;
+  return rewriting();
 }
 
-absl::Status AppendOnlyFile::BeginIncrement() {
+absl::Status AppendOnlyFile::PrepareRewrite() {
+  GOSSAMER_CHECK(!rewriting());
+  Write();
+  if (absl::Status read = files_.Read(); !read.ok()) return read;
   // What could not be written is missing in the files of now, which nothing may follow.
-  if (behind()) GiveUpFiles();
-  // Only the last increment may lose its end with the power.
-  if (!anew_) {
-    if (absl::Status synced = SyncNow(); !synced.ok()) return synced;
+  if (on_ && behind()) GiveUpFiles();
+  auto change = std::make_shared<FileChange>();
+  change->directory = StoredPath(options_, options_.aof_directory);
+  if (on_) {
+    new_increment_ = files_.NextIncrement();
+    change->to_create = files_.PathOf(new_increment_);
   }
-  new_increment_ = files_.NextIncrement();
-  auto file = storage_.Open(files_.PathOf(new_increment_), Storage::Mode::kAppendToEmpty);
-  if (!file.ok()) return file.status();
-  // Other data's commands must not follow those that the manifest names.
-  if (!anew_) {
+  // Other data's commands must not follow those that the manifest names. The increment of an
+  // attempt that has failed is created again.
+  if (anew_) file_ = nullptr;
+  if (on_ && !anew_) {
     AofManifest manifest = files_.manifest();
+    while (manifest.increments.back() != increment_) manifest.increments.pop_back();
     manifest.increments.push_back(new_increment_);
-    if (absl::Status named = files_.Replace(std::move(manifest)); !named.ok()) {
-      if (files_.manifest().increments.back() != new_increment_) return named;
-      // It is unknown which of the two increments is the last one after a loss of power.
-      Fail(DataEventType::kAofManifestSyncFailed,
-           "cannot sync the manifest of the append-only file", named);
-      GiveUpFiles();
-      return named;
-    }
+    change->manifest = files_.Plan(std::move(manifest));
+    change->to_sync = {previous_, file_};
   }
-  GoOnIn(*std::move(file), 0);
+  facts_.scheduled = false;
+  ChangeFiles(Phase::kPreparing, std::move(change),
+              [this, position = position_, bytes = file_bytes_](FileChange* done) {
+                if (done->manifest) OnSynced(position, absl::OkStatus());
+                synced_bytes_ = std::max(synced_bytes_, bytes);
+                new_file_ = std::move(done->created);
+                phase_ = Phase::kPrepared;
+              });
+  storage_.Notice({DataEventType::kAofRewriteStarted},
+                  "Background append only file rewriting started");
   return absl::OkStatus();
 }
 
-absl::Status AppendOnlyFile::BeginRewrite() {
-  GOSSAMER_CHECK(rewrite_ == nullptr && !data_.snapshot_under_way);
-  Write();
-  absl::Status begun = files_.Read();
-  if (begun.ok()) begun = files_.MakeDirectory();
-  if (begun.ok() && on_) begun = BeginIncrement();
-  if (!begun.ok()) return begun;
+absl::Status AppendOnlyFile::BeginIncrement() {
+  std::string first_line;
+  if (!anew_ && file_bytes_ != synced_bytes_) {
+    first_line = std::string(kAfterAnnotation) + std::to_string(file_bytes_) + "\r\n";
+    if (absl::Status written = new_file_->Append(first_line); !written.ok()) return written;
+    previous_ = file_;
+    SyncInBackground();
+  }
+  GoOnIn(new_increment_, std::move(new_file_), first_line.size());
+  return absl::OkStatus();
+}
+
+absl::Status AppendOnlyFile::BeginSnapshot() {
+  GOSSAMER_CHECK(phase_ == Phase::kPrepared && !data_.snapshot_under_way);
+  if (on_ && behind()) {
+    GiveUpFiles();
+    return absl::UnavailableError("cannot write the incremental file: " + data_.aof.error);
+  }
+  if (absl::Status begun = on_ ? BeginIncrement() : absl::OkStatus(); !begun.ok()) return begun;
   // A base of commands has no position, and files without one count as complete after a restart.
   if (on_ && !options_.aof_begins_with_dump && data_.keys.shape().by_slot &&
       !data_.Has(Bug::kRewriteDropsPosition)) {
@@ -80,44 +149,68 @@ absl::Status AppendOnlyFile::BeginRewrite() {
       return absl::UnavailableError("cannot write the new incremental file: " + data_.aof.error);
     }
   }
-  facts_.scheduled = false;
   if (!on_) changes_in_files_ = changes();
   const bool base_is_checked =
       !data_.log_term.shard.empty() || (options_.aof_begins_with_dump && options_.checksum_dumps);
   has_unchecked_writes_ = !base_is_checked;
   new_base_ = files_.NextBase(options_.aof_begins_with_dump);
+  phase_ = Phase::kSnapshot;
   rewrite_ = storage_.BeginDump(files_.PathOf(new_base_), BaseOptions(), &data_,
-                                [this](const absl::Status& saved) { OnRewritten(saved); });
-  storage_.Notice({DataEventType::kAofRewriteStarted},
-                  "Background append only file rewriting started");
+                                [this](const absl::Status& saved) {
+                                  if (!saved.ok()) return OnRewritten(saved);
+                                  rewrite_ = nullptr;
+                                  phase_ = Phase::kSaved;
+                                });
   return absl::OkStatus();
 }
 
-bool AppendOnlyFile::Step() {
-  if (rewrite_ != nullptr) return rewrite_->Step();
-  const bool due = facts_.scheduled && data_.now.mono >= rewrite_not_before_;
-  if (!due || data_.snapshot_under_way || !data_.savable()) return false;
-  rewrite_began_ = data_.now.mono;
-  if (const absl::Status begun = BeginRewrite(); !begun.ok()) OnRewritten(begun);
-  return true;
-}
-
-void AppendOnlyFile::OnRewritten(absl::Status status) {
-  rewrite_ = nullptr;
-  facts_.last_seconds = (data_.now.mono - rewrite_began_).us / 1'000'000;
+void AppendOnlyFile::CommitRewrite() {
   AofManifest manifest;
   manifest.base = new_base_;
   if (on_) manifest.increments = {new_increment_};
+  auto change = std::make_shared<FileChange>();
+  change->manifest = files_.Plan(std::move(manifest));
   // From now on the increment counts, and may lack no more than the policy allows. It has the
   // position for a base of commands.
   const bool has_position = on_ && !options_.aof_begins_with_dump && data_.keys.shape().by_slot;
-  if (status.ok() && (anew_ || has_position)) status = SyncNow();
-  if (status.ok()) status = files_.Replace(std::move(manifest));
+  if (anew_ || has_position) change->to_sync = {file_};
+  ChangeFiles(Phase::kCommitting, std::move(change), [this, position = position_](FileChange*) {
+    if (std::exchange(anew_, false)) data_.aof.synced = sync_asked_ = position;
+    OnRewritten(absl::OkStatus());
+    SyncIfAlways();
+  });
+}
+
+bool AppendOnlyFile::Step() {
+  if (phase_ == Phase::kSnapshot) return rewrite_->Step();
+  // Write notices that the data were replaced.
+  if (phase_ == Phase::kPrepared || phase_ == Phase::kSaved) Write();
+  if (job_.busy()) return false;
+  if (phase_ == Phase::kSaved) CommitRewrite();
+  if (data_.snapshot_under_way || !data_.savable()) return false;
+  if (phase_ == Phase::kPrepared) {
+    if (const absl::Status begun = BeginSnapshot(); !begun.ok()) OnRewritten(begun);
+    return true;
+  }
+  if (rewriting() || !facts_.scheduled || data_.now.mono < rewrite_not_before_) return false;
+  rewrite_began_ = data_.now.mono;
+  if (const absl::Status prepared = PrepareRewrite(); !prepared.ok()) OnRewritten(prepared);
+  return false;
+}
+
+void AppendOnlyFile::AbortRewrite() {
+  phase_ = Phase::kNone;
+  rewrite_ = nullptr;
+  new_file_ = nullptr;
+}
+
+void AppendOnlyFile::OnRewritten(const absl::Status& status) {
+  AbortRewrite();
+  facts_.last_seconds = (data_.now.mono - rewrite_began_).us / 1'000'000;
   facts_.last_ok = status.ok();
   if (status.ok()) {
     ++facts_.rewrites;
     facts_.failures = 0;
-    if (std::exchange(anew_, false)) data_.aof.synced = position_;
     if (std::exchange(damaged_, false) && !behind()) data_.aof.error.clear();
     facts_.bytes = storage_.SizeOf(files_.PathOf(new_base_)).value_or(0) + file_bytes_;
     facts_.bytes_at_rewrite = facts_.bytes;
@@ -145,8 +238,22 @@ void AppendOnlyFile::OnRewritten(absl::Status status) {
 void AppendOnlyFile::BeforeFlush() {
   if (rewrite_ == nullptr || !rewrite_->needs_keys()) return;
   data_.Mark(RarePath::kAofRewriteRestartedByFlush);
-  rewrite_ = nullptr;
+  AbortRewrite();
   facts_.scheduled = true;
+}
+
+void AppendOnlyFile::RemoveObsolete() {
+  if (keeps_obsolete_ || files_.manifest().obsolete.empty()) return;
+  job_.Finish();
+  auto change = std::make_shared<FileChange>();
+  change->to_remove = files_.ObsoletePaths();
+  change->manifest = files_.Plan(files_.manifest());
+  facts_.removing = true;
+  job_.Start([change, storage = &storage_] { return change->Run(storage); },
+             [this, change](const absl::Status& /*tried_again_later*/) {
+               if (change->manifest) files_.Commit(*change->manifest);
+               facts_.removing = false;
+             });
 }
 
 }  // namespace gossamer

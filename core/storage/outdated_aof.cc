@@ -96,7 +96,10 @@ absl::StatusOr<std::string> OutdatedAof::Preserve(WallTime now) const {
   parts.push_back({ManifestName(), 0});
   absl::Status kept = storage_.MakeDirectory(directory);
   for (const AofFile& part : parts) {
-    if (kept.ok()) kept = storage_.Link(PathOf(part.name), directory + "/" + part.name);
+    if (!kept.ok()) break;
+    const std::string to = directory + "/" + part.name;
+    kept = options_.aof_keeps_obsolete ? storage_.Copy(PathOf(part.name), to)
+                                       : storage_.Link(PathOf(part.name), to);
   }
   if (!kept.ok()) return Explained(kept, "cannot keep the old append-only file in " + directory);
   return directory;
@@ -116,6 +119,19 @@ absl::StatusOr<bool> OutdatedAof::IsSnapshotAhead(const AofManifest& manifest,
   return *base != *head && snapshot.created_s >= ReadSnapshotHeader(*base).created_s;
 }
 
+void SeparateDumpFromBase(const StorageOptions& options, Storage* storage) {
+  const std::string dump = DumpPath(options);
+  const OutdatedAof files(options, storage);
+  const std::optional<AofFile> base = files.ReadManifest().value_or(AofManifest()).base;
+  if (!base || !storage->IsSameFile(dump, files.PathOf(base->name))) return;
+  const absl::Status copied = storage->Copy(dump, dump);
+  if (copied.ok()) return;
+  storage->Warning(
+      {DataEventType::kAofOutdated, 5},
+      dump + " is a hard link to the base of the append-only file, and cannot be copied: " +
+          std::string(copied.message()) + ". Remove it before you restore a backup");
+}
+
 // ---- What the append-only file does about it ----
 
 void AppendOnlyFile::WatchForMissedWrites() {
@@ -129,15 +145,18 @@ void AppendOnlyFile::WatchForMissedWrites() {
 }
 
 void AppendOnlyFile::MarkIfOutdated() {
-  if (data_.now.mono < marker_not_before_) return;
+  if (job_.busy() || data_.now.mono < marker_not_before_) return;
   const std::string path = OutdatedAof(options_, &storage_).MarkerPath();
-  const absl::Status written = storage_.WriteAtomically(path, marker_);
-  if (written.ok()) return marker_.clear();
-  if (marker_not_before_ == Instant{}) {
-    storage_.Warning({DataEventType::kAofOutdated, 2},
-                     "cannot write " + path + ": " + std::string(written.message()));
-  }
-  marker_not_before_ = data_.now.mono + Seconds(5);
+  job_.Start(
+      [storage = &storage_, path, text = marker_] { return storage->WriteAtomically(path, text); },
+      [this, path](const absl::Status& written) {
+        if (written.ok()) return marker_.clear();
+        if (marker_not_before_ == Instant{}) {
+          storage_.Warning({DataEventType::kAofOutdated, 2},
+                           "cannot write " + path + ": " + std::string(written.message()));
+        }
+        marker_not_before_ = data_.now.mono + Seconds(5);
+      });
 }
 
 absl::Status AppendOnlyFile::ReplaceIfOutdated() {
@@ -164,7 +183,7 @@ void AppendOnlyFile::KeepSnapshotIfAhead(int64_t offset) {
   if (ahead.ok() && !*ahead) return;
   const std::string dump = DumpPath(options_);
   const std::string copy = dump + ".ahead-of-aof";
-  const absl::Status kept = ahead.ok() ? storage_.Link(dump, copy) : ahead.status();
+  const absl::Status kept = ahead.ok() ? storage_.Copy(dump, copy) : ahead.status();
   storage_.Warning(
       {DataEventType::kAofOutdated, EventVariant(4, kept.ok())},
       dump + " may have writes that the loaded append-only file lacks. " +

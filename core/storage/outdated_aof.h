@@ -31,10 +31,12 @@ class OutdatedAof {
   // no file, or if it is marked already.
   absl::StatusOr<std::string> PrepareMarker(WallTime now) const;
   absl::StatusOr<Verdict> Judge() const;
-  // Links the files into a new directory, and returns its path.
+  // Keeps the files, which are about to be obsolete, in a new directory, and returns its path.
   absl::StatusOr<std::string> Preserve(WallTime now) const;
   // For files without a marker: says whether the snapshot is beyond that replication offset.
   absl::StatusOr<bool> IsSnapshotAhead(const AofManifest& manifest, int64_t offset) const;
+  absl::StatusOr<AofManifest> ReadManifest() const;
+  std::string PathOf(const std::string& name) const;
 
  private:
   struct Fingerprints {
@@ -43,14 +45,16 @@ class OutdatedAof {
     int64_t snapshot_created_s = 0;
   };
 
-  std::string PathOf(const std::string& name) const;
   std::string ManifestName() const { return options_.aof_name + ".manifest"; }
-  absl::StatusOr<AofManifest> ReadManifest() const;
   absl::StatusOr<Fingerprints> TakeFingerprints() const;
 
   const StorageOptions& options_;
   Storage& storage_;
 };
+
+// Releases up to 0.5.0 linked the RDB file to the base of the append-only file, so that overwriting
+// one destroyed the other. This replaces such a link by a copy. A failure is logged.
+void SeparateDumpFromBase(const StorageOptions& options, Storage* storage);
 
 }  // namespace gossamer
 

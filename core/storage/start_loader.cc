@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "core/base/check.h"
+#include "core/base/integer_text.h"
 #include "core/base/quoted_words.h"
 #include "core/storage/snapshot_comparer.h"
 #include "core/storage/snapshot_header.h"
@@ -17,6 +18,14 @@ using Kind = StartFile::Kind;
 
 bool IsDump(std::string_view bytes) {
   return bytes.starts_with("REDIS") || bytes.starts_with("VALKEY");
+}
+
+// Returns the line with kAfterAnnotation at the start of `head`, or what a crash has left of it.
+std::string_view AfterLine(std::string_view head) {
+  const size_t end = head.find('\n');
+  if (end == std::string_view::npos && kAfterAnnotation.starts_with(head)) return head;
+  if (!head.starts_with(kAfterAnnotation)) return {};
+  return end == std::string_view::npos ? head : head.substr(0, end + 1);
 }
 
 }  // namespace
@@ -88,6 +97,10 @@ absl::Status StartLoader::ReadSome(const StartFile& file) {
     loader_.emplace(&data_, &data_.keys, keeps_expired);
     reader_.emplace(&*loader_, file.kind == Kind::kBase);
   }
+  if (first && file.kind == Kind::kIncrement && AfterLine(bytes).ends_with('\n')) {
+    replay_from_ = AfterLine(bytes).size();
+    return Take(bytes.substr(replay_from_));
+  }
   return Take(bytes);
 }
 
@@ -115,16 +128,65 @@ absl::Status StartLoader::Take(std::string_view bytes) {
   return replay_->Feed(bytes);
 }
 
+absl::Status StartLoader::Truncate(const std::string& path, uint64_t bytes) {
+  const auto opened = storage_.Open(path, Storage::Mode::kAppend);
+  absl::Status cut = opened.ok() ? (*opened)->Truncate(bytes) : opened.status();
+  return cut.ok() ? (*opened)->Sync() : cut;
+}
+
+absl::StatusOr<bool> StartLoader::EndsLog(const StartFile& file) {
+  constexpr size_t kHeadBytes = 64;
+  if (file.last || file.kind != Kind::kIncrement) return file.last;
+  for (size_t i = at_ + 1; i < files_.size(); ++i) {
+    const absl::StatusOr<std::string> head = ReadFileHead(&storage_, files_[i].path, kHeadBytes);
+    if (!head.ok()) return head.status();
+    std::string_view line = AfterLine(*head);
+    const bool has_commands = line.size() != head->size();
+    if (i == at_ + 1 && line.ends_with("\r\n")) {
+      line = line.substr(kAfterAnnotation.size(), line.size() - kAfterAnnotation.size() - 2);
+      if (std::cmp_greater(ParseInteger(line).value_or(0), file_bytes_)) {
+        const absl::Status dropped = DropLaterFiles(
+            "it has " + std::to_string(file_bytes_) + " of its " + std::string(line) +
+            " bytes, as after a power loss, so the later files follow a gap");
+        if (!dropped.ok()) return dropped;
+        return true;
+      }
+    }
+    if (has_commands) return false;
+  }
+  return true;
+}
+
+absl::Status StartLoader::DropLaterFiles(const std::string& cause) {
+  if (!options_.aof_load_truncated)
+    return absl::DataLossError(cause + "; set aof-load-truncated yes to start without them");
+  data_.Mark(RarePath::kAofTruncatedOnLoad);
+  truncated_ = true;
+  storage_.Warning({DataEventType::kAofTruncated, 1},
+                   files_[at_].path + ": " + cause + ". Moving their commands to *.after-gap");
+  // The first one shows the gap, so it is emptied last.
+  for (size_t i = files_.size() - 1; i > at_; --i) {
+    const std::string& path = files_[i].path;
+    if (storage_.SizeOf(path) == 0) continue;
+    absl::Status moved = storage_.Copy(path, path + ".after-gap");
+    if (moved.ok()) moved = Truncate(path, 0);
+    if (!moved.ok()) return Explained(moved, "cannot empty " + path);
+  }
+  return absl::OkStatus();
+}
+
 absl::Status StartLoader::End(const StartFile& file) {
   const bool whole_dump = reader_ ? reader_->done() : file.kind != Kind::kDump;
   if (!whole_dump) return absl::DataLossError("the file is truncated");
+  const absl::StatusOr<bool> last = EndsLog(file);
+  if (!last.ok()) return last.status();
   const uint64_t whole = replay_ ? replay_from_ + replay_->whole_bytes() : file_bytes_;
   if (whole < file_bytes_) {
     const std::string text =
         "Unexpected end of file reading the append only file: it ends in the middle of a command, "
         "after " +
         std::to_string(whole) + " of " + std::to_string(file_bytes_) + " bytes";
-    if (!file.last) return absl::DataLossError(text);
+    if (!*last) return absl::DataLossError(text);
     if (!options_.aof_load_truncated) {
       return absl::DataLossError(text +
                                  "; set aof-load-truncated yes to truncate it at that point");
@@ -133,9 +195,7 @@ absl::Status StartLoader::End(const StartFile& file) {
     truncated_ = true;
     storage_.Warning({DataEventType::kAofTruncated},
                      file.path + ": " + text + ". Truncating it at that point");
-    const auto opened = storage_.Open(file.path, Storage::Mode::kAppend);
-    absl::Status cut = opened.ok() ? (*opened)->Truncate(whole) : opened.status();
-    if (cut.ok()) cut = (*opened)->Sync();
+    const absl::Status cut = Truncate(file.path, whole);
     if (!cut.ok()) return Explained(cut, "cannot truncate it");
   }
   if (replay_ && replay_->failures() != 0) {

@@ -28,6 +28,10 @@ namespace gossamer {
 
 class SnapshotComparer;
 
+// The first line of an increment that was begun before the previous one was synced. The size of
+// that one in bytes follows.
+inline constexpr std::string_view kAfterAnnotation = "#AFTER:";
+
 struct StartFile {
   // The RDB file (kDump) may be missing. The base of an append-only file holds RDB data, commands,
   // or RDB data followed by commands; increments hold commands.
@@ -106,6 +110,10 @@ class StartLoader {
   absl::Status ReadSome(const StartFile& file);
   absl::Status Take(std::string_view bytes);
   absl::Status End(const StartFile& file);
+  // Returns whether no later file continues that one, after emptying those that follow a gap.
+  absl::StatusOr<bool> EndsLog(const StartFile& file);
+  absl::Status DropLaterFiles(const std::string& cause);
+  absl::Status Truncate(const std::string& path, uint64_t bytes);
   // Returns what is wrong with the commands of that file, or an empty string.
   std::string FindDamage(const StartFile& file) const;
   void NoteChecksum(const StartFile& file);

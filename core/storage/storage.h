@@ -16,6 +16,7 @@
 #include <span>
 #include <string>
 #include <string_view>
+#include <utility>
 
 #include "absl/status/status.h"
 #include "absl/status/statusor.h"
@@ -67,7 +68,8 @@ class Storage {
   // After an error or a crash the file has the old text or the new one. After an Aborted error it
   // is known to have the old one.
   virtual absl::Status WriteAtomically(const std::string& path, std::string_view text) = 0;
-  // Gives a file a second name, and syncs it.
+  // Gives a file a second name, and syncs it. One of the names has to go soon, since whoever
+  // overwrites one would destroy the other.
   virtual absl::Status Link(const std::string& from, const std::string& to) = 0;
   virtual void Remove(const std::string& path) = 0;
 
@@ -101,6 +103,27 @@ class Storage {
   virtual absl::StatusOr<uint64_t> Stat(const std::string& path) {
     if (const std::optional<uint64_t> bytes = SizeOf(path)) return *bytes;
     return absl::NotFoundError("No such file or directory");
+  }
+
+  // Replaces `to` by a synced copy of `from`. After an error or a crash it is one or the other.
+  virtual absl::Status Copy(const std::string& from, const std::string& to) {
+    return Link(from, to);
+  }
+  // Syncs a file, and moves it. After an error it has at least one of the names.
+  virtual absl::Status Rename(const std::string& from, const std::string& to) {
+    absl::Status linked = Link(from, to);
+    if (linked.ok()) Remove(from);
+    return linked;
+  }
+  // Like InBackground, but the job may call all functions that take a path. The result waits until
+  // the job has run, which may be before earlier ones.
+  virtual std::function<void()> StartJob(const Job& job, Done done) {
+    InBackground([status = job()] { return status; }, std::move(done));
+    return [] {};
+  }
+  // Says whether both names exist and are links to one file.
+  virtual bool IsSameFile(const std::string& /*one*/, const std::string& /*other*/) const {
+    return false;
   }
 };
 

@@ -96,6 +96,7 @@ Checkers MakeCheckers() {
   for (const bool hangs : {false, true})
     made.all.push_back(std::make_unique<ProgramFailures>(hangs));
   AddOutsideCheckers(&made);
+  made.all.push_back(std::make_unique<DiskWaits>());
   return made;
 }
 

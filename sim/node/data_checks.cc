@@ -1,7 +1,10 @@
 #include "sim/node/data_checks.h"
 
+#include <algorithm>
+#include <array>
 #include <bitset>
 #include <optional>
+#include <span>
 #include <string_view>
 #include <utility>
 
@@ -63,6 +66,26 @@ bool IsForeign(const DataState& data, Slot slot) {
   return owner != Routing::kNobody && owner != data.routing->myself;
 }
 
+// Says whether the node's configuration or state lets its data thread wait for that file.
+bool MayWaitFor(const std::string& path, const server::ServerConfig& config,
+                const server::DataNode& node) {
+  const DataState& data = node.data();
+  if (path == server::SyncConfPath(config) || path.ends_with(".mode")) {
+    return config.sync.enabled || data.commit.enabled() || node.sync().has_copy();
+  }
+  // As Valkey documents, a replica blocks while it changes over to the snapshot of a full sync. A
+  // small snapshot arrives together with the end of the handshake.
+  if (data.primary.state == "sync" || data.primary.state == "handshake") return true;
+  // FLUSHALL saves the empty dataset if there are save points.
+  if (path == DumpPath(config)) return data.keys.size() == 0;
+  return config.append_fsync == AppendFsync::kAlways && path.ends_with(".incr.aof");
+}
+
+bool AsksForDisk(std::span<const std::string_view> words) {
+  constexpr std::array<std::string_view, 5> kNames = {"save", "config", "acl", "debug", "exec"};
+  return std::ranges::any_of(kNames, [&](std::string_view name) { return IsWord(words[0], name); });
+}
+
 }  // namespace
 
 class DataChecks::ProcessChecks final : public Keyspace::Observer {
@@ -76,7 +99,19 @@ class DataChecks::ProcessChecks final : public Keyspace::Observer {
     turns_until_check_ = 1;
   }
 
+  void OnDiskWait(const server::ServerConfig& config, const std::string& path) {
+    if (MayWaitFor(path, config, process_)) return Judge(DataRule::kDiskWaits, "");
+    awaited_path_ = path;
+  }
+  // `asked`: a command that has just ended explains the wait.
+  void JudgeDiskWait(bool asked) {
+    if (awaited_path_.empty()) return;
+    Judge(DataRule::kDiskWaits, asked ? "" : "all clients wait for an fsync of " + awaited_path_);
+    awaited_path_.clear();
+  }
+
   void AfterTurn() {
+    JudgeDiskWait(/*asked=*/false);
     checks_.records_.AfterTurn(node_, process_);
     JudgeEviction();
     NoteImports();
@@ -188,6 +223,7 @@ class DataChecks::ProcessChecks final : public Keyspace::Observer {
   DataChecks& checks_;
   std::bitset<kDataRules> reported_;
   uint32_t turns_until_check_ = 1;
+  std::string awaited_path_;  // of a wait for the disk that only a command can explain
 
   uint64_t evictions_ = 0;
   uint64_t measuring_credit_ = 0;  // in keys
@@ -219,9 +255,19 @@ void DataChecks::AfterUpdate(uint32_t node, const server::ClusterUpdate& /*updat
   processes_[node]->AfterUpdate();
 }
 
-// A seat may store a record and leave its term within one turn.
+void DataChecks::OnDiskWait(uint32_t node, const server::ServerConfig& config,
+                            const std::string& path) {
+  processes_[node]->OnDiskWait(config, path);
+}
+
+void DataChecks::BeforeCommand(uint32_t node, const Session& /*session*/) {
+  processes_[node]->JudgeDiskWait(/*asked=*/false);
+}
+
 void DataChecks::AfterCommand(uint32_t node, const Session& /*session*/, const Request& request,
                               const Command* /*command*/, std::string_view reply) {
+  if (!request.words.empty()) processes_[node]->JudgeDiskWait(AsksForDisk(request.words));
+  // A seat may store a record and leave its term within one turn.
   if (request.words.size() != 4 || !IsWord(request.words[0], "replconf")) return;
   records_.OnRequest(node, std::string(request.words[2]), request.words[3], reply);
   processes_[node]->JudgeSync();

@@ -41,6 +41,9 @@ class DataChecks final : public NodeObserver {
   }
   void OnLoaded(uint32_t node, server::DataNode* data) override;
   void AfterUpdate(uint32_t node, const server::ClusterUpdate& update) override;
+  void OnDiskWait(uint32_t node, const server::ServerConfig& config,
+                  const std::string& path) override;
+  void BeforeCommand(uint32_t node, const Session& session) override;
   void AfterCommand(uint32_t node, const Session& session, const Request& request,
                     const Command* command, std::string_view reply) override;
   void AfterCommands(uint32_t node) override;

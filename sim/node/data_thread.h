@@ -4,6 +4,7 @@
 #define GOSSAMER_SIM_NODE_DATA_THREAD_H_
 
 #include <functional>
+#include <string>
 
 #include "core/base/time.h"
 #include "sim/node/thread_clock.h"
@@ -18,6 +19,8 @@ class DataThread {
   // Runs `task` in the first turn from `at` on, unless the process has ended. Tasks keep their
   // order where their instants allow.
   virtual void PostAt(Instant at, std::function<void()> task) = 0;
+  // The thread is about to wait for an fsync of that file or of its name.
+  virtual void OnDiskWait(const std::string& path) = 0;
   // Ends the process before anything else leaves it.
   virtual void Halt() = 0;
 

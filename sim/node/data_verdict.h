@@ -12,8 +12,14 @@
 
 namespace gossamer::sim {
 
-enum class DataRule : uint8_t { kInternalState, kNeededEviction, kOwnedKeys, kSyncRules };
-inline constexpr size_t kDataRules = static_cast<size_t>(DataRule::kSyncRules) + 1;
+enum class DataRule : uint8_t {
+  kInternalState,
+  kNeededEviction,
+  kOwnedKeys,
+  kSyncRules,
+  kDiskWaits
+};
+inline constexpr size_t kDataRules = static_cast<size_t>(DataRule::kDiskWaits) + 1;
 
 struct DataVerdict {
   struct Violation {

@@ -9,18 +9,20 @@ namespace gossamer::sim {
 
 class NodeDisk::TimedFile final : public File {
  public:
-  TimedFile(NodeDisk* disk, std::unique_ptr<File> file) : disk_(*disk), file_(std::move(file)) {}
+  TimedFile(NodeDisk* disk, std::string path, std::unique_ptr<File> file)
+      : disk_(*disk), path_(std::move(path)), file_(std::move(file)) {}
 
   absl::StatusOr<size_t> Read(std::span<char> to) override { return file_->Read(to); }
   absl::Status Append(std::string_view bytes) override { return file_->Append(bytes); }
   absl::Status Truncate(uint64_t bytes) override { return file_->Truncate(bytes); }
   absl::Status Sync() override {
-    disk_.WaitForSync();
+    disk_.WaitForSync(path_);
     return file_->Sync();
   }
 
  private:
   NodeDisk& disk_;
+  const std::string path_;
   const std::unique_ptr<File> file_;
 };
 
@@ -28,21 +30,16 @@ class NodeDisk::TimedFile final : public File {
 class NodeDisk::Writer final : public server::FileWriter {
  public:
   Writer(NodeDisk* disk, Options options) : disk_(*disk), options_(std::move(options)) {}
-  ~Writer() override {
-    if (finishing_) FinishAndWait();
-  }
-  Writer(const Writer&) = delete;
-  Writer& operator=(const Writer&) = delete;
 
-  void Add(std::string bytes) override { bytes_ += bytes; }
+  void Add(std::string bytes) override { *bytes_ += bytes; }
   bool full() override { return false; }
   void WaitForRoom() override {}
   bool failed() override { return false; }
   void Finish() override {
-    finishing_ = true;
+    const Instant now = disk_.thread_.thread_clock().time();
     const std::weak_ptr<Writer*> self = self_;
     disk_.RunAt(
-        disk_.SyncEnd(disk_.thread_.thread_clock().time()),
+        options_.unnamed ? now : disk_.SyncEnd(now),
         [self] {
           if (const auto writer = self.lock()) (*writer)->FinishAndWait();
           return absl::OkStatus();
@@ -56,15 +53,20 @@ class NodeDisk::Writer final : public server::FileWriter {
         });
   }
   std::string FinishAndWait() override {
-    if (!outcome_) outcome_.emplace(disk_.WriteAtomically(options_.path, bytes_).message());
-    return *outcome_;
+    if (outcome_) return *outcome_;
+    const absl::Status written = options_.unnamed ? disk_.files_.TryUnnamed(bytes_->size())
+                                                  : disk_.WriteAtomically(options_.path, *bytes_);
+    return outcome_.emplace(written.message());
+  }
+  std::unique_ptr<File> Open() override {
+    if (!options_.unnamed) disk_.last_opened_ = bytes_;
+    return disk_.files_.OpenUnnamed(bytes_);
   }
 
  private:
   NodeDisk& disk_;
   const Options options_;
-  std::string bytes_;
-  bool finishing_ = false;
+  const std::shared_ptr<std::string> bytes_ = std::make_shared<std::string>();
   std::optional<std::string> outcome_;
   const std::shared_ptr<Writer*> self_ = std::make_shared<Writer*>(this);
 };
@@ -74,9 +76,11 @@ Instant NodeDisk::SyncEnd(Instant from) const {
   return std::max(machine_.servers->SyncedAt(machine_.node), from);
 }
 
-void NodeDisk::WaitForSync() {
+void NodeDisk::WaitForSync(const std::string& path) {
+  if (in_background_) return;
+  thread_.OnDiskWait(path);
   // The fsyncs of one turn overlap, so that a stall is not waited for twice.
-  if (!in_background_) thread_.thread_clock().WaitUntil(SyncEnd(machine_.scheduler->now()));
+  thread_.thread_clock().WaitUntil(SyncEnd(machine_.scheduler->now()));
 }
 
 void NodeDisk::RunAt(Instant at, Job job, Done done) {
@@ -98,24 +102,31 @@ void NodeDisk::InBackground(Job job, Done done) {
 }
 
 absl::StatusOr<std::unique_ptr<Storage::File>> NodeDisk::Open(const std::string& path, Mode mode) {
+  // The server syncs the directory.
+  if (mode != Mode::kRead) WaitForSync(path);
   absl::StatusOr<std::unique_ptr<File>> file = files_.Open(path, mode);
   if (!file.ok()) return file;
-  return std::make_unique<TimedFile>(this, *std::move(file));
+  return std::make_unique<TimedFile>(this, path, *std::move(file));
 }
 
 absl::Status NodeDisk::WriteAtomically(const std::string& path, std::string_view text) {
-  WaitForSync();
+  WaitForSync(path);
   return files_.WriteAtomically(path, text);
 }
 
 absl::Status NodeDisk::Link(const std::string& from, const std::string& to) {
-  WaitForSync();
+  WaitForSync(to);
   return files_.Link(from, to);
+}
+
+absl::Status NodeDisk::Rename(const std::string& from, const std::string& to) {
+  WaitForSync(to);
+  return files_.Rename(from, to);
 }
 
 absl::Status NodeDisk::RemoveDurably(const std::string& path) {
   if (!files_.SizeOf(path)) return absl::NotFoundError("No such file or directory");
-  WaitForSync();
+  WaitForSync(path);
   files_.Remove(path);
   return files_.SizeOf(path) ? absl::UnavailableError("Input/output error") : absl::OkStatus();
 }

@@ -4,10 +4,12 @@
 #define GOSSAMER_SIM_NODE_NODE_DISK_H_
 
 #include <cstdint>
+#include <functional>
 #include <memory>
 #include <optional>
 #include <string>
 #include <string_view>
+#include <utility>
 #include <vector>
 
 #include "core/node/environment/disk.h"
@@ -43,8 +45,12 @@ class NodeDisk final : public server::Disk, private server::FileReader {
   }
   absl::Status WriteAtomically(const std::string& path, std::string_view text) override;
   absl::Status Link(const std::string& from, const std::string& to) override;
+  absl::Status Rename(const std::string& from, const std::string& to) override;
   void Remove(const std::string& path) override { files_.Remove(path); }
   void InBackground(Job job, Done done) override;
+  std::function<void()> StartJob(const Job& job, Done done) override {
+    return StartSimulatedJob(this, job, std::move(done));
+  }
   std::unique_ptr<Dump> BeginDump(const std::string& path, const Snapshot::Options& options,
                                   DataState* data, Done done) override;
   void Notice(std::string_view text) override { log_.Notice(text); }
@@ -56,6 +62,9 @@ class NodeDisk final : public server::Disk, private server::FileReader {
   std::unique_ptr<server::FileWriter> BeginFile(server::FileWriter::Options options) override;
   absl::Status RemoveDurably(const std::string& path) override;
   std::optional<uint64_t> FreeBytes(const std::string& path) const override;
+
+  // The file with a name that was last opened through its writer; null before the first.
+  const std::shared_ptr<const std::string>& last_opened() const { return last_opened_; }
 
  private:
   class TimedFile;
@@ -71,7 +80,7 @@ class NodeDisk final : public server::Disk, private server::FileReader {
   // Returns when an fsync ends that begins at `from`.
   Instant SyncEnd(Instant from) const;
   // Blocks the data thread for one fsync, unless a background job asks for it.
-  void WaitForSync();
+  void WaitForSync(const std::string& path);
   // Runs the job at `at`, and `done` in a turn of the data thread after that.
   void RunAt(Instant at, Job job, Done done);
 
@@ -80,6 +89,7 @@ class NodeDisk final : public server::Disk, private server::FileReader {
   DataThread& thread_;
   server::Log& log_;
   Instant jobs_end_;
+  std::shared_ptr<const std::string> last_opened_;
   bool in_background_ = false;
   // A liveness token: jobs that find it expired belong to a process that has ended.
   const std::shared_ptr<NodeDisk*> self_ = std::make_shared<NodeDisk*>(this);

@@ -5,6 +5,7 @@
 
 #include <cstdint>
 #include <span>
+#include <string>
 #include <string_view>
 
 #include "core/config/log_options.h"
@@ -33,6 +34,9 @@ class NodeObserver {
   virtual void AfterCommand(uint32_t /*node*/, const Session& /*session*/,
                             const Request& /*request*/, const Command* /*command*/,
                             std::string_view /*reply*/) {}
+  // The data thread waits for an fsync of that file, between startup and shutdown.
+  virtual void OnDiskWait(uint32_t /*node*/, const server::ServerConfig& /*config*/,
+                          const std::string& /*path*/) {}
   // The commands of a turn have run, and their replies have not left.
   virtual void AfterCommands(uint32_t /*node*/) {}
   // The node has released replies to its sockets, at the thread's time `at`. It has closed those of

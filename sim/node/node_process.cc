@@ -41,14 +41,13 @@ NodeProcess::~NodeProcess() {
 const Keyspace& NodeProcess::HeldKeys() const {
   const DataState& data = data_.data();
   const bool load_failed = halted_ && !data.complete && !data.primary.error.empty();
-  if (!data.loading_sync && !load_failed) return data.keys;
-  const std::string path = DumpPath(config_);
-  if (file_keys_ == nullptr || file_version_ != files_.VersionOf(path)) {
-    file_version_ = files_.VersionOf(path);
+  if ((!data.loading_sync && !load_failed) || disk_.last_opened() == nullptr) return data.keys;
+  if (loaded_file_ != disk_.last_opened()) {
+    loaded_file_ = disk_.last_opened();
     file_keys_ = std::make_unique<Keyspace>(data.keys.shape());
     DumpLoader loader(&data, file_keys_.get(), /*for_replica=*/true);
     // The checkers report the keys that a damaged file lacks.
-    RdbReader(&loader).Feed(files_.BytesOf(path, /*synced_only=*/false)).IgnoreError();
+    RdbReader(&loader).Feed(*loaded_file_).IgnoreError();
   }
   return *file_keys_;
 }
@@ -114,6 +113,11 @@ void NodeProcess::Write(server::LogLevel level, std::string_view text) {
   for (NodeObserver* observer : context_.observers) {
     if (observer->ShowsLog(level)) observer->OnLog(node_, level, text);
   }
+}
+
+void NodeProcess::OnDiskWait(const std::string& path) {
+  if (!opened_ || in_final_save_ || stopped_ || halted_) return;
+  for (NodeObserver* observer : context_.observers) observer->OnDiskWait(node_, config_, path);
 }
 
 void NodeProcess::Emit(const DataEvent& event) {

@@ -126,6 +126,7 @@ class NodeProcess final : private DataThread,
 
   ThreadClock& thread_clock() override { return clock_; }
   void PostAt(Instant at, std::function<void()> task) override;
+  void OnDiskWait(const std::string& path) override;
 
   void BeforeCommand(const Session& session) override;
   void AfterCommand(const Session& session, const Request& request, const Command* command,
@@ -141,6 +142,8 @@ class NodeProcess final : private DataThread,
   // Scripts take no time here, so none is ever slow.
   void ServeOthers(server::ClientSocket* /*busy*/) override {}
   void RunExclusively(absl::FunctionRef<void()> run) override { run(); }
+  void OnFinalSave() override { in_final_save_ = true; }
+  void OnFinalSaveFailed() override { in_final_save_ = false; }
   void AfterUpdates(std::function<void()> run) override { PostAt(ThreadDelay(), std::move(run)); }
   std::optional<server::ConfigRefusal> PrepareConfig(const server::ServerConfig& next,
                                                      const std::set<std::string>& changed) override;
@@ -187,7 +190,8 @@ class NodeProcess final : private DataThread,
   Instant last_message_;  // arrival from the bus thread
   std::optional<absl::Status> loaded_;
   mutable std::unique_ptr<Keyspace> file_keys_;  // caches HeldKeys
-  mutable uint64_t file_version_ = 0;
+  mutable std::shared_ptr<const std::string> loaded_file_;
+  bool in_final_save_ = false;
   Step step_ = Step::kServe;
   Instant turn_began_ = kNever;
   Instant poll_due_ = kNever;

@@ -4,6 +4,16 @@
 
 namespace gossamer::sim {
 
+std::function<void()> StartSimulatedJob(Storage* storage, const Storage::Job& job,
+                                        Storage::Done done) {
+  const Storage::Job once = [job, outcome = std::make_shared<std::optional<absl::Status>>()] {
+    if (!*outcome) *outcome = job();
+    return outcome->value_or(absl::OkStatus());
+  };
+  storage->InBackground(once, std::move(done));
+  return [once] { once().IgnoreError(); };
+}
+
 class SimulatedStorage::OpenFile final : public File {
  public:
   OpenFile(SimulatedStorage* storage, std::shared_ptr<Content> content)
@@ -41,6 +51,27 @@ class SimulatedStorage::OpenFile final : public File {
  private:
   SimulatedStorage& storage_;
   const std::shared_ptr<Content> content_;
+  size_t read_bytes_ = 0;
+};
+
+class SimulatedStorage::UnnamedFile final : public File {
+ public:
+  UnnamedFile(SimulatedStorage* storage, std::shared_ptr<const std::string> bytes)
+      : storage_(*storage), bytes_(std::move(bytes)) {}
+
+  absl::StatusOr<size_t> Read(std::span<char> to) override {
+    if (absl::Status read = storage_.DrawError(&ErrorRates::read_ppm); !read.ok()) return read;
+    const size_t got = bytes_->copy(to.data(), to.size(), read_bytes_);
+    read_bytes_ += got;
+    return got;
+  }
+  absl::Status Append(std::string_view /*bytes*/) override { return Sync(); }
+  absl::Status Truncate(uint64_t /*bytes*/) override { return Sync(); }
+  absl::Status Sync() override { return absl::UnavailableError("Bad file descriptor"); }
+
+ private:
+  SimulatedStorage& storage_;
+  const std::shared_ptr<const std::string> bytes_;
   size_t read_bytes_ = 0;
 };
 
@@ -140,6 +171,21 @@ absl::Status SimulatedStorage::WriteAtomically(const std::string& path, std::str
 absl::Status SimulatedStorage::Link(const std::string& from, const std::string& to) {
   const absl::Status there = Open(from, Mode::kRead).status();
   return there.ok() ? WriteAtomically(to, files_[from]->bytes) : there;
+}
+
+absl::Status SimulatedStorage::Rename(const std::string& from, const std::string& to) {
+  const auto file = Open(from, Mode::kRead);
+  absl::Status moved = file.ok() ? (*file)->Sync() : file.status();
+  if (moved.ok()) moved = Try(Operation::kShrink);
+  if (!moved.ok()) return moved;
+  files_[to] = files_.extract(from).mapped();
+  files_[to]->version = ++counts_.replacements;
+  return Try(Operation::kSync);
+}
+
+std::unique_ptr<Storage::File> SimulatedStorage::OpenUnnamed(
+    std::shared_ptr<const std::string> bytes) {
+  return std::make_unique<UnnamedFile>(this, std::move(bytes));
 }
 
 void SimulatedStorage::Remove(const std::string& path) {

@@ -25,6 +25,10 @@
 
 namespace gossamer::sim {
 
+// Implements Storage::StartJob without a thread: whoever waits for the job runs it.
+std::function<void()> StartSimulatedJob(Storage* storage, const Storage::Job& job,
+                                        Storage::Done done);
+
 class SimulatedStorage final : public Storage {
  public:
   enum class Operation : uint8_t { kGrow, kShrink, kSync };
@@ -47,14 +51,23 @@ class SimulatedStorage final : public Storage {
   absl::Status MakeDirectory(const std::string& path) override;
   absl::Status WriteAtomically(const std::string& path, std::string_view text) override;
   absl::Status Link(const std::string& from, const std::string& to) override;
+  absl::Status Rename(const std::string& from, const std::string& to) override;
   void Remove(const std::string& path) override;
   void InBackground(Job job, Done done) override;
+  std::function<void()> StartJob(const Job& job, Done done) override {
+    return StartSimulatedJob(this, job, std::move(done));
+  }
   std::unique_ptr<Dump> BeginDump(const std::string& path, const Snapshot::Options& options,
                                   DataState* data, Done done) override;
   void Notice(std::string_view /*text*/) override {}
   void Warning(std::string_view /*text*/) override {}
   // Blocks all file changes until EndProcess.
   void Halt() override { halted_ = true; }
+
+  // Returns a reader of a file without a name. Its bytes may grow.
+  std::unique_ptr<File> OpenUnnamed(std::shared_ptr<const std::string> bytes);
+  // Returns whether such a file can be written with that size.
+  absl::Status TryUnnamed(size_t bytes) { return Try(Operation::kGrow, bytes); }
 
   // Adds I/O errors at the rates that `rates` returns at each operation. A Copy has none.
   void SetErrorRates(std::function<ErrorRates()> rates) { error_rates_ = std::move(rates); }
@@ -67,6 +80,7 @@ class SimulatedStorage final : public Storage {
   const Counts& counts() const { return counts_; }
   // Returns a number that changes whenever the file is replaced or removed.
   uint64_t VersionOf(const std::string& path) const;
+  using Storage::Copy;
   // Returns the files as a crash would leave them or, with `synced_only`, the worst power loss.
   std::unique_ptr<SimulatedStorage> Copy(bool synced_only) const;
   // Returns what such a copy would have of one file. It is valid until the next change.
@@ -90,6 +104,7 @@ class SimulatedStorage final : public Storage {
 
  private:
   class OpenFile;
+  class UnnamedFile;
   class SteppedDump;
   struct Content {
     void Sync() {

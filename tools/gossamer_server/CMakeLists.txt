@@ -24,6 +24,7 @@ add_library(gossamer_server_tool STATIC
   clients/client_port.cc clients/client_port.h
   clients/client_worker.cc clients/client_worker.h
   disk/dump_writer.cc disk/dump_writer.h
+  disk/open_file.cc disk/open_file.h
   disk/file_storage.cc disk/file_storage.h
   disk/nodes_conf_file.cc disk/nodes_conf_file.h
   net/blocking_socket.cc net/blocking_socket.h

@@ -358,12 +358,13 @@ void HostCommands::RunSave(Call& call) {
   if (parts_.saver->running()) {
     return call.reply.Error("ERR Background save already in progress");
   }
+  const bool busy = call.data.snapshot_under_way || parts_.append_only->Facts().preparing;
   // A snapshot must not hold half of a transaction.
-  if ((call.data.snapshot_under_way && may_wait) || (background && call.session.in_exec)) {
+  if ((busy && may_wait) || (background && call.session.in_exec)) {
     parts_.saver->Schedule();
     return call.reply.Simple("Background saving scheduled");
   }
-  if (call.data.snapshot_under_way) {
+  if (busy) {
     return call.reply.Error(
         "ERR Another snapshot is in progress, for the append-only file or for replicas. Use BGSAVE "
         "SCHEDULE to save after it has finished");

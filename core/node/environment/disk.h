@@ -17,18 +17,22 @@ namespace gossamer::server {
 
 // A FileWriter writes a large file in the background. The bytes go into a temporary file, which is
 // renamed once all of them are synced, so a crash at any moment leaves the last complete file.
-// Destroying the writer abandons the file unless Finish was called.
+// Destroying the writer abandons the file without waiting for the disk. If it gets its name all the
+// same, that is before a later writer, Copy or Rename gives the name to another file.
 class FileWriter {
  public:
   struct Options {
     std::string path;
-    std::string temporary = {};  // empty: the host derives a name from `path`
+    // Empty: the host derives a name from `path`. It adds a suffix if another writer uses the name.
+    std::string temporary = {};
     // Writes back a few megabytes at a time, so that the final fsync is short and does not hold up
     // that of the append-only file, and drops them from the page cache.
     bool incremental_sync = true;
     // Is called in a later turn with an empty text, or with the reason why the file was not
     // written, unless the writer is gone by then. It may destroy the writer.
     std::function<void(const std::string& error)> on_done = nullptr;
+    // The file is only for Open. It is in the directory of `path`, has no name and is not synced.
+    bool unnamed = false;
   };
 
   virtual ~FileWriter() = default;
@@ -43,6 +47,9 @@ class FileWriter {
   virtual void Finish() = 0;
   // Returns what on_done is given.
   virtual std::string FinishAndWait() = 0;
+  // Returns a reader of this very file, whatever its name refers to later. Before on_done, the end
+  // that it finds is only how far the file has come. The reader may outlive the writer.
+  virtual std::unique_ptr<Storage::File> Open() = 0;
 };
 
 class Disk : public Storage {

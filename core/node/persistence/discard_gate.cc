@@ -20,9 +20,10 @@ bool DiscardGate::MayDiscard(DiscardReason reason, bool saved, const Loss& loss)
   if (saved || !NeedsBackup(reason)) return true;
   if (loss.fork) {
     if (saved_writes_ == std::pair(version(), *loss.fork)) return true;
-    const auto writes = WritesAfter(data_.log, *loss.fork, data_.keys.databases());
+    auto writes = WritesAfter(data_.log, *loss.fork, data_.keys.databases());
     // Acknowledged writes are kept in a form that does not depend on the new primary's data.
-    if (writes && (writes->empty() || !acknowledged_)) return SaveWrites(loss, *writes);
+    if (writes && (writes->empty() || !acknowledged_))
+      return SaveWrites(loss, *loss.fork, *std::move(writes));
   }
   BeginBackup(loss);
   return false;
@@ -42,6 +43,7 @@ bool DiscardGate::ProtectsData() const {
 }
 
 bool DiscardGate::MayReplaceData(DiscardReason reason, const Loss& loss) {
+  awaited_writes_.reset();
   acknowledged_ = loss.kind == Loss::Kind::kAcknowledged;
   if (given_up_ && loss.kind > *given_up_) saved_.version.reset();
   // A successor need not have the keys of the lost slots.
@@ -133,16 +135,36 @@ void DiscardGate::DeleteKeys(const SlotSet& slots) {
 
 // ---- Backups ----
 
-bool DiscardGate::SaveWrites(const Loss& loss, const std::string& writes) {
+bool DiscardGate::SaveWrites(const Loss& loss, int64_t fork, std::string writes) {
   if (writes.empty()) return true;
-  if (data_.now.mono < next_attempt_) return false;
-  const std::string path = files_.NewPath(BackupFiles::Kind::kWrites, data_.now.wall);
-  std::string error = DumpSaver::kNoRoom;
-  if (writes.size() <= files_.RoomBytes() || files_.MakeRoom(data_.now.wall))
-    error = std::string(env_.disk.WriteAtomically(path, writes).message());
-  if (!Conclude(BackupFiles::Kind::kWrites, path, loss, error)) return false;
-  saved_writes_ = {version(), *loss.fork};
-  return true;
+  const Writes wanted(version(), fork);
+  if (writer_ == nullptr) {
+    if (data_.now.mono < next_attempt_) return false;
+    const std::string path = files_.NewPath(BackupFiles::Kind::kWrites, data_.now.wall);
+    end_writes_ = [this, path, loss, wanted](const std::string& error) {
+      writer_ = nullptr;
+      writes_failed_ = !Conclude(BackupFiles::Kind::kWrites, path, loss, error);
+      if (!writes_failed_) saved_writes_ = wanted;
+    };
+    if (writes.size() > files_.RoomBytes() && !files_.MakeRoom(data_.now.wall)) {
+      end_writes_(DumpSaver::kNoRoom);
+      return !writes_failed_;
+    }
+    // The remains of an interrupted save must not match the names of backups.
+    writer_ = env_.disk.BeginFile(
+        {.path = path, .temporary = DumpPath(config_) + ".tmp-writes", .on_done = end_writes_});
+    writer_->Add(std::move(writes));
+    writer_->Finish();
+  }
+  awaited_writes_ = wanted;
+  // With a failing disk, each attempt would cost the primary a snapshot.
+  return !writes_failed_;
+}
+
+bool DiscardGate::AwaitBackup() {
+  if (!awaited_writes_) return true;
+  if (writer_ != nullptr) end_writes_(writer_->FinishAndWait());
+  return saved_writes_ == awaited_writes_;
 }
 
 void DiscardGate::BeginBackup(const Loss& loss) {

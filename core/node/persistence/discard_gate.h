@@ -8,6 +8,8 @@
 #define GOSSAMER_CORE_NODE_PERSISTENCE_DISCARD_GATE_H_
 
 #include <cstdint>
+#include <functional>
+#include <memory>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -39,9 +41,12 @@ class DiscardGate {
   DiscardGate(const ServerConfig& config, DataState* data, DumpSaver* saver,
               const Environment& env);
 
-  // Says whether a full sync may replace all data now. If not, a backup is on its way, and the
-  // caller asks again later.
+  // Says whether a full sync that replaces all data may begin. If not, a backup is on its way, and
+  // the caller asks again later.
   bool MayReplaceData(DiscardReason reason, const Loss& loss);
+  // To be called before that sync drops the data. Waits for a backup that is written beside it, and
+  // returns whether they may go.
+  bool AwaitBackup();
   // A full sync has failed for lack of space.
   void MakeRoom() {
     if (IsEnabled()) files_.MakeRoom(data_.now.wall);
@@ -68,6 +73,7 @@ class DiscardGate {
 
  private:
   using DataVersion = std::pair<uint64_t, int64_t>;  // the data set and its offset
+  using Writes = std::pair<DataVersion, int64_t>;    // and the offset where lost writes begin
 
   // What a backup holds.
   struct Contents {
@@ -86,8 +92,8 @@ class DiscardGate {
   SlotSet MigratedSlots() const;
   void DropLostSlots();
   void DeleteKeys(const SlotSet& slots);
-  // Returns whether the data may go now.
-  bool SaveWrites(const Loss& loss, const std::string& writes);
+  // Returns whether a full sync may begin.
+  bool SaveWrites(const Loss& loss, int64_t fork, std::string writes);
   void BeginBackup(const Loss& loss);
   void EndBackup(const std::string& path, const Loss& loss, const std::string& error);
   // Logs the outcome of a save, and returns whether it lets the data go.
@@ -104,8 +110,12 @@ class DiscardGate {
   Contents saving_;
   Contents saved_;                      // or given up
   std::optional<Loss::Kind> given_up_;  // the loss that was accepted instead
-  std::optional<std::pair<DataVersion, int64_t>> saved_writes_;  // and the offset where they begin
-  bool acknowledged_ = false;                                    // as in the last MayReplaceData
+  std::optional<Writes> saved_writes_;
+  std::optional<Writes> awaited_writes_;  // a full sync has begun before they were saved
+  std::unique_ptr<FileWriter> writer_;    // of lost writes
+  std::function<void(const std::string&)> end_writes_;
+  bool writes_failed_ = false;  // the last attempt
+  bool acknowledged_ = false;   // as in the last MayReplaceData
   Instant next_attempt_;
   Instant next_expiry_;
   uint64_t backups_ = 0;

@@ -282,6 +282,7 @@ ReceivedSnapshot::Verdict PrimaryLink::Judge(const ReplicationPosition& snapshot
                                              ReceivedSnapshot::Contents contents) {
   using enum ReceivedSnapshot::Verdict;
   using enum ReceivedSnapshot::Contents;
+  if (contents == kAccepted) return discards_.AwaitBackup() ? kReplace : kRefuse;
   const DiscardReason reason = ReasonToReplace();
   Loss loss = LossBy(snapshot);
   if (contents == kEmpty) loss.kind = Loss::Kind::kCertain;
@@ -289,7 +290,9 @@ ReceivedSnapshot::Verdict PrimaryLink::Judge(const ReplicationPosition& snapshot
                         claim_ == "" && discards_.ProtectsData() && !discards_.holds_slots();
   if (in_doubt && contents == kNotCompared && config_.sync_load != SyncLoad::kFlushBeforeLoad)
     return kCompare;
-  return MayReplaceData(reason, loss) ? kReplace : kRefuse;
+  if (!MayReplaceData(reason, loss)) return kRefuse;
+  const bool flushes = config_.sync_load == SyncLoad::kFlushBeforeLoad;
+  return !flushes || discards_.AwaitBackup() ? kReplace : kRefuse;
 }
 
 void PrimaryLink::OnNewerData() {

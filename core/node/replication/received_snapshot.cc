@@ -42,14 +42,18 @@ absl::Status ReceivedSnapshot::OnDumpBegin(const ReplicationPosition& position) 
   if (absl::Status accepted = Ask(Contents::kNotCompared); !accepted.ok()) return accepted;
   const bool by_disk = config_.sync_load == SyncLoad::kDisabled ||
                        (config_.sync_load == SyncLoad::kOnEmptyDb && data_.keys.size() != 0);
-  path_ = DumpPath(config_);
+  path_ = by_disk ? append_only_.PathForSnapshot() : "";
+  for_aof_ = !path_.empty();
+  if (!for_aof_) path_ = DumpPath(config_);
+  file_bytes_ = 0;
   loads_later_ = by_disk && data_.keys.size() != 0 && (disk_error_.empty() || !HasRoomForTwo()) &&
                  !data_.Has(Bug::kSyncNotSaved);
   if (loads_later_ || (by_disk && !KeepsNoFile())) {
     writer_ = env_.disk.BeginFile(
         {.path = path_,
          // A save of the old data may be running, with a temporary file of its own.
-         .temporary = path_ + ".sync-" + std::to_string(env_.process.info().id()),
+         .temporary =
+             path_ + (for_aof_ ? ".tmp" : ".sync-" + std::to_string(env_.process.info().id())),
          .incremental_sync = config_.rdb_incremental_sync});
   }
   absl::Status begun = sink_->OnDumpBegin(position);
@@ -60,6 +64,7 @@ absl::Status ReceivedSnapshot::OnDumpBegin(const ReplicationPosition& position) 
 absl::Status ReceivedSnapshot::OnDump(std::string_view bytes) {
   if (loads_later_ && writer_->failed()) return OnDiskError(writer_->FinishAndWait());
   if (writer_ != nullptr) writer_->Add(std::string(bytes));
+  file_bytes_ += bytes.size();
   absl::Status taken = sink_->OnDump(bytes);
   if (!taken.ok() || comparer_ == nullptr || comparer_->Feed(bytes)) return taken;
   return Ask(Contents::kDifferent);
@@ -82,22 +87,29 @@ absl::Status ReceivedSnapshot::BeginLoading() {
   if (absl::Status valid = sink_->CheckDump(); !valid.ok()) return valid;
   // A save of the old data must not end after the new file is in place.
   const bool save_wanted = saver_.Abort();
-  const std::string error = std::exchange(writer_, nullptr)->FinishAndWait();
-  auto file =
-      error.empty() ? env_.disk.Open(path_, Storage::Mode::kRead) : absl::UnavailableError(error);
-  if (!file.ok()) {
+  const std::unique_ptr<FileWriter> writer = std::move(writer_);
+  if (const std::string error = writer->FinishAndWait(); !error.empty()) {
     // The RDB file may have been replaced all the same.
     ++data_.stats.changes;
     if (save_wanted) saver_.Schedule();
-    return OnDiskError(ToStd(file.status().message()));
+    return OnDiskError(error);
   }
   if (absl::Status ended = sink_->OnDumpEnd(); !ended.ok()) return ended;
   disk_error_.clear();
-  saver_.NoteReceived(path_);
-  append_only_.ContinueFrom(path_);
-  loader_ = std::make_unique<SyncLoader>(*std::move(file), env_.disk.SizeOf(path_).value_or(0),
-                                         config_, &data_, env_);
+  AdoptFile(save_wanted);
+  loader_ = std::make_unique<SyncLoader>(writer->Open(), file_bytes_, config_, &data_, env_);
   return absl::OkStatus();
+}
+
+void ReceivedSnapshot::AdoptFile(bool save_wanted) {
+  if (!for_aof_) {
+    saver_.NoteReceived(path_);
+    return append_only_.Write();
+  }
+  append_only_.ContinueFrom(path_);
+  // The RDB file still has the old data, which the next save point replaces.
+  data_.stats.changes += std::max<uint64_t>(data_.keys.size(), 1);
+  if (save_wanted) saver_.Schedule();
 }
 
 Instant ReceivedSnapshot::Load(bool all) {
@@ -129,12 +141,13 @@ absl::Status ReceivedSnapshot::OnDumpEnd() {
     absl::Status accepted = Ask(comparer->empty() ? Contents::kEmpty : Contents::kDifferent);
     if (!accepted.ok()) return accepted;
   }
+  if (absl::Status accepted = Ask(Contents::kAccepted); !accepted.ok()) return accepted;
   if (loads_later_) return BeginLoading();
   disk_error_.clear();
   const std::unique_ptr<FileWriter> writer = std::move(writer_);
   if (absl::Status loaded = sink_->OnDumpEnd(); !loaded.ok()) return loaded;
   // A save of the old data must not end after the new file is in place.
-  const bool save_wanted = saver_.Abort() || !config_.save_points.empty();
+  const bool save_wanted = saver_.Abort();
   if (data_.Has(Bug::kSyncNotSaved)) {
     saver_.NoteReceived(path_);
     return absl::OkStatus();
@@ -142,8 +155,7 @@ absl::Status ReceivedSnapshot::OnDumpEnd() {
   if (writer != nullptr) {
     const std::string error = writer->FinishAndWait();
     if (error.empty()) {
-      saver_.NoteReceived(path_);
-      append_only_.ContinueFrom(path_);
+      AdoptFile(save_wanted);
       return absl::OkStatus();
     }
     env_.log.Warning(
@@ -153,7 +165,7 @@ absl::Status ReceivedSnapshot::OnDumpEnd() {
   }
   if (KeepsNoFile()) env_.disk.Remove(path_);
   data_.stats.changes += std::max<uint64_t>(data_.keys.size(), 1);
-  if (save_wanted) saver_.Schedule();
+  if (save_wanted || !config_.save_points.empty()) saver_.Schedule();
   return absl::OkStatus();
 }
 

@@ -2,8 +2,8 @@
 // files hold the new data before it acknowledges them.
 //
 // It stands between the replication session and the sink that loads the data. The snapshot becomes
-// the RDB file and the base of the append-only file. Where repl-diskless-load rules that out, or
-// the file cannot be written, the sync succeeds and a save or a rewrite follows.
+// the base of the append-only file, or else the RDB file. Where repl-diskless-load rules that out,
+// or the file cannot be written, the sync succeeds and a save or a rewrite follows.
 //
 // A replica that has keys avoids holding two datasets: it only validates the snapshot while it
 // arrives. Once the file is durable, the log and the append-only file move to the new data in one
@@ -35,8 +35,9 @@ namespace gossamer::server {
 
 class ReceivedSnapshot final : public ReplicationSink {
  public:
-  // What is known of a snapshot's keys, compared with the present ones.
-  enum class Contents : uint8_t { kNotCompared, kDifferent, kEmpty };
+  // What is known of a snapshot's keys, compared with the present ones. kAccepted: the snapshot is
+  // complete, and the present data are about to go.
+  enum class Contents : uint8_t { kNotCompared, kDifferent, kEmpty, kAccepted };
   enum class Verdict : uint8_t { kRefuse, kReplace, kCompare };
   // After kCompare it is called once more, unless the snapshot has all present data.
   using Judge = std::function<Verdict(const ReplicationPosition&, Contents)>;
@@ -77,6 +78,8 @@ class ReceivedSnapshot final : public ReplicationSink {
   bool HasRoomForTwo() const;
   absl::Status Ask(Contents contents);
   absl::Status BeginLoading();
+  // The stored snapshot has the present data. `save_wanted`: a save was given up for it.
+  void AdoptFile(bool save_wanted);
   absl::Status OnDiskError(std::string_view error);
 
   const ServerConfig& config_;
@@ -89,6 +92,8 @@ class ReceivedSnapshot final : public ReplicationSink {
   ReplicationPosition position_;
   std::unique_ptr<SnapshotComparer> comparer_;
   std::string path_;
+  bool for_aof_ = false;  // path_ is not the RDB file
+  uint64_t file_bytes_ = 0;
   std::unique_ptr<FileWriter> writer_;
   bool loads_later_ = false;  // the incoming snapshot is only validated, and loaded later
   std::string disk_error_;

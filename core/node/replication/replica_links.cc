@@ -44,8 +44,6 @@ ReplicaLinks::ReplicaLinks(const ServerConfig& config, DataState* data, ClientTa
                            const Environment& env)
     : config_(config), data_(*data), clients_(*clients), env_(env), log_(env.log) {}
 
-std::string ReplicaLinks::FilePath() const { return StoredPath(config_, "sync.rdb"); }
-
 void ReplicaLinks::Forget(uint64_t id) {
   feeds_.erase(id);
   if (dump_ != nullptr) std::erase(dump_->readers, id);
@@ -220,6 +218,7 @@ bool ReplicaLinks::Send(Feed* feed, Connection* connection) {
       // A spill file is still growing.
       if (feed->stage == Stage::kDump) return false;
       feed->file = nullptr;
+      Give(connection, std::exchange(feed->mark, {}));
       if (feed->stage == Stage::kFile) feed->stage = Stage::kStream;
     } else {
       log_.Warning({DataEventType::kFullSyncReadFailed},

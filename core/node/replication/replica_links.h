@@ -103,6 +103,7 @@ class ReplicaLinks {
     int64_t synced = -1;
     Instant acknowledged_at;
     std::unique_ptr<Storage::File> file;  // of the snapshot, while it is sent
+    std::string mark;                     // follows the file
     std::string node_id;
     uint64_t sync_copy = 0;
     Instant within_limit_at;             // when it was last behind by less than the soft limit
@@ -115,8 +116,9 @@ class ReplicaLinks {
   struct Dump {
     std::unique_ptr<Snapshot> snapshot;
     DumpPace pace;
-    std::unique_ptr<FileWriter> file;      // see NeedsFile
-    std::unique_ptr<Storage::File> spill;  // see BeginSpill
+    std::unique_ptr<FileWriter> file;  // see NeedsFile and BeginSpill
+    uint64_t file_bytes = 0;
+    bool by_file = false;  // replicas get it when the file is complete
     bool may_spill = false;
     std::string mark;
     std::vector<uint64_t> readers;
@@ -132,19 +134,18 @@ class ReplicaLinks {
   // If a snapshot is due for waiting replicas, returns whether it goes through a file; otherwise
   // nothing.
   std::optional<bool> IsDumpDue() const;
-  // Replies with a snapshot that has no keys, which takes no time to make.
   // Says whether a replica at that offset exceeds that limit of its output buffer.
   bool IsOverLimit(int64_t position, uint64_t limit_bytes) const;
+  // Replies with a snapshot that has no keys, which takes no time to make.
   void ReplyWithoutKeys(Call& call, Feed* feed);
   void BeginDump(bool by_file);
   bool StepDump();
   // Has the rest of a diskless snapshot go through a file without a name, so that writes need not
   // wait for slow replicas.
   void BeginSpill();
-  // Passes bytes of the snapshot on. Returns false if that has failed and ended the snapshot.
-  bool Output(std::string bytes, const std::vector<Connection*>& readers);
+  void BeginFile();
+  void OnFileWritten(const std::string& error);
   void EndDump();
-  void SendFile(const std::string& error);
   // Returns whether more is left of a file or of the log.
   bool Send(Feed* feed, Connection* connection);
   void Give(Connection* replica, std::string_view bytes);
@@ -153,7 +154,6 @@ class ReplicaLinks {
   // Frees the backlog of a primary that has had no replica for long.
   void ForgetOldHistory();
   void Forget(uint64_t id);
-  std::string FilePath() const;
 
   const ServerConfig& config_;
   DataState& data_;

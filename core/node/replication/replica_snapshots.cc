@@ -81,11 +81,8 @@ void ReplicaLinks::BeginDump(bool by_file) {
     if (!by_file) Give(connection, "$EOF:" + dump_->mark + "\r\n");
   }
   dump_->may_spill = !std::exchange(file_failed_, false) && !by_file;
-  if (by_file) {
-    dump_->file = env_.disk.BeginFile({.path = FilePath(),
-                                       .incremental_sync = config_.rdb_incremental_sync,
-                                       .on_done = std::bind_front(&ReplicaLinks::SendFile, this)});
-  }
+  dump_->by_file = by_file;
+  if (by_file) BeginFile();
   Snapshot::Options options;
   options.format = DumpFormat(config_, data_);
   options.usage = UsageToSave(data_);
@@ -106,7 +103,7 @@ bool ReplicaLinks::StepDump() {
     Connection* connection = clients_.Find(id);
     if (connection == nullptr) continue;
     readers.push_back(connection);
-    if (dump_->file == nullptr) slowest = std::max(slowest, connection->waiting());
+    slowest = std::max(slowest, connection->waiting());
   }
   if (readers.empty()) {
     Cancel();
@@ -114,95 +111,70 @@ bool ReplicaLinks::StepDump() {
   }
   const bool blocked = slowest > kMaxWaiting;
   if (blocked && dump_->may_spill && data_.pauses.BySnapshot(data_.now.mono)) BeginSpill();
-  if (dump_->file != nullptr ? dump_->file->full() : blocked && dump_->spill == nullptr)
-    return false;
+  if (dump_->file != nullptr ? dump_->file->full() : blocked) return false;
   bool due = false;
   const bool more = dump_->pace.Step(dump_->snapshot.get(), &data_, &env_.clock, &due);
   if (more && dump_->snapshot->waiting_bytes() < kSnapshotChunkBytes) return due;
   std::string bytes = dump_->snapshot->Take();
-  if (!more && dump_->file == nullptr) bytes += dump_->mark;
-  if (Output(std::move(bytes), readers) && !more) EndDump();
-  return true;
-}
-
-void ReplicaLinks::BeginSpill() {
-  dump_->may_spill = false;
-  const std::string path = FilePath() + ".spill-" + std::to_string(env_.process.info().id());
-  auto spill = env_.disk.Open(path, Storage::Mode::kAppendToEmpty);
-  absl::Status opened = spill.status();
-  for (const uint64_t id : dump_->readers) {
-    auto file = env_.disk.Open(path, Storage::Mode::kRead);
-    opened.Update(file.status());
-    if (file.ok()) feeds_.at(id).file = *std::move(file);
-  }
-  env_.disk.Remove(path);
-  if (!opened.ok()) {
-    for (const uint64_t id : dump_->readers) feeds_.at(id).file = nullptr;
-    return log_.Warning({DataEventType::kFullSyncSpillFailed},
-                        "Writes wait for a slow full sync, because " + path +
-                            " cannot be created: " + std::string(opened.message()));
-  }
-  data_.Mark(RarePath::kFullSyncSpilledToDisk);
-  dump_->spill = *std::move(spill);
-  log_.Notice({DataEventType::kFullSyncSpilled},
-              "The rest of the snapshot for replicas is buffered on disk to save memory");
-}
-
-bool ReplicaLinks::Output(std::string bytes, const std::vector<Connection*>& readers) {
   if (dump_->file != nullptr) {
+    dump_->file_bytes += bytes.size();
     dump_->file->Add(std::move(bytes));
-  } else if (dump_->spill == nullptr) {
+  } else {
+    if (!more) bytes += dump_->mark;
     for (Connection* reader : readers) Give(reader, bytes);
-  } else if (const absl::Status written = dump_->spill->Append(bytes); !written.ok()) {
-    log_.Warning({DataEventType::kFullSyncWriteFailed},
-                 "The snapshot for replicas could not be written: " +
-                     std::string(written.message()) + " (see runbook.md#data-cannot-be-saved)");
-    file_failed_ = true;
-    Cancel();
   }
-  return dump_ != nullptr;
-}
-
-void ReplicaLinks::EndDump() {
+  if (more) return true;
   dump_->snapshot = nullptr;
   data_.snapshot_under_way = false;
   log_.Notice({DataEventType::kFullSyncSnapshotFinished},
               "RDB snapshot for replicas completed in " +
                   std::to_string((env_.clock.Read().mono - dump_->began).ms()) + " ms");
-  if (dump_->file != nullptr) return dump_->file->Finish();
-  for (const uint64_t id : dump_->readers) {
-    const auto feed = feeds_.find(id);
-    Connection* connection = clients_.Find(id);
-    if (feed == feeds_.end() || connection == nullptr) continue;
-    feed->second.stage = Stage::kAcknowledge;
-    if (data_.Has(Bug::kSyncSkipsWrites)) feed->second.position = data_.log.end();
-  }
-  dump_ = nullptr;
+  dump_->file != nullptr ? dump_->file->Finish() : EndDump();
+  return true;
 }
 
-// The snapshot is in a file now, whose length can be told.
-void ReplicaLinks::SendFile(const std::string& error) {
+void ReplicaLinks::BeginFile() {
+  dump_->file = env_.disk.BeginFile({.path = StoredPath(config_, "sync.rdb"),
+                                     .incremental_sync = config_.rdb_incremental_sync,
+                                     .on_done = std::bind_front(&ReplicaLinks::OnFileWritten, this),
+                                     .unnamed = true});
+}
+
+void ReplicaLinks::BeginSpill() {
+  dump_->may_spill = false;
+  BeginFile();
+  for (const uint64_t id : dump_->readers) {
+    feeds_.at(id).file = dump_->file->Open();
+    feeds_.at(id).mark = dump_->mark;
+  }
+  data_.Mark(RarePath::kFullSyncSpilledToDisk);
+  log_.Notice({DataEventType::kFullSyncSpilled},
+              "The rest of the snapshot for replicas is buffered on disk to save memory");
+}
+
+void ReplicaLinks::OnFileWritten(const std::string& error) {
+  if (error.empty()) return EndDump();
+  log_.Warning({DataEventType::kFullSyncWriteFailed},
+               "The snapshot for replicas could not be written: " + error +
+                   " (see runbook.md#data-cannot-be-saved)");
+  file_failed_ = true;
+  Cancel();
+}
+
+void ReplicaLinks::EndDump() {
   const std::unique_ptr<Dump> dump = std::move(dump_);
-  if (dump->snapshot != nullptr) data_.snapshot_under_way = false;
-  file_failed_ = !error.empty();
-  if (file_failed_)
-    log_.Warning({DataEventType::kFullSyncWriteFailed},
-                 "The snapshot for replicas could not be written: " + error +
-                     " (see runbook.md#data-cannot-be-saved)");
   for (const uint64_t id : dump->readers) {
-    const auto feed = feeds_.find(id);
+    Feed& feed = feeds_.at(id);
     Connection* connection = clients_.Find(id);
-    if (feed == feeds_.end() || connection == nullptr) continue;
-    auto file = env_.disk.Open(FilePath(), Storage::Mode::kRead);
-    const std::optional<uint64_t> bytes = env_.disk.SizeOf(FilePath());
-    if (file_failed_ || !file.ok() || !bytes) {
-      connection->Close();
+    if (connection == nullptr) continue;
+    if (dump->by_file) {
+      feed.file = dump->file->Open();
+      Give(connection, "$" + std::to_string(dump->file_bytes) + "\r\n");
       continue;
     }
-    feed->second.file = *std::move(file);
-    Give(connection, "$" + std::to_string(*bytes) + "\r\n");
+    feed.stage = Stage::kAcknowledge;
+    if (data_.Has(Bug::kSyncSkipsWrites)) feed.position = data_.log.end();
   }
-  env_.disk.Remove(FilePath());
 }
 
 }  // namespace gossamer::server

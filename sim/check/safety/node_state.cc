@@ -34,6 +34,8 @@ OwnedKeys::OwnedKeys() : DataRuleChecker(DataRule::kOwnedKeys) {}
 
 SyncRules::SyncRules() : DataRuleChecker(DataRule::kSyncRules) {}
 
+DiskWaits::DiskWaits() : DataRuleChecker(DataRule::kDiskWaits) {}
+
 InternalState::InternalState() : DataRuleChecker(DataRule::kInternalState) {}
 
 void InternalState::Begin() { statuses_.assign(probe().node_count(), Status::kUnchanged); }

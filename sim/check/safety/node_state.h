@@ -82,6 +82,17 @@ class SyncRules : public DataRuleChecker {
   }
 };
 
+class DiskWaits : public DataRuleChecker {
+ public:
+  DiskWaits();
+
+  std::string_view name() const override { return "disk_waits"; }
+  std::string_view rule() const override {
+    return "clients wait for an fsync only if the configuration or a command such as SAVE asks for "
+           "it";
+  }
+};
+
 }  // namespace gossamer::sim
 
 #endif  // GOSSAMER_SIM_CHECK_SAFETY_NODE_STATE_H_

@@ -465,6 +465,8 @@ constexpr NameInfo kInvariants[] = {
     {"replica_progress", "with a workload, every replica gets in sync once all faults have ended"},
     {"operation_progress",
      "with a workload, planned failovers and slot migrations finish in a calm cluster"},
+    {"disk_waits",
+     "clients wait for an fsync only if the configuration or a command such as SAVE asks for it"},
 };
 
 }  // namespace

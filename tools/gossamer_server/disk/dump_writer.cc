@@ -1,12 +1,21 @@
 #include "tools/gossamer_server/disk/dump_writer.h"
 
 #include <fcntl.h>
+#include <sys/file.h>
 #include <unistd.h>
 
 #include <cerrno>
-#include <cstring>
+#include <condition_variable>
+#include <cstddef>
+#include <deque>
+#include <functional>
+#include <optional>
+#include <string>
+#include <string_view>
 #include <utility>
 
+#include "absl/functional/function_ref.h"
+#include "tools/gossamer_server/disk/open_file.h"
 #include "tools/gossamer_server/os/atomic_file.h"
 #include "tools/gossamer_server/os/background_thread.h"
 #include "tools/gossamer_server/os/crash_report.h"
@@ -19,7 +28,7 @@ constexpr size_t kMaxQueuedBytes = size_t{8} << 20;
 }  // namespace
 
 // Writeback keeps the disk one window behind a file that grows.
-class DumpWriter::Writeback {
+class DumpWriters::Writeback {
  public:
   explicit Writeback(int descriptor) : descriptor_(descriptor) {}
 
@@ -52,14 +61,14 @@ class DumpWriter::Writeback {
   off_t written_ = 0;
 };
 
-// The temporary file. After the first error, it does nothing more.
-class DumpWriter::Output {
+// Output is the temporary file. After the first error, it does nothing more.
+class DumpWriters::Output {
  public:
-  explicit Output(const Options& options)
-      : options_(options),
-        descriptor_(
-            ::open(options.temporary.c_str(), O_WRONLY | O_CREAT | O_TRUNC | O_CLOEXEC, 0644)) {
+  Output(const FileWriter::Options& options, Descriptor* file)
+      : options_(options), temporary_(options.temporary), descriptor_(OpenTemporary(&temporary_)) {
     if (descriptor_ < 0) Fail("cannot create ");
+    if (ok() && options.unnamed) ::unlink(temporary_.c_str());
+    file->Adopt(descriptor_);
   }
 
   bool ok() const { return error_.empty(); }
@@ -70,121 +79,187 @@ class DumpWriter::Output {
       Fail("cannot write ");
   }
 
-  // Gives the file its final name, or removes it. Returns the error, if any.
-  std::string Close(bool keep) {
-    if (descriptor_ < 0) return error_;
-    if (ok() && !keep) error_ = "abandoned";
-    if (ok() && ::fsync(descriptor_) != 0) Fail("cannot sync ");
-    ::close(descriptor_);
-    if (ok() && ::rename(options_.temporary.c_str(), options_.path.c_str()) != 0)
-      Fail("cannot rename ");
+  // Gives the file its final name if it is still wanted, or removes it. Returns the error, if any.
+  std::string Close(absl::FunctionRef<bool()> wanted, std::mutex* renaming) {
+    if (descriptor_ < 0 || options_.unnamed) return error_;
+    if (ok() && wanted() && ::fsync(descriptor_) != 0) Fail("cannot sync ");
+    // The blocks of the file that is replaced are freed outside the locks of its directory.
+    const Descriptor replaced(OpenToRemove(options_.path));
+    if (ok()) {
+      const std::lock_guard<std::mutex> lock(*renaming);
+      if (!wanted()) error_ = "abandoned";
+      if (ok() && ::rename(temporary_.c_str(), options_.path.c_str()) != 0) Fail("cannot rename ");
+    }
     if (!ok()) {
-      ::unlink(options_.temporary.c_str());
+      ::unlink(temporary_.c_str());
     } else if (!SyncDirectoryOf(options_.path)) {
       error_ = ErrorText("cannot sync the directory of " + options_.path);
     }
+    ::flock(descriptor_, LOCK_UN);
     return error_;
   }
 
  private:
-  void Fail(const std::string& what) { error_ = ErrorText(what + options_.temporary); }
+  void Fail(const std::string& what) { error_ = ErrorText(what + temporary_); }
 
-  const Options& options_;
+  const FileWriter::Options& options_;
+  std::string temporary_;
   const int descriptor_;
   Writeback writeback_{descriptor_};
   std::string error_;
 };
 
-DumpWriter::DumpWriter(Options options, EventLoop* loop)
-    : options_(std::move(options)), loop_(*loop) {
-  if (options_.on_done) on_done_ = std::make_shared<decltype(options_.on_done)>(options_.on_done);
-  if (options_.temporary.empty()) {
-    options_.temporary = options_.path + ".tmp-" + std::to_string(::getpid());
+// A Job is what a writer shares with its thread.
+class DumpWriters::Job {
+ public:
+  using OnDone = std::function<void(const std::string&)>;
+
+  Job(FileWriter::Options options, std::weak_ptr<OnDone> on_done, DumpWriters* writers)
+      : options_(std::move(options)), on_done_(std::move(on_done)), writers_(*writers) {}
+
+  void Run() {
+    GoBehindOthers();
+    Output output(options_, file_.get());
+    WriteAll(&output);
+    Close(&output);
   }
-  if (!StartThread([this] { Run(); }, &thread_).ok()) direct_ = std::make_unique<Output>(options_);
-}
+  // If the system refuses the thread, the owner writes the file itself and waits for the disk.
+  void RunInOwner() { direct_ = std::make_unique<Output>(options_, file_.get()); }
 
-DumpWriter::~DumpWriter() {
-  Stop(End::kAbandon);
-  if (thread_.joinable()) thread_.join();
-}
-
-void DumpWriter::Stop(End end) {
-  if (direct_ != nullptr) Report(std::exchange(direct_, nullptr)->Close(end == End::kFinish));
-  const std::lock_guard<std::mutex> lock(mutex_);
-  if (end_ == End::kNone) end_ = end;
-  changed_.notify_all();
-}
-
-void DumpWriter::Finish() { Stop(End::kFinish); }
-
-std::string DumpWriter::FinishAndWait() {
-  Finish();
-  std::unique_lock<std::mutex> lock(mutex_);
-  changed_.wait(lock, [this] { return outcome_.has_value(); });
-  return outcome_.value_or("");
-}
-
-void DumpWriter::Add(std::string bytes) {
-  if (direct_ != nullptr) return direct_->Write(bytes);
-  const std::lock_guard<std::mutex> lock(mutex_);
-  if (outcome_) return;
-  waiting_bytes_ += bytes.size();
-  pieces_.push_back(std::move(bytes));
-  changed_.notify_all();
-}
-
-bool DumpWriter::full() {
-  const std::lock_guard<std::mutex> lock(mutex_);
-  return waiting_bytes_ > kMaxQueuedBytes;
-}
-
-void DumpWriter::WaitForRoom() {
-  std::unique_lock<std::mutex> lock(mutex_);
-  changed_.wait(lock, [this] { return waiting_bytes_ <= kMaxQueuedBytes; });
-}
-
-bool DumpWriter::failed() {
-  const std::lock_guard<std::mutex> lock(mutex_);
-  return outcome_ && !outcome_->empty();
-}
-
-bool DumpWriter::WriteAll(Output* output) {
-  std::unique_lock<std::mutex> lock(mutex_);
-  while (output->ok()) {
-    changed_.wait(lock, [this] { return !pieces_.empty() || end_ != End::kNone; });
-    if (end_ == End::kAbandon || pieces_.empty()) break;
-    const std::string piece = std::move(pieces_.front());
-    pieces_.pop_front();
-    lock.unlock();
-    output->Write(piece);
-    lock.lock();
-    const bool was_full = waiting_bytes_ > kMaxQueuedBytes;
-    waiting_bytes_ -= piece.size();
-    if (!was_full || waiting_bytes_ > kMaxQueuedBytes) continue;
-    changed_.notify_all();
-    loop_.Wake();
-  }
-  return end_ == End::kFinish;
-}
-
-void DumpWriter::Run() {
-  GoBehindOthers();
-  Output output(options_);
-  Report(output.Close(WriteAll(&output)));
-}
-
-void DumpWriter::Report(const std::string& error) {
-  {
+  void Add(std::string bytes) {
+    if (direct_ != nullptr) return direct_->Write(bytes);
     const std::lock_guard<std::mutex> lock(mutex_);
-    outcome_ = error;
-    pieces_.clear();
-    waiting_bytes_ = 0;
+    if (outcome_) return;
+    waiting_bytes_ += bytes.size();
+    pieces_.push_back(std::move(bytes));
+    changed_.notify_all();
   }
-  changed_.notify_all();
-  loop_.Post([on_done = std::weak_ptr(on_done_), error] {
-    if (const auto still = on_done.lock()) (*still)(error);
-  });
+  bool full() {
+    const std::lock_guard<std::mutex> lock(mutex_);
+    return waiting_bytes_ > kMaxQueuedBytes;
+  }
+  void WaitForRoom() {
+    std::unique_lock<std::mutex> lock(mutex_);
+    changed_.wait(lock, [this] { return waiting_bytes_ <= kMaxQueuedBytes; });
+  }
+  bool failed() {
+    const std::lock_guard<std::mutex> lock(mutex_);
+    return outcome_ && !outcome_->empty();
+  }
+  void Stop(bool abandons) {
+    {
+      const std::lock_guard<std::mutex> lock(mutex_);
+      stopped_ = true;
+      abandoned_ = abandons;
+      if (abandons) pieces_.clear();
+      changed_.notify_all();
+    }
+    if (direct_ != nullptr) Close(std::exchange(direct_, nullptr).get());
+  }
+  std::string Wait() {
+    std::unique_lock<std::mutex> lock(mutex_);
+    changed_.wait(lock, [this] { return outcome_.has_value(); });
+    return outcome_.value_or("");
+  }
+  const std::shared_ptr<Descriptor>& file() const { return file_; }
+
+ private:
+  void WriteAll(Output* output) {
+    std::unique_lock<std::mutex> lock(mutex_);
+    while (output->ok()) {
+      changed_.wait(lock, [this] { return !pieces_.empty() || stopped_; });
+      if (pieces_.empty()) return;
+      const std::string piece = std::move(pieces_.front());
+      pieces_.pop_front();
+      lock.unlock();
+      output->Write(piece);
+      lock.lock();
+      const bool was_full = waiting_bytes_ > kMaxQueuedBytes;
+      waiting_bytes_ -= piece.size();
+      if (!was_full || waiting_bytes_ > kMaxQueuedBytes) continue;
+      changed_.notify_all();
+      writers_.loop_.Wake();
+    }
+  }
+
+  void Close(Output* output) {
+    const auto wanted = [this] {
+      const std::lock_guard<std::mutex> lock(mutex_);
+      return !abandoned_;
+    };
+    const std::string error = output->Close(wanted, &writers_.renaming_);
+    {
+      const std::lock_guard<std::mutex> lock(mutex_);
+      outcome_ = error;
+      pieces_.clear();
+      waiting_bytes_ = 0;
+    }
+    changed_.notify_all();
+    writers_.loop_.Post([on_done = on_done_, error] {
+      if (const auto still = on_done.lock()) (*still)(error);
+    });
+  }
+
+  const FileWriter::Options options_;
+  const std::weak_ptr<OnDone> on_done_;
+  DumpWriters& writers_;
+  const std::shared_ptr<Descriptor> file_ = std::make_shared<Descriptor>();
+  std::unique_ptr<Output> direct_;
+  std::mutex mutex_;  // guards the following
+  std::condition_variable changed_;
+  std::deque<std::string> pieces_;
+  size_t waiting_bytes_ = 0;
+  bool stopped_ = false;  // no more pieces come
+  bool abandoned_ = false;
+  std::optional<std::string> outcome_;
+};
+
+class DumpWriters::Writer final : public FileWriter {
+ public:
+  Writer(std::shared_ptr<Job> job, std::shared_ptr<Job::OnDone> on_done)
+      : job_(std::move(job)), on_done_(std::move(on_done)) {}
+  ~Writer() override { job_->Stop(/*abandons=*/true); }
+  Writer(const Writer&) = delete;
+  Writer& operator=(const Writer&) = delete;
+
+  void Add(std::string bytes) override { job_->Add(std::move(bytes)); }
+  bool full() override { return job_->full(); }
+  void WaitForRoom() override { job_->WaitForRoom(); }
+  bool failed() override { return job_->failed(); }
+  void Finish() override { job_->Stop(/*abandons=*/false); }
+  std::string FinishAndWait() override {
+    Finish();
+    return job_->Wait();
+  }
+  std::unique_ptr<Storage::File> Open() override {
+    return std::make_unique<OpenFile>(job_->file());
+  }
+
+ private:
+  const std::shared_ptr<Job> job_;
+  const std::shared_ptr<Job::OnDone> on_done_;
+};
+
+DumpWriters::~DumpWriters() {
+  for (Running& one : running_) one.thread.join();
+}
+
+std::unique_ptr<FileWriter> DumpWriters::Begin(FileWriter::Options options) {
+  for (Running& one : running_) {
+    if (one.job.expired()) one.thread.join();
+  }
+  std::erase_if(running_, [](const Running& one) { return !one.thread.joinable(); });
+  std::shared_ptr<Job::OnDone> on_done;
+  if (options.on_done) on_done = std::make_shared<Job::OnDone>(std::exchange(options.on_done, {}));
+  if (options.temporary.empty()) options.temporary = TemporaryPath(options.path);
+  auto job = std::make_shared<Job>(std::move(options), on_done, this);
+  std::thread thread;
+  if (StartThread([job] { job->Run(); }, &thread).ok()) {
+    running_.push_back({job, std::move(thread)});
+  } else {
+    job->RunInOwner();
+  }
+  return std::make_unique<Writer>(std::move(job), std::move(on_done));
 }
 
 }  // namespace gossamer::server

@@ -1,64 +1,44 @@
-// A DumpWriter is the FileWriter of a server: it writes on a thread of its own. Thread safety: one
-// owner.
+// DumpWriters makes the FileWriters of a server. Each writes on a thread of its own, which ends by
+// itself once the file is complete or abandoned. Thread safety: each object has one owner.
 #ifndef GOSSAMER_TOOLS_GOSSAMER_SERVER_DISK_DUMP_WRITER_H_
 #define GOSSAMER_TOOLS_GOSSAMER_SERVER_DISK_DUMP_WRITER_H_
 
-#include <condition_variable>
-#include <cstddef>
-#include <deque>
-#include <functional>
 #include <memory>
 #include <mutex>
-#include <optional>
-#include <string>
 #include <thread>
+#include <vector>
 
 #include "core/node/environment/disk.h"
 #include "tools/gossamer_server/os/event_loop.h"
 
 namespace gossamer::server {
 
-class DumpWriter final : public FileWriter {
+class DumpWriters {
  public:
-  // The loop outlives the writer. It is woken when there is room again, and runs on_done.
-  DumpWriter(Options options, EventLoop* loop);
-  // Waits for the thread.
-  ~DumpWriter() override;
-  DumpWriter(const DumpWriter&) = delete;
-  DumpWriter& operator=(const DumpWriter&) = delete;
+  // The loop outlives this. It is woken when a writer has room again, and runs on_done.
+  explicit DumpWriters(EventLoop* loop) : loop_(*loop) {}
+  // Waits for the threads. REQUIRES: all writers are destroyed.
+  ~DumpWriters();
+  DumpWriters(const DumpWriters&) = delete;
+  DumpWriters& operator=(const DumpWriters&) = delete;
 
-  void Add(std::string bytes) override;
-  bool full() override;
-  void WaitForRoom() override;
-  bool failed() override;
-  void Finish() override;
-  std::string FinishAndWait() override;
+  std::unique_ptr<FileWriter> Begin(FileWriter::Options options);
+  // After this call, no file that is abandoned by now can still get its name.
+  void WaitForRenames() { const std::lock_guard<std::mutex> lock(renaming_); }
 
  private:
-  enum class End : uint8_t { kNone, kFinish, kAbandon };
-
+  class Job;
   class Output;
   class Writeback;
+  class Writer;
+  struct Running {
+    std::weak_ptr<Job> job;
+    std::thread thread;
+  };
 
-  void Run();
-  // Returns whether the file is complete.
-  bool WriteAll(Output* output);
-  void Report(const std::string& error);
-  void Stop(End end);
-
-  Options options_;
   EventLoop& loop_;
-  // Shared, because the loop may handle the completion after the writer is destroyed.
-  std::shared_ptr<std::function<void(const std::string&)>> on_done_;
-  std::mutex mutex_;  // guards the following
-  std::condition_variable changed_;
-  std::deque<std::string> pieces_;
-  size_t waiting_bytes_ = 0;
-  End end_ = End::kNone;
-  std::optional<std::string> outcome_;
-  std::thread thread_;
-  // If the system refuses the thread, the owner writes the file itself and waits for the disk.
-  std::unique_ptr<Output> direct_;
+  std::mutex renaming_;  // is held from the decision to keep a file until that has its name
+  std::vector<Running> running_;
 };
 
 }  // namespace gossamer::server

@@ -10,57 +10,42 @@
 #include <cstdlib>
 #include <cstring>
 #include <filesystem>
+#include <future>
 #include <system_error>
 #include <utility>
 
 #include "core/node/persistence/background_dump.h"
-#include "tools/gossamer_server/disk/dump_writer.h"
 #include "tools/gossamer_server/os/atomic_file.h"
 
 namespace gossamer::server {
 namespace {
 
-absl::Status OkOrErrno(bool ok) {
-  return ok ? absl::OkStatus() : absl::UnavailableError(std::strerror(errno));
-}
-
 absl::Status OkOrText(const std::string& error) {
   return error.empty() ? absl::OkStatus() : absl::UnavailableError(error);
 }
 
-class OpenFile final : public Storage::File {
- public:
-  explicit OpenFile(int descriptor) : descriptor_(descriptor) {}
-  ~OpenFile() override { ::close(descriptor_); }
-  OpenFile(const OpenFile&) = delete;
-  OpenFile& operator=(const OpenFile&) = delete;
+// Says whether `path` is known to name another file than the open one, or none.
+bool IsGoneFrom(const Descriptor& file, const std::string& path) {
+  struct stat opened {};
+  struct stat named {};
+  if (::stat(path.c_str(), &named) != 0) return errno == ENOENT;
+  return ::fstat(file.get(), &opened) == 0 && opened.st_ino != named.st_ino;
+}
 
-  absl::StatusOr<size_t> Read(std::span<char> to) override {
-    while (true) {
-      const ssize_t got = ::read(descriptor_, to.data(), to.size());
-      if (got >= 0) return static_cast<size_t>(got);
-      if (errno != EINTR) return OkOrErrno(false);
-    }
+// Returns false with errno set.
+bool CopyBytes(int from, int to) {
+  constexpr size_t kPieceBytes = size_t{1} << 20;
+  // Some file systems share the blocks, which takes no time and no space.
+  ssize_t got = 1;
+  while (got > 0) got = ::copy_file_range(from, nullptr, to, nullptr, kPieceBytes << 10, 0);
+  // Where the call is not supported, it fails or finds an early end.
+  std::string piece(kPieceBytes, '\0');
+  while ((got = ::read(from, piece.data(), piece.size())) != 0) {
+    if (got < 0 && errno == EINTR) continue;
+    if (got < 0 || !WriteWhole(to, {piece.data(), static_cast<size_t>(got)})) return false;
   }
-  absl::Status Append(std::string_view bytes) override {
-    return OkOrErrno(WriteWhole(descriptor_, bytes));
-  }
-  absl::Status Truncate(uint64_t bytes) override {
-    return OkOrErrno(::ftruncate(descriptor_, static_cast<off_t>(bytes)) == 0);
-  }
-  absl::Status Sync() override { return OkOrErrno(::fdatasync(descriptor_) == 0); }
-
-  // True if `path` is known to name another file, or none.
-  bool IsGoneFrom(const std::string& path) const {
-    struct stat opened {};
-    struct stat named {};
-    if (::stat(path.c_str(), &named) != 0) return errno == ENOENT;
-    return ::fstat(descriptor_, &opened) == 0 && opened.st_ino != named.st_ino;
-  }
-
- private:
-  const int descriptor_;
-};
+  return true;
+}
 
 // After a failed fsync, Linux keeps the pages as if they were on disk, and the next process reads
 // them. Writing them again makes the next fsync cover them.
@@ -70,7 +55,7 @@ absl::Status WriteTailAgain(const std::string& path) {
   const int descriptor = ::open(path.c_str(), O_RDWR | O_CLOEXEC);
   // EPERM: the file has the append-only attribute.
   if (descriptor < 0) return OkOrErrno(errno == ENOENT || errno == EPERM);
-  const OpenFile closer(descriptor);
+  const Descriptor closer(descriptor);
   const off_t from = std::max<off_t>(::lseek(descriptor, 0, SEEK_END) - kTailBytes, 0);
   const auto seek = [&] { return ::lseek(descriptor, from, SEEK_SET) == from; };
   std::string tail;
@@ -92,7 +77,7 @@ absl::StatusOr<std::unique_ptr<Storage::File>> FileStorage::Open(const std::stri
   const int descriptor = ::open(path.c_str(), (reads ? O_RDONLY : writing) | O_CLOEXEC, 0644);
   if (descriptor < 0 && reads && errno == ENOENT) return absl::NotFoundError(std::strerror(errno));
   if (descriptor < 0) return OkOrErrno(false);
-  std::unique_ptr<File> file = std::make_unique<OpenFile>(descriptor);
+  std::unique_ptr<File> file = std::make_unique<OpenFile>(std::make_shared<Descriptor>(descriptor));
   if (!reads && !SyncDirectoryOf(path)) return OkOrErrno(false);
   return file;
 }
@@ -122,29 +107,69 @@ absl::Status FileStorage::WriteAtomically(const std::string& path, std::string_v
   return renamed ? OkOrText(error) : absl::AbortedError(error);
 }
 
-absl::Status FileStorage::Link(const std::string& from, const std::string& to) {
-  Remove(to);
-  std::error_code error;
-  std::filesystem::create_hard_link(from, to, error);
-  // What cannot be linked is copied, and gets its name when all of it is on disk.
-  const std::string made = error ? to + ".tmp" : to;
-  if (error)
-    std::filesystem::copy_file(from, made, std::filesystem::copy_options::overwrite_existing,
-                               error);
-  if (error) return OkOrText(error.message());
-  const auto file = Open(made, Mode::kRead);
-  if (absl::Status synced = file.ok() ? (*file)->Sync() : file.status(); !synced.ok())
-    return synced;
-  return OkOrErrno((made == to || std::rename(made.c_str(), to.c_str()) == 0) &&
-                   SyncDirectoryOf(to));
+absl::Status FileStorage::SyncFile(const std::string& path) {
+  const auto file = Open(path, Mode::kRead);
+  return file.ok() ? (*file)->Sync() : file.status();
 }
 
-void FileStorage::Remove(const std::string& path) { ::unlink(path.c_str()); }
+absl::Status FileStorage::Link(const std::string& from, const std::string& to) {
+  Remove(to);
+  if (::link(from.c_str(), to.c_str()) != 0) return Copy(from, to);
+  const absl::Status synced = SyncFile(to);
+  return synced.ok() ? OkOrErrno(SyncDirectoryOf(to)) : synced;
+}
+
+absl::Status FileStorage::Copy(const std::string& from, const std::string& to) {
+  writers_.WaitForRenames();
+  const Descriptor source(::open(from.c_str(), O_RDONLY | O_CLOEXEC));
+  struct stat file {};
+  if (source.get() < 0 || ::fstat(source.get(), &file) != 0) return OkOrErrno(false);
+  std::string temporary = TemporaryPath(to);
+  const Descriptor copy(OpenTemporary(&temporary, (file.st_mode & 0777) | S_IWUSR));
+  if (copy.get() < 0) return OkOrErrno(false);
+  absl::Status copied = OkOrErrno(CopyBytes(source.get(), copy.get()) && ::fsync(copy.get()) == 0 &&
+                                  std::rename(temporary.c_str(), to.c_str()) == 0);
+  if (copied.ok()) return OkOrErrno(SyncDirectoryOf(to));
+  ::unlink(temporary.c_str());
+  return copied;
+}
+
+absl::Status FileStorage::Rename(const std::string& from, const std::string& to) {
+  writers_.WaitForRenames();
+  if (absl::Status synced = SyncFile(from); !synced.ok()) return synced;
+  if (std::rename(from.c_str(), to.c_str()) == 0) return OkOrErrno(SyncDirectoryOf(to));
+  return errno == EXDEV ? Storage::Rename(from, to) : OkOrErrno(false);
+}
+
+bool FileStorage::IsSameFile(const std::string& one, const std::string& other) const {
+  struct stat first {};
+  struct stat second {};
+  return ::lstat(one.c_str(), &first) == 0 && ::lstat(other.c_str(), &second) == 0 &&
+         first.st_dev == second.st_dev && first.st_ino == second.st_ino;
+}
+
+void FileStorage::Remove(const std::string& path) {
+  const Descriptor frees_blocks(OpenToRemove(path));
+  ::unlink(path.c_str());
+}
 
 void FileStorage::InBackground(Job job, Done done) {
   background_.Do([this, job = std::move(job), done = std::move(done)] {
     loop_.Post([done, status = job()] { done(status); });
   });
+}
+
+std::function<void()> FileStorage::StartJob(const Job& job, Done done) {
+  auto ran = std::make_shared<std::promise<void>>();
+  std::function<void()> wait = [ended = ran->get_future().share()] { ended.wait(); };
+  InBackground(
+      [job, ran] {
+        absl::Status status = job();
+        ran->set_value();
+        return status;
+      },
+      std::move(done));
+  return wait;
 }
 
 std::unique_ptr<Storage::Dump> FileStorage::BeginDump(const std::string& path,
@@ -155,7 +180,7 @@ std::unique_ptr<Storage::Dump> FileStorage::BeginDump(const std::string& path,
 }
 
 std::unique_ptr<FileWriter> FileStorage::BeginFile(FileWriter::Options options) {
-  return std::make_unique<DumpWriter>(std::move(options), &loop_);
+  return writers_.Begin(std::move(options));
 }
 
 absl::Status FileStorage::RemoveDurably(const std::string& path) {
@@ -174,11 +199,11 @@ std::optional<uint64_t> FileStorage::FreeBytes(const std::string& path) const {
 bool FileStorage::Lock(const std::string& path) {
   // An operator may have removed the directory while it was not in use.
   const auto held = locks_.find(path);
-  if (held != locks_.end() && !static_cast<OpenFile&>(*held->second).IsGoneFrom(path)) return true;
+  if (held != locks_.end() && !IsGoneFrom(*held->second, path)) return true;
   MakeDirectory(std::filesystem::path(path).parent_path()).IgnoreError();
   const int descriptor = OpenLocked(path);
   if (descriptor >= 0) {
-    locks_[path] = std::make_unique<OpenFile>(descriptor);
+    locks_[path] = std::make_unique<Descriptor>(descriptor);
     return true;
   }
   if (errno == EWOULDBLOCK) return false;

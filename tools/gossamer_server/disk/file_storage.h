@@ -4,6 +4,7 @@
 #define GOSSAMER_TOOLS_GOSSAMER_SERVER_DISK_FILE_STORAGE_H_
 
 #include <cstdint>
+#include <functional>
 #include <map>
 #include <memory>
 #include <optional>
@@ -13,6 +14,8 @@
 #include "core/config/server_config.h"
 #include "core/node/environment/disk.h"
 #include "core/node/environment/log.h"
+#include "tools/gossamer_server/disk/dump_writer.h"
+#include "tools/gossamer_server/disk/open_file.h"
 #include "tools/gossamer_server/os/background_thread.h"
 #include "tools/gossamer_server/os/event_loop.h"
 #include "tools/gossamer_server/os/local_files.h"
@@ -32,8 +35,12 @@ class FileStorage final : public Disk {
   absl::Status MakeDirectory(const std::string& path) override;
   absl::Status WriteAtomically(const std::string& path, std::string_view text) override;
   absl::Status Link(const std::string& from, const std::string& to) override;
+  absl::Status Copy(const std::string& from, const std::string& to) override;
+  absl::Status Rename(const std::string& from, const std::string& to) override;
+  bool IsSameFile(const std::string& one, const std::string& other) const override;
   void Remove(const std::string& path) override;
   void InBackground(Job job, Done done) override;
+  std::function<void()> StartJob(const Job& job, Done done) override;
   std::unique_ptr<Dump> BeginDump(const std::string& path, const Snapshot::Options& options,
                                   DataState* data, Done done) override;
   void Notice(std::string_view text) override { log_.Notice(text); }
@@ -47,12 +54,15 @@ class FileStorage final : public Disk {
   bool Lock(const std::string& path) override;
 
  private:
+  absl::Status SyncFile(const std::string& path);
+
   const ServerConfig& config_;
   EventLoop& loop_;
   Log& log_;
   LocalFiles reader_;
   SystemClock clock_;
-  std::map<std::string, std::unique_ptr<File>> locks_;  // by path
+  std::map<std::string, std::unique_ptr<Descriptor>> locks_;  // by path
+  DumpWriters writers_{&loop_};
   BackgroundThread background_;
 };
 

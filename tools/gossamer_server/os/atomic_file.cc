@@ -14,6 +14,27 @@ namespace {
 constexpr mode_t kNewFileMode = 0644;
 constexpr mode_t kPermissions = 07777;
 
+int OpenLockedWithMode(const std::string& path, mode_t mode) {
+  const int descriptor = ::open(path.c_str(), O_RDWR | O_CREAT | O_CLOEXEC, mode);
+  if (descriptor < 0) return -1;
+  struct stat opened {};
+  struct stat named {};
+  const bool locked = ::flock(descriptor, LOCK_EX | LOCK_NB) == 0;
+  const bool found =
+      locked && ::fstat(descriptor, &opened) == 0 && ::stat(path.c_str(), &named) == 0;
+  if (found && opened.st_ino == named.st_ino) return descriptor;
+  // The owner may have replaced or renamed the file, and released it, since it was opened.
+  const int failure = found || (locked && errno == ENOENT) ? EWOULDBLOCK : errno;
+  ::close(descriptor);
+  errno = failure;
+  return -1;
+}
+
+bool IsEmpty(int descriptor) {
+  struct stat file {};
+  return ::fstat(descriptor, &file) == 0 && file.st_size == 0;
+}
+
 }  // namespace
 
 std::string ErrorText(const std::string& what) { return what + ": " + std::strerror(errno); }
@@ -55,30 +76,45 @@ bool SyncDirectoryOf(const std::string& path) {
   return ok;
 }
 
-int OpenLocked(const std::string& path) {
-  const int descriptor = ::open(path.c_str(), O_RDWR | O_CREAT | O_CLOEXEC, kNewFileMode);
-  if (descriptor < 0) return -1;
-  struct stat opened {};
-  struct stat named {};
-  const bool locked = ::flock(descriptor, LOCK_EX | LOCK_NB) == 0 &&
-                      ::fstat(descriptor, &opened) == 0 && ::stat(path.c_str(), &named) == 0;
-  if (locked && opened.st_ino == named.st_ino) return descriptor;
-  // The owner may have replaced the file, and released the old one, since it was opened.
-  const int failure = locked ? EWOULDBLOCK : errno;
-  ::close(descriptor);
-  errno = failure;
+int OpenLocked(const std::string& path) { return OpenLockedWithMode(path, kNewFileMode); }
+
+std::string TemporaryPath(const std::string& path) {
+  return path + ".tmp-" + std::to_string(::getpid());
+}
+
+int OpenTemporary(std::string* path, mode_t mode) {
+  constexpr int kMostAttempts = 1000;
+  const std::string usual = *path;
+  for (int attempt = 1; attempt < kMostAttempts; *path = usual + "-" + std::to_string(attempt++)) {
+    int descriptor = OpenLockedWithMode(*path, mode);
+    // Without locks, the remains of a crash cannot be told from a file that is in use.
+    if (descriptor < 0 && (errno == ENOLCK || errno == ENOSYS || errno == EOPNOTSUPP)) {
+      *path += ".unlocked";
+      descriptor = ::open(path->c_str(), O_RDWR | O_CREAT | O_EXCL | O_CLOEXEC, mode);
+    }
+    if (descriptor < 0 && (errno == EWOULDBLOCK || errno == EEXIST)) continue;
+    if (descriptor < 0 || IsEmpty(descriptor) || ::ftruncate(descriptor, 0) == 0) return descriptor;
+    const int failure = errno;
+    ::close(descriptor);
+    errno = failure;
+    break;
+  }
   return -1;
+}
+
+int OpenToRemove(const std::string& path) {
+  return ::open(path.c_str(), O_RDONLY | O_NONBLOCK | O_NOFOLLOW | O_CLOEXEC);
 }
 
 std::string WriteFileAtomically(const std::string& path, std::string_view text, bool fsync,
                                 int* lock, bool* renamed) {
-  const std::string next = path + ".tmp-" + std::to_string(::getpid());
+  std::string next = TemporaryPath(path);
   // A file that is replaced keeps its mode. The umask applies to a new one.
   struct stat old {};
   const bool replaces = ::stat(path.c_str(), &old) == 0;
   if (!replaces && errno != ENOENT) return ErrorText("cannot read the mode of " + path);
   const mode_t mode = replaces ? old.st_mode & kPermissions : kNewFileMode;
-  const int descriptor = ::open(next.c_str(), O_RDWR | O_CREAT | O_TRUNC | O_CLOEXEC, mode);
+  const int descriptor = OpenTemporary(&next, mode);
   if (descriptor < 0) return ErrorText("cannot create " + next);
   std::string error;
   if (!WriteWhole(descriptor, text)) {
@@ -93,8 +129,8 @@ std::string WriteFileAtomically(const std::string& path, std::string_view text, 
     error = ErrorText("cannot rename " + next);
   }
   if (!error.empty()) {
-    ::close(descriptor);
     ::unlink(next.c_str());
+    ::close(descriptor);
     return error;
   }
   if (renamed != nullptr) *renamed = true;

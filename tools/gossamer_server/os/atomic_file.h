@@ -3,6 +3,8 @@
 #ifndef GOSSAMER_TOOLS_GOSSAMER_SERVER_OS_ATOMIC_FILE_H_
 #define GOSSAMER_TOOLS_GOSSAMER_SERVER_OS_ATOMIC_FILE_H_
 
+#include <sys/types.h>
+
 #include <string>
 #include <string_view>
 
@@ -21,6 +23,15 @@ std::string WriteFileAtomically(const std::string& path, std::string_view text, 
 // Opens and locks a file, creating it if need be. Returns the descriptor, or -1 with errno set,
 // which is EWOULDBLOCK if another process has the lock.
 int OpenLocked(const std::string& path);
+
+// Returns the usual name for the next version of a file, until that is complete.
+std::string TemporaryPath(const std::string& path);
+// Creates an empty file that only the caller writes while it keeps the descriptor. *path gets a
+// suffix if another writer uses it, such as a server with the same process ID in another container.
+// Returns the descriptor, or -1 with errno set.
+int OpenTemporary(std::string* path, mode_t mode = 0644);
+// Returns a descriptor that only keeps a file's blocks allocated, or -1.
+int OpenToRemove(const std::string& path);
 
 // The parts of WriteFileAtomically, for files that are written piece by piece. They return false
 // with errno set.
