@@ -1,12 +1,20 @@
 #!/usr/bin/env python3
 """gossamer-backup: snapshots of clusters, restores into others, and drills."""
 
+import contextlib
+import hashlib
+import json
 import os
 import pathlib
+import select
+import shutil
+import socket
+import socketserver
 import tempfile
+import threading
 
 import case
-from servers import Reply, until, until_agree, until_ok
+from servers import Reply, Server, until, until_agree, until_ok
 
 BACKUP = pathlib.Path(case.HERE, "../../tools/gossamer_server/backup.py")
 IN_2100_MS = 4102444800000
@@ -25,6 +33,25 @@ def at_owner(primaries, *words):
 
 def address(server):
     return f"{server.address}:{server.port}"
+
+
+class Relay(socketserver.ThreadingTCPServer):
+    """Stands at a node's announced port. Commands go to `node`, but its snapshot comes from `source`."""
+    daemon_threads = True
+    node: Server
+    source: Server
+
+    def __init__(self) -> None:
+        super().__init__(("127.0.0.1", 0), socketserver.BaseRequestHandler)
+        threading.Thread(target=self.serve_forever, args=(0.01,), daemon=True).start()
+
+    def finish_request(self, request: socket.socket, _: object) -> None:
+        with contextlib.suppress(ConnectionError), contextlib.ExitStack() as stack:
+            link, source = (stack.enter_context(socket.create_connection(("127.0.0.1", one.port))) for one in (self.node, self.source))
+            while data := (ready := select.select([request, link], [], [])[0][0]).recv(65536):
+                if ready is request and b"REPLCONF" in data:
+                    link = source
+                (link if ready is request else request).sendall(data)
 
 
 class BackupTest(case.Case):
@@ -86,6 +113,72 @@ class BackupTest(case.Case):
         self.assertIn("shard-0.rdb is damaged", self.use("drill", expected=1))
         (taken[2] / "manifest.json").write_text('{\n"version": }')
         self.assertIn("manifest.json:2: ", self.use("drill", expected=1))
+
+    def check_that_a_foreign_snapshot_is_refused(self, start) -> None:
+        relay = self.enterContext(Relay())
+        self.addCleanup(relay.shutdown)
+        relay.node = relay.source = first = start(cluster_announce_port=relay.server_address[1])
+        second, stranger = start(), start()
+        first("CLUSTER", "ADDSLOTSRANGE", 0, 8191)
+        second("CLUSTER", "ADDSLOTSRANGE", 8192, 16383)
+        first("CLUSTER", "MEET", second.address, second.port)
+        until_ok([first, second])
+        self.fleet.form([stranger])
+        everybody = (first, second, stranger)
+
+        def refusal(source: Server) -> str:
+            relay.source = source
+            said = self.snapshot(second, "--keep", 1, expected=1)
+            relay.source = first
+            return said
+        self.snapshot(second)
+        # Keys that are compressed or stored as numbers, and that follow other opcodes.
+        first("SET", "{b}" + "long" * 200, 1, "PXAT", IN_2100_MS)
+        second("SET", -70002, 1)
+        for server in everybody:
+            server("FUNCTION", "LOAD", "#!lua name=lib\nredis.register_function('seven', function() return 7 end)")
+            server("CONFIG", "SET", "repl-diskless-sync", "no", "maxmemory-policy", "allkeys-lfu")
+        good = pathlib.Path(self.snapshot(second, "--keep", 1))
+        self.assertTrue(all(shard["replication_id"] for shard in json.loads((good / "manifest.json").read_text())["shards"]))
+        for source in (second, stranger):
+            self.assertIn("sent the snapshot of another server", refusal(source))
+
+        for server in everybody:
+            server("ACL", "SETUSER", "default", "-info")
+        self.assertIn("key '-70002' of another shard", refusal(second))
+        # Valkey sends an older RDB version from memory in any case.
+        if not stranger.redis:
+            self.assertIn("no key shows whose it is", refusal(stranger))
+        self.assertEqual(list(self.store.iterdir()), [good])
+        self.snapshot(second)
+        first("FLUSHALL")
+        first("CONFIG", "SET", "repl-diskless-sync", "yes")
+        self.snapshot(second)
+
+    def test_the_snapshot_of_another_server_is_refused(self) -> None:
+        self.check_that_a_foreign_snapshot_is_refused(self.fleet.ours)
+
+    def test_the_snapshot_of_another_valkey_server_is_refused(self) -> None:
+        self.check_that_a_foreign_snapshot_is_refused(lambda **options: self.fleet.redis(program=case.valkey(), **options))
+
+    def test_a_stored_snapshot_that_has_one_shard_twice_is_refused(self) -> None:
+        nodes, target = [self.fleet.ours() for _ in range(2)], self.fleet.ours()
+        self.fleet.form(nodes)
+        self.fleet.form([target])
+        for keys in ([], ["a", "b"]):
+            for key in keys:
+                at_owner(nodes, "SET", key, 1)
+            path = pathlib.Path(self.snapshot(nodes[0]))
+            manifest = json.loads((path / "manifest.json").read_text())
+            kept, lost = manifest["shards"]
+            shutil.copy(path / kept["file"], path / lost["file"])
+            lost["sha256"] = hashlib.sha256((path / lost["file"]).read_bytes()).hexdigest()
+            del kept["replication_id"], lost["replication_id"]
+            (path / "manifest.json").write_text(json.dumps(manifest))
+            self.assertIn("snapshot of another shard", self.use("restore", address(target), expected=1))
+            self.assertIn("snapshot of another shard", self.use("drill", expected=1))
+            self.assertEqual(target("DBSIZE"), 0)
+        self.assertIn("restored 1 keys", self.use("restore", address(target), "--slots", "{}-{}".format(*kept["slots"][0])))
 
     def test_a_primary_that_has_lost_its_synchronous_copy_is_not_taken(self):
         server = self.fleet.ours(sync_replication="yes", save="")

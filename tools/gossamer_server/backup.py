@@ -11,6 +11,7 @@ import collections
 import contextlib
 import dataclasses
 import datetime
+import enum
 import hashlib
 import io
 import itertools
@@ -29,7 +30,7 @@ import tempfile
 import time
 from collections.abc import Callable, Iterator, Sequence
 from pathlib import Path
-from typing import Any
+from typing import Any, BinaryIO
 
 try:
     import redis  # type: ignore
@@ -81,12 +82,18 @@ def describe_error(command: Words, error: Exception) -> str:
     return text
 
 
-def receive_rdb(stream: io.BufferedReader, path: Path) -> bool:
-    """Saves the reply to SYNC, which has either a length or an end marker. Returns whether it was complete."""
+class Transfer(enum.Enum):
+    """Where a server took the snapshot that it sent."""
+    FROM_MEMORY = enum.auto()
+    FROM_FILE = enum.auto()
+
+
+def receive_rdb(stream: io.BufferedReader, path: Path) -> Transfer | None:
+    """Saves the reply to SYNC, which has a length if it is a file, or else an end marker. Returns None if it was incomplete."""
     while (header := stream.readline()) == b"\n":
         pass
     if not header:
-        return False
+        return None
     framing = re.fullmatch(rb"\$(?:(\d+)|EOF:(.{40}))\r\n", header)
     if not framing:
         raise redis.ResponseError(header.decode(errors="replace").strip("-\r\n"))
@@ -99,11 +106,11 @@ def receive_rdb(stream: io.BufferedReader, path: Path) -> bool:
                 tail = (tail + chunk)[-len(marker):]
                 if tail == marker:
                     file.truncate(file.tell() - len(marker))
-                    return True
+                    return Transfer.FROM_MEMORY
             elif file.tell() >= int(length):
                 file.truncate(int(length))
-                return True
-    return False
+                return Transfer.FROM_FILE
+    return None
 
 
 class Node:
@@ -161,13 +168,21 @@ class Node:
             return None
         return int(facts["maxmemory"]) - int(facts["used_memory"]) + int(facts.get("mem_not_counted_for_evict", 0))
 
-    def fetch_dump(self, path: Path) -> None:
+    def replication_id(self) -> str | None:
+        """None if the user may not run INFO, or if that command is renamed."""
+        info, = self.run([("INFO", "replication")], 0, ("",))
+        found = None if isinstance(info, Exception) else re.search(r"^master_replid:(\w+)", info.decode(), re.MULTILINE)
+        return found[1] if found else None
+
+    def fetch_dump(self, path: Path) -> Transfer:
         # Unless a version is announced, Valkey 9 sends RDB 11 and disconnects at the first key that this format cannot hold.
         # RDB 11 is tried first because older servers can load it too.
-        if not self._sync(path) and not self._sync(path, ("version", "9.0.0")):
+        transfer = self._sync(path) or self._sync(path, ("version", "9.0.0"))
+        if not transfer:
             raise Failure(f"{self} did not send an RDB snapshot: it closed the connection; see its log")
+        return transfer
 
-    def _sync(self, path: Path, *options: Words) -> bool:
+    def _sync(self, path: Path, *options: Words) -> Transfer | None:
         connection = self._client.connection_pool.make_connection()
         try:
             for option in [("capa", "eof"), ("rdb-only", 1), *options]:
@@ -186,7 +201,7 @@ class Node:
             with link.makefile("rb") as stream:
                 return receive_rdb(stream, path)
         except (ConnectionResetError, ssl.SSLError):
-            return False
+            return None
         except (redis.RedisError, OSError) as error:
             raise Failure(f"{self} did not send an RDB snapshot: {error}") from error
         finally:
@@ -316,6 +331,92 @@ class Scratch:
             yield Cluster(nodes[0])
 
 
+# ---- The start of an RDB file ----
+
+def read_exactly(file: BinaryIO, size: int) -> bytes:
+    data = file.read(min(size, os.fstat(file.fileno()).st_size))
+    if len(data) < size:
+        raise ValueError("it ends too early")
+    return data
+
+
+def read_length(file: BinaryIO) -> int:
+    first, = read_exactly(file, 1)
+    if first >= 0xC0:
+        # Not a length, but the way in which a string is encoded.
+        return ~(first & 0x3F)
+    if first >= 0x80:
+        return int.from_bytes(read_exactly(file, 4 if first == 0x80 else 8))
+    return int.from_bytes(bytes([first & 0x3F]) + read_exactly(file, first >> 6))
+
+
+def expand_lzf(packed: bytes) -> bytes:
+    text = bytearray()
+    rest = iter(packed)
+    for control in rest:
+        if control < 32:
+            text.extend(itertools.islice(rest, control + 1))
+            continue
+        length = (control >> 5) + 2 + (next(rest) if control >> 5 == 7 else 0)
+        distance = ((control & 31) << 8) + next(rest) + 1
+        for _ in range(length):
+            text.append(text[-distance])
+    return bytes(text)
+
+
+def read_string(file: BinaryIO) -> bytes:
+    length = read_length(file)
+    if length >= 0:
+        return read_exactly(file, length)
+    if ~length < 3:
+        return b"%d" % int.from_bytes(read_exactly(file, 1 << ~length), "little", signed=True)
+    packed_bytes, _ = read_length(file), read_length(file)
+    return expand_lzf(read_exactly(file, packed_bytes))
+
+
+class RdbStart:
+    """What an RDB file says before its first value. If it has an unknown opcode there, it is neither empty nor has a first key."""
+
+    AUX, FUNCTION, END = 0xFA, 0xF5, 0xFF
+    FIRST_OPCODE = 0xF0
+    # Opcodes that are followed by so many lengths, or by so many bytes.
+    LENGTHS = {0xF4: 3, 0xF8: 1, 0xFB: 2, 0xFE: 1}
+    BYTES = {0xF9: 1, 0xFC: 8, 0xFD: 4}
+
+    def __init__(self, path: Path, name: object) -> None:
+        self.replication_id: str | None = None
+        self.first_key: bytes | None = None
+        self.empty = False
+        try:
+            with path.open("rb") as file:
+                self._read(file)
+        except (ValueError, IndexError, StopIteration) as error:
+            raise Failure(f"{name} is not a valid RDB file: {error}") from error
+
+    def _read(self, file: BinaryIO) -> None:
+        if not read_exactly(file, 9).startswith((b"REDIS", b"VALKEY")):
+            raise ValueError("it does not begin with REDIS or VALKEY")
+        while (code := read_exactly(file, 1)[0]) >= self.FIRST_OPCODE:
+            if code == self.AUX:
+                field, value = read_string(file), read_string(file)
+                if field == b"repl-id":
+                    self.replication_id = value.decode()
+            elif code == self.FUNCTION:
+                read_string(file)
+            elif code in self.LENGTHS:
+                for _ in range(self.LENGTHS[code]):
+                    read_length(file)
+            elif code in self.BYTES:
+                read_exactly(file, self.BYTES[code])
+            else:
+                self.empty = code == self.END
+                return
+        self.first_key = read_string(file)
+
+    def has_foreign_key(self, ranges: list[list[int]]) -> bool:
+        return self.first_key is not None and slot_of(self.first_key) not in slots_in(ranges)
+
+
 # ---- Snapshots ----
 
 def sha256_of(path: Path) -> str:
@@ -346,6 +447,28 @@ def check_complete(cluster: Cluster) -> None:
             raise Failure(f"{node} does not serve its shard, so its data may be incomplete: {facts['sync_missing']}")
 
 
+def fetch_shard(node: Node, ranges: list[list[int]], path: Path) -> str | None:
+    """Saves the node's snapshot. Returns its replication ID if that proves whose it is.
+
+    A server that sends a file can send that of another server with the same directory.
+    """
+    before = node.replication_id()
+    transfer = node.fetch_dump(path)
+    start = RdbStart(path, f"the snapshot of {node}")
+    hint = "check that no other server uses its dir"
+    if before and start.replication_id:
+        # A primary takes a new ID when its first replica connects.
+        if start.replication_id not in (before, node.replication_id()):
+            raise Failure(f"{node} sent the snapshot of another server, with the replication ID {start.replication_id}; {hint}")
+        return start.replication_id
+    hint += ", and allow the backup user +info"
+    if start.first_key is not None and start.has_foreign_key(ranges):
+        raise Failure(f"{node} sent a snapshot with the key {quoted(start.first_key)} of another shard; {hint}")
+    if start.first_key is None and transfer is Transfer.FROM_FILE:
+        raise Failure(f"{node} sent a file in which no key shows whose it is; {hint}")
+    return None
+
+
 def take_snapshot(entry: Node, store: Path) -> Path:
     cluster = Cluster(entry)
     check_complete(cluster)
@@ -357,8 +480,9 @@ def take_snapshot(entry: Node, store: Path) -> Path:
 
         def save(number: int, node: Node) -> dict[str, Any]:
             path = directory / f"shard-{number}.rdb"
-            node.fetch_dump(path)
-            return {"file": path.name, "sha256": sha256_of(path), "primary": str(node), "slots": cluster.ranges[node]}
+            proof = fetch_shard(node, cluster.ranges[node], path)
+            return {"file": path.name, "sha256": sha256_of(path), "primary": str(node), "slots": cluster.ranges[node],
+                    "replication_id": proof}
         # All at once, so that the moments of the shards are close to each other. An interrupt does not wait for this pool.
         with multiprocessing.pool.ThreadPool(len(cluster.primaries)) as pool:
             shards = pool.starmap(save, enumerate(cluster.primaries))
@@ -395,6 +519,7 @@ class Snapshot:
             self.databases = int(manifest["databases"])
             files = {self.path / Path(shard["file"]).name: shard for shard in manifest["shards"]}
             self.ranges = {file: shard["slots"] for file, shard in files.items()}
+            self.unproven = [file for file, shard in files.items() if not shard.get("replication_id")]
             check_coverage(list(self.ranges.values()), place)
             for file, shard in files.items():
                 if sha256_of(file) != shard["sha256"]:
@@ -403,6 +528,22 @@ class Snapshot:
             raise Failure(f"{place}:{error.lineno}: {error.msg}") from error
         except (KeyError, TypeError, ValueError) as error:
             raise Failure(f"{place}: {error!r}; expected version, taken, databases, and shards with file, sha256, slots") from error
+
+    def check_shards(self, files: list[Path], scratch: Scratch) -> None:
+        """Fails if one of `files` is of another shard. Their keys must tell where the manifest has no replication ID."""
+        starts = {file: RdbStart(file, file) for file in self.unproven}
+        ids = collections.Counter(start.replication_id for start in starts.values())
+        for file in filter(starts.__contains__, files):
+            start = starts[file]
+            foreign = start.empty and start.replication_id is not None and ids[start.replication_id] > 1
+            # A node can have a few keys of slots that it does not own.
+            if start.has_foreign_key(self.ranges[file]):
+                with self.load(file, scratch) as (_, batches):
+                    foreign = not any(keys for _, keys in batches)
+            if foreign:
+                slots = ",".join(f"{first}-{last}" for first, last in self.ranges[file])
+                raise Failure(f"{file} is the snapshot of another shard, so the slots {slots} are missing; "
+                              "--slots restores the others")
 
     @contextlib.contextmanager
     def load(self, file: Path, scratch: Scratch) -> Iterator[tuple[Node, Iterator[tuple[int, list[bytes]]]]]:
@@ -418,6 +559,7 @@ class RdbFile(Snapshot):
     def __init__(self, path: Path) -> None:
         self.path = path
         self.databases = 1024
+        self.unproven = []
         self.ranges = {path: [[0, SLOTS - 1]]}
 
 
@@ -451,9 +593,9 @@ def restore(snapshot: Snapshot, cluster: Cluster, scratch: Scratch, slots: set[i
     evicted_before = {node: node.evicted_keys() for node in targets}
     need_functions = [node for node in targets if not (slots or keep_existing) or not node("FUNCTION", "LIST")]
     mode = () if keep_existing else ("REPLACE",)
-    for file, ranges in snapshot.ranges.items():
-        if slots and slots.isdisjoint(slots_in(ranges)):
-            continue
+    files = [file for file, ranges in snapshot.ranges.items() if not slots or not slots.isdisjoint(slots_in(ranges))]
+    snapshot.check_shards(files, scratch)
+    for file in files:
         with snapshot.load(file, scratch) as (source, batches):
             if source("FUNCTION", "LIST"):
                 for node in need_functions:
