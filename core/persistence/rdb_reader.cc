@@ -252,7 +252,7 @@ size_t RdbReader::ReadMagic(std::string_view bytes) {
     Fail("a version that is not a number");
   } else if (version > most && !sink_.tries_any_version()) {
     Fail("version " + std::to_string(version) + " is newer than " + std::to_string(most) +
-         ", the newest that this build reads");
+         ", the newest that this build reads; with rdb-version-check relaxed it tries anyway");
   }
   has_checksum_ = version >= rdb::kChecksumVersion;
   redis_only_ = !valkey && version >= rdb::kFirstRedisOnlyVersion;

@@ -121,9 +121,11 @@ TEST(Rdb, ReportsUnsupportedContent) {
   EXPECT_EQ(fed.code(), absl::StatusCode::kUnimplemented);
   EXPECT_EQ(fed.message(), "key 'h' is a module value, which this build does not support");
   EXPECT_EQ(RdbReader(&found).Feed("REDIS0099").message(),
-            "byte 0: version 99 is newer than 14, the newest that this build reads");
+            "byte 0: version 99 is newer than 14, the newest that this build reads; with "
+            "rdb-version-check relaxed it tries anyway");
   EXPECT_EQ(RdbReader(&found).Feed("VALKEY081").message(),
-            "byte 0: version 81 is newer than 80, the newest that this build reads");
+            "byte 0: version 81 is newer than 80, the newest that this build reads; with "
+            "rdb-version-check relaxed it tries anyway");
   EXPECT_EQ(RdbReader(&found).Feed("GIF89a...").message(),
             "byte 0: not an RDB file: it does not begin with REDIS or VALKEY");
 }
