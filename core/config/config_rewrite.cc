@@ -73,18 +73,12 @@ ServerConfig ConfigOf(std::string_view text, const FileReader& files, const Orig
 std::set<std::string, std::less<>> Differences(std::string_view text, const FileReader& files,
                                                const ServerConfig& config) {
   const ServerConfig read = ConfigOf(text, files, config.origin);
-  // What is announced follows the ports, which are compared by themselves.
-  ServerConfig announcing = read;
-  announcing.port = config.port;
-  announcing.tls.port = config.tls.port;
-  announcing.bus_port = config.actual_bus_port();
-  AnnounceOwnPorts(&announcing);
   std::set<std::string, std::less<>> names;
   for (const std::string& name : DirectiveNames()) {
     std::string now;
     std::string then;
     DirectiveText(name, config, &now);
-    DirectiveText(name, name.starts_with("cluster-announce-") ? announcing : read, &then);
+    DirectiveText(name, read, &then);
     if (now != then && !IsListed(name)) names.insert(name);
   }
   return names;

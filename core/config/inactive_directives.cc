@@ -33,6 +33,7 @@ constexpr std::string_view kSharedReplies =
 constexpr std::string_view kNoRdma = "There is no RDMA transport.";
 constexpr std::string_view kForValkeyTests = "It is for debugging Valkey itself.";
 constexpr std::string_view kNoModules = "Modules cannot be loaded.";
+constexpr std::string_view kNoArrays = "It is for the array type of Redis 8.8, which is missing.";
 constexpr std::string_view kRemoved = "Valkey no longer has it either.";
 
 constexpr std::array<std::string_view, 3> kModuleAccess = {"no", "local", "yes"};
@@ -44,6 +45,9 @@ constexpr Directive kInactiveDirectives[] = {
     Meaningless(Flag("activerehashing"), "yes", "The index grows without rehashing."),
     Meaningless(Flag("always-show-logo").Fixed(), "no", "There is no logo."),
     Meaningless(Unchecked("aof-rewrite-cpulist").Fixed(), "", kNoFork),
+    Missing(Integer("array-slice-size", 256, 65536).Hidden(), "4096", kNoArrays),
+    Missing(Integer("array-sparse-kmax", 0, 256).Hidden(), "10", kNoArrays),
+    Missing(Integer("array-sparse-kmin", 0, 256).Hidden(), "5", kNoArrays),
     Meaningless(Unchecked("bgsave-cpulist").Fixed(), "", kNoFork),
     Missing(Unchecked("bio-cpulist").Fixed(), "", "server-cpulist applies to all threads."),
     Meaningless(Flag("crash-memcheck-enabled"), "yes", "A crash report includes no memory test."),

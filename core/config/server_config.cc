@@ -127,6 +127,7 @@ absl::Status ApplyClusterOption(const std::string& name, const std::string& valu
   if (name == "cluster-announce-tls-port" && value == "0") config->cluster.tls_port = 0;
   if (name == "cluster-announce-bus-port" && value == "0") config->cluster.cport = 0;
   absl::Status applied = ApplyOption(name, value, &config->cluster);
+  if (applied.ok()) config->announcing_own_port.erase(name);
   if (applied.ok() || name != "cluster-announce-hostname") return applied;
   // Clients know these errors by Valkey's words.
   return absl::InvalidArgumentError(
@@ -195,9 +196,14 @@ absl::Status SetDirective(const std::string& name, const std::string& value, Ser
 }
 
 void AnnounceOwnPorts(ServerConfig* config) {
-  if (config->cluster.port == 0) config->cluster.port = config->port;
-  if (config->cluster.cport == 0) config->cluster.cport = config->actual_bus_port();
-  if (config->cluster.tls_port == 0) config->cluster.tls_port = config->tls.port;
+  const auto fill = [config](const char* name, uint16_t own, auto* announced) {
+    if (*announced != 0) return;
+    *announced = own;
+    config->announcing_own_port.emplace(name);
+  };
+  fill("cluster-announce-port", config->port, &config->cluster.port);
+  fill("cluster-announce-bus-port", config->actual_bus_port(), &config->cluster.cport);
+  fill("cluster-announce-tls-port", config->tls.port, &config->cluster.tls_port);
 }
 
 absl::Status FinishConfig(ServerConfig* config) {
@@ -264,7 +270,7 @@ bool DirectiveText(std::string_view name, const ServerConfig& config, std::strin
     return true;
   }
   if (FindOption(name) == nullptr) return false;
-  *text = OptionText(name, config.cluster);
+  *text = config.announcing_own_port.contains(name) ? "0" : OptionText(name, config.cluster);
   return true;
 }
 

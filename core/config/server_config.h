@@ -11,8 +11,10 @@
 #include <array>
 #include <cstddef>
 #include <cstdint>
+#include <functional>
 #include <map>
 #include <optional>
+#include <set>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -95,6 +97,8 @@ struct ServerConfig : StorageOptions {
   std::string file;       // absolute; empty: none, or standard input
   uint16_t port = 6379;   // 0: clients come by TLS or by the Unix socket only
   uint16_t bus_port = 0;  // 0: cluster_client_port() + 10000
+  // The directives for which AnnounceOwnPorts has put a port into `cluster`. They still read as 0.
+  std::set<std::string, std::less<>> announcing_own_port;
   std::vector<BindAddress> bind = {{"0.0.0.0", false}};
   std::string source_address;  // of the connections to other servers; empty: the kernel's choice
   bool multipath = false;      // directive mptcp: all ports accept Multipath TCP

@@ -40,6 +40,22 @@ class PortsTest(case.Case):
         server("CONFIG", "SET", "port", free_ports(1)[0])
         self.assertIn(":443@", server("CLUSTER", "NODES"))
 
+    def test_announced_ports_read_and_are_rewritten_as_they_were_set(self):
+        config = pathlib.Path(self.directory, "announce.conf")
+        config.touch()
+        server = self.fleet.ours(config_file=str(config))
+        names = ["cluster-announce-bus-port", "cluster-announce-port", "cluster-announce-tls-port"]
+        own = f":{server.port}@{server.port + 10000}"
+        self.assertEqual(server("CONFIG", "GET", *names)[1::2], ["0", "0", "0"])
+        for ports, address in (([server.port + 10000, server.port, 0], own), ([2, 1, 3], ":1@2"), ([0, 0, 0], own)):
+            server("CONFIG", "SET", *(word for pair in zip(names, ports) for word in pair))
+            server("CONFIG", "REWRITE")
+            for _ in range(2):
+                self.assertEqual(server("CONFIG", "GET", *names)[1::2], [str(port) for port in ports])
+                self.assertIn(address, server("CLUSTER", "NODES"))
+                server.stop()
+                server.start()
+
     def test_bind_from_every_thread(self):
         server = self.fleet.ours(io_threads=3)
         for i in range(2, 8):

@@ -192,6 +192,16 @@ TEST(ServerConfig, StockFilesOfEveryReleaseAreTaken) {
   }
 }
 
+TEST(ServerConfig, TheArrayDirectivesOfRedisWarnUnlessTheyHaveTheirStockValues) {
+  ServerConfig config(Origin{.valkey_defaults = true});
+  ASSERT_EQ(ApplyConfigText("array-slice-size 4096\narray-sparse-kmax 10\narray-sparse-kmin 5\n",
+                            "x", LocalFiles(), &config),
+            absl::OkStatus());
+  EXPECT_TRUE(IgnoredDirectives(config, ServerConfig()).empty());
+  ASSERT_EQ(ApplyDirective({"array-slice-size", "256"}, &config), absl::OkStatus());
+  EXPECT_EQ(IgnoredDirectives(config, ServerConfig()).size(), 1);
+}
+
 TEST(ServerConfig, APrimaryIsNamedOutsideAClusterOnly) {
   ServerConfig config;
   ASSERT_EQ(ApplyConfigText("port 7911\nreplicaof 10.0.0.1 6379\n", "x", LocalFiles(), &config),
