@@ -162,6 +162,53 @@ class Process(DropIn):
                     program="sh")
         self.assertRaisesRegex(Reply, "try with 224", self.connect(), "CONFIG", "SET", "maxclients", 5000)
 
+    def test_the_bus_takes_only_the_descriptors_that_its_nodes_need(self):
+        def capacity():
+            with contextlib.ExitStack() as stack:
+                for count in itertools.count():
+                    try:
+                        stack.enter_context(contextlib.closing(Client(self.port)))("PING")
+                    except (Reply, ConnectionError):
+                        # A node can join even now.
+                        other = self.fleet.ours()
+                        client("CLUSTER", "MEET", other.address, other.port)
+                        until(lambda: other.id in client("CLUSTER", "NODES"), "the nodes to meet")
+                        break
+            until(lambda: info(client)["connected_clients"] == "1", "the clients to be gone")
+            return count + 1
+        self.launch("-c", 'ulimit -n 256 && exec "$@"', "-", case.programs["server"], "--port", self.port, "--bind", "127.0.0.1",
+                    "--maxclients", 224, program="sh")
+        client = self.connect()
+        self.assertEqual(client("CONFIG", "GET", "maxclients")[1], "224")
+        self.assertEqual(capacity(), 190)
+        # A handshake that is still open counts as a node.
+        self.assertIn(capacity(), (186, 188))
+        self.assertEqual(info(client)["rejected_connections"], "2")
+
+    def test_a_relative_unix_socket_in_a_deep_directory(self):
+        deep = self.home / ("d" * 120)
+        deep.mkdir()
+        process = self.launch("--defaults", "valkey", "--port", self.port, "--dir", deep, "--unixsocket", "s", "--unixsocketperm", 600)
+        self.connect()
+        self.assertEqual(self.redis_cli("-s", "s", "PING", cwd=deep), "PONG\n")
+        self.assertEqual((deep / "s").stat().st_mode & 0o777, 0o600)
+        self.assertEqual(os.readlink(f"/proc/{process.pid}/cwd"), str(self.home))
+        process.terminate()
+        self.assertEqual([process.wait(PATIENCE), (deep / "s").exists()], [0, False])
+
+    def test_sigterm_may_be_repeated_while_the_last_save_fails(self):
+        server = self.fleet.ours(cluster_enabled="no", save="3600 1")
+        server("SET", "key", 1)
+        obstacle = pathlib.Path(server.directory, "dump.rdb")
+        obstacle.mkdir()
+        while server.process.poll() is None:
+            server.process.terminate()
+            if obstacle.is_dir() and server.log().count("can't exit") >= 20:
+                obstacle.rmdir()
+        self.assertEqual(server.process.returncode, 0)
+        server.start()
+        self.assertEqual(server("GET", "key"), "1")
+
     def test_deleted_keys_give_their_memory_back(self):
         server = self.fleet.ours(cluster_enabled="no")
         if info(server)["allocator_allocated"] == "0":

@@ -38,6 +38,7 @@ add_library(gossamer_server_tool STATIC
   os/aligned_clocks.h
   os/atomic_file.cc os/atomic_file.h
   os/background_thread.cc os/background_thread.h
+  os/call_filter.cc os/call_filter.h
   os/crash_report.cc os/crash_report.h
   os/data_lock.h
   os/event_loop.cc os/event_loop.h

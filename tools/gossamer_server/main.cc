@@ -67,8 +67,8 @@ constexpr char kHelp[] =
     "    The log rotates between FILE and FILE.1; copy FILE first, then FILE.1\n"
     "  --gossamer-record-megabytes N   the total size of that log (default 256)\n"
     "\n"
-    "SIGTERM and SIGINT shut the server down gracefully; a second signal makes it exit at once.\n"
-    "SIGHUP is ignored.\n"
+    "SIGTERM and SIGINT shut the server down gracefully. After either, SIGINT makes it exit at\n"
+    "once, and SIGTERM is ignored. SIGHUP is always ignored.\n"
     "\n"
     "Exit codes: 0 graceful shutdown, 1 forced exit, 2 usage or configuration error,\n"
     "5 environment error\n";
@@ -78,7 +78,7 @@ int Fail(const absl::Status& failure, int code) {
   return code;
 }
 
-// The file that the last save writes until it is whole, for the handler of the second signal.
+// The file that the last save writes until it is whole, for EndAtOnce.
 char unfinished_dump[PATH_MAX];
 
 void EndAtOnce(int /*signal*/) {
@@ -86,20 +86,23 @@ void EndAtOnce(int /*signal*/) {
   std::_Exit(kForced);
 }
 
-// Signals asks the server to end in order at the first SIGTERM or SIGINT, and ends it at once at
-// the second. It ignores SIGHUP and SIGUSR1.
+// Signals asks the server to end in order at the first SIGTERM or SIGINT. After that, SIGINT ends
+// it at once, and SIGTERM is ignored, because init scripts repeat it until the process is gone. It
+// ignores SIGHUP and SIGUSR1.
 class Signals {
  public:
   Signals(const HostConfig& config, asio::signal_set* set, LogFile* log,
           std::function<void(int)> end)
       : config_(config), set_(*set), log_(log), end_(std::move(end)) {
-    Begin();
+    for (const int number : {SIGINT, SIGTERM, SIGHUP, SIGUSR1}) set_.add(number);
+    ::sigaction(SIGTERM, nullptr, &first_signal_);
+    Wait();
   }
 
-  // Waits for a first signal, again if need be.
-  void Begin() {
-    set_.clear();
-    for (const int number : {SIGINT, SIGTERM, SIGHUP, SIGUSR1}) set_.add(number);
+  // Waits for a first signal again. Adding the signals to the set anew would leave a moment in
+  // which they kill the process.
+  void Resume() {
+    for (const int number : {SIGINT, SIGTERM}) ::sigaction(number, &first_signal_, nullptr);
     Wait();
   }
 
@@ -115,7 +118,8 @@ class Signals {
       // send it right away, so its handler is set first.
       std::snprintf(unfinished_dump, sizeof(unfinished_dump), "%s",
                     UnfinishedDumpPath(config_, ::getpid()).c_str());
-      for (const int again : {SIGINT, SIGTERM}) std::signal(again, EndAtOnce);
+      std::signal(SIGINT, EndAtOnce);
+      std::signal(SIGTERM, SIG_IGN);
       log_->Notice("Received signal " + std::to_string(number) + ", scheduling shutdown...");
       end_(number);
     });
@@ -125,7 +129,17 @@ class Signals {
   asio::signal_set& set_;
   LogFile* log_;
   std::function<void(int)> end_;
+  struct sigaction first_signal_ {};  // Asio's handler
 };
+
+// A signal set restores the default action when it is destroyed. A repeated SIGTERM would then make
+// a complete shutdown look like a kill.
+void BlockSigterm() {
+  sigset_t signals;
+  ::sigemptyset(&signals);
+  ::sigaddset(&signals, SIGTERM);
+  ::pthread_sigmask(SIG_BLOCK, &signals, nullptr);
+}
 
 void WarnOfConfig(const HostConfig& config, LogFile* log) {
   for (const std::string& line : config.skipped) log->Warning(line);
@@ -191,10 +205,9 @@ int Serve(HostConfig* config, Supervision* supervision, LogFile& log) {
   // Not before the port is this server's: the file may be that of another one.
   const PidFile pid_file(*config, &log);
   Signals signals(*config, &signal_set, &log,
-                  [&](int number) { data.AskToEnd(number, [&signals] { signals.Begin(); }); });
+                  [&](int number) { data.AskToEnd(number, [&signals] { signals.Resume(); }); });
   supervision->OnListening();
   io.run();
-  supervision->OnStopping();
   ends = true;
   data.RequestStop();
   // A command that runs may still need the bus.
@@ -203,10 +216,13 @@ int Serve(HostConfig* config, Supervision* supervision, LogFile& log) {
     io.run_for(std::chrono::milliseconds(10));
   }
   data.Join();
+  if (!data.restarts()) supervision->OnStopping();
   if (bus != nullptr) bus->Stop();
   if (!started.ok()) return FailToStart(started, &log);
   log.Notice("Gossamer is now ready to exit, bye bye...");
-  return data.restarts() ? kRestart : 0;
+  if (data.restarts()) return kRestart;
+  BlockSigterm();
+  return 0;
 }
 
 int Start(const char* program, HostConfig* config) {

@@ -235,7 +235,8 @@ bool HostCommands::SaveAtEnd(const DataState& data) {
   // Tests slow snapshots down, and may have done so for ever. The server is to end all the same.
   const auto keys = static_cast<int64_t>(std::min<uint64_t>(data.keys.size(), INT32_MAX));
   const Duration delay = std::min(Micros(config_.data.key_save_delay_us) * keys, Seconds(1));
-  env_.process.OnFinalSave();
+  // A service manager that is told of a stop would wait for the process to exit.
+  if (!shutdown_.restarts()) env_.process.OnFinalSave();
   const bool saved = parts_.saver->SaveAtEnd(delay);
   if (!saved) env_.process.OnFinalSaveFailed();
   return saved;

@@ -31,13 +31,14 @@ std::string_view ClientTable::Protection(bool local) const {
   return config_.protected_mode && data_.users.open() && !local ? kProtected : "";
 }
 
-std::optional<std::string_view> ClientTable::Refusal(const PeerInfo& peer) {
+std::optional<std::string_view> ClientTable::Refusal(const PeerInfo& peer, size_t room) {
   // With TLS the client gets this error after the handshake.
   if (!peer.tls && !Protection(peer.loopback).empty()) {
     ++stats_.rejected;
     return kProtected;
   }
-  if (connections_.size() < static_cast<size_t>(config_.max_clients)) return std::nullopt;
+  const size_t most = std::min(room, static_cast<size_t>(config_.max_clients));
+  if (connections_.size() < most) return std::nullopt;
   ++stats_.rejected;
   return peer.tls ? "" : kTooMany;
 }

@@ -61,8 +61,9 @@ class ClientTable {
   // ---- For the host ----
 
   // Returns nothing if the client may have a Connection. Otherwise the host sends it the returned
-  // error, which can be empty, and closes the socket.
-  std::optional<std::string_view> Refusal(const PeerInfo& peer);
+  // error, which can be empty, and closes the socket. `room` is how many clients the host has
+  // descriptors for.
+  std::optional<std::string_view> Refusal(const PeerInfo& peer, size_t room = SIZE_MAX);
   // The only way out for bytes to clients and replicas: writes the append-only file, then checks
   // that the lease still covers each connection's replies, and moves them to
   // Connection::outgoing(). A connection whose replies are not covered is closed. The host writes

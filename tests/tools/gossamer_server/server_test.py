@@ -247,8 +247,8 @@ class SignalTest(ServerTest):
         for line in server.log().splitlines():
             self.assertRegex(line, r"^\d+:[MS] \d\d \w{3} \d{4} \d\d:\d\d:\d\d\.\d{3} [.*#-] \S")
 
-    def test_who_asks_again_does_not_wait_for_a_save_that_hangs(self):
-        for again in (signal.SIGTERM, signal.SIGINT):
+    def test_a_further_sigint_does_not_wait_for_a_save_that_hangs(self):
+        for first in (signal.SIGTERM, signal.SIGINT):
             server = self.fleet.ours()
             before = server.id
             until(lambda s=server: s.id in saved(s), "the first save")
@@ -262,11 +262,11 @@ class SignalTest(ServerTest):
                 while True:
                     os.write(end, bytes(4096))
             obstacle = obstruct_saves(server, lambda path, p=pipe: os.link(p, path))
-            server.process.send_signal(signal.SIGTERM)
-            until(lambda s=server: "Received signal 15, scheduling shutdown" in s.log(), "the shutdown to begin")
+            server.process.send_signal(first)
+            until(lambda s=server, n=first: f"Received signal {n:d}, scheduling shutdown" in s.log(), "the shutdown to begin")
             with self.assertRaises(subprocess.TimeoutExpired):
                 server.process.wait(timeout=0.5)
-            server.process.send_signal(again)
+            server.process.send_signal(signal.SIGINT)
             self.assertEqual(server.process.wait(timeout=servers.PATIENCE), 1)
             self.assertNotIn("bye bye", server.log())
             # What was saved before is whole.

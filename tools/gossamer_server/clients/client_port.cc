@@ -11,12 +11,27 @@
 #include <thread>
 #include <utility>
 
+#include "core/commands/state/place_table.h"
 #include "tools/gossamer_server/clients/client_connection.h"
 #include "tools/gossamer_server/net/sockets.h"
 #include "tools/gossamer_server/os/crash_report.h"
+#include "tools/gossamer_server/os/resources.h"
 #include "tools/gossamer_server/os/server_clock.h"
 
 namespace gossamer::server {
+namespace {
+
+size_t KnownNodes(const Routing& routing) {
+  const PlaceTable* const places = routing.shared_places.get();
+  if (places == nullptr) return 1;
+  size_t count = 0;
+  for (size_t key = 0; key < places->size(); ++key) {
+    if (places->Contains(static_cast<uint16_t>(key))) ++count;
+  }
+  return count;
+}
+
+}  // namespace
 
 class ClientPort::Listener final : public Watched {
  public:
@@ -182,7 +197,10 @@ void ClientPort::Take(int descriptor, bool tls) {
     return;
   }
   const PeerInfo peer{address.remote, address.local, address.ipv6, address.loopback, tls};
-  if (const std::optional<std::string_view> error = node_.clients().Refusal(peer)) {
+  const size_t room = config_.cluster_enabled
+                          ? RoomBesideBus(config_, KnownNodes(*node_.data().routing))
+                          : SIZE_MAX;
+  if (const std::optional<std::string_view> error = node_.clients().Refusal(peer, room)) {
     ::send(descriptor, error->data(), error->size(), MSG_NOSIGNAL);
     ::close(descriptor);
     return;

@@ -1,5 +1,6 @@
 #include "tools/gossamer_server/net/sockets.h"
 
+#include <fcntl.h>
 #include <grp.h>
 #include <netinet/in.h>
 #include <netinet/tcp.h>
@@ -19,6 +20,7 @@
 #include "asio/ip/v6_only.hpp"
 #include "asio/steady_timer.hpp"
 #include "tools/gossamer_server/net/host_names.h"
+#include "tools/gossamer_server/os/call_filter.h"
 
 namespace gossamer::server {
 namespace {
@@ -80,6 +82,43 @@ std::error_code OpenFirst(IpAddresses addresses, uint16_t port, const ServerConf
     code = Open(addresses[i], port, config, acceptor);
   }
   return code;
+}
+
+bool BindName(int descriptor, const std::string& name) {
+  sockaddr_un address{AF_UNIX, {}};
+  if (name.size() >= sizeof(address.sun_path)) {
+    errno = ENAMETOOLONG;
+    return false;
+  }
+  name.copy(address.sun_path, name.size());
+  return ::bind(descriptor, reinterpret_cast<const sockaddr*>(&address), sizeof(address)) == 0;
+}
+
+// A name that fits into an address only without `dir` is bound from there, as there is no bindat().
+// REQUIRES: no other thread uses the working directory.
+bool BindUnixSocket(int descriptor, const ServerConfig& config) {
+  if (BindName(descriptor, StoredPath(config, config.unix_socket))) return true;
+  if (errno != ENAMETOOLONG) return false;
+  // A working directory that the user may not search is of no use, so there is no need to return.
+  const int before = ::open(".", O_PATH | O_CLOEXEC);
+  if (before < 0 && errno != EACCES) return false;
+  const bool bound =
+      ::chdir(config.directory.c_str()) == 0 && BindName(descriptor, config.unix_socket);
+  if (before < 0) return bound;
+  const bool returned = ::fchdir(before) == 0;
+  ::close(before);
+  return bound && returned;
+}
+
+absl::Status SetGroup(const std::string& path, gid_t group, const std::string& what) {
+  struct stat file {};
+  if (::stat(path.c_str(), &file) == 0 && file.st_gid == group) return absl::OkStatus();
+  if (!SurvivesCall([group] { return ::chown("", ::geteuid(), group); })) {
+    return absl::PermissionDeniedError(
+        what + ": unixsocketgroup needs chown, which a system call filter forbids");
+  }
+  if (::chown(path.c_str(), ::geteuid(), group) == 0) return absl::OkStatus();
+  return absl::ErrnoToStatus(errno, what);
 }
 
 }  // namespace
@@ -162,9 +201,6 @@ absl::Status OpenListeners(const ServerConfig& config, uint16_t port, const std:
 absl::StatusOr<int> OpenUnixListener(const ServerConfig& config) {
   const std::string path = StoredPath(config, config.unix_socket);
   const std::string what = "cannot listen for clients on " + path;
-  sockaddr_un address{AF_UNIX, {}};
-  if (path.size() >= sizeof(address.sun_path)) return absl::ErrnoToStatus(ENAMETOOLONG, what);
-  path.copy(address.sun_path, path.size());
   const std::string& name = config.unix_socket_group;
   const group* const owners = name.empty() ? nullptr : ::getgrnam(name.c_str());
   if (!name.empty() && owners == nullptr) return absl::NotFoundError(what + ": no group " + name);
@@ -172,16 +208,19 @@ absl::StatusOr<int> OpenUnixListener(const ServerConfig& config) {
   if (std::filesystem::is_socket(path, ignored)) ::unlink(path.c_str());
   const int descriptor = ::socket(AF_UNIX, SOCK_STREAM | SOCK_NONBLOCK | SOCK_CLOEXEC, 0);
   if (descriptor < 0) return absl::ErrnoToStatus(errno, what);
+  const auto check = [&what](bool done) {
+    return done ? absl::OkStatus() : absl::ErrnoToStatus(errno, what);
+  };
+  absl::Status status = check(BindUnixSocket(descriptor, config));
   // Nobody can connect before the file has its rights.
-  if (::bind(descriptor, reinterpret_cast<const sockaddr*>(&address), sizeof(address)) == 0 &&
-      (owners == nullptr || ::chown(path.c_str(), ::geteuid(), owners->gr_gid) == 0) &&
-      (config.unix_socket_mode == 0 || ::chmod(path.c_str(), config.unix_socket_mode) == 0) &&
-      ::listen(descriptor, static_cast<int>(config.tcp_backlog)) == 0) {
-    return descriptor;
+  if (status.ok() && owners != nullptr) status = SetGroup(path, owners->gr_gid, what);
+  if (status.ok() && config.unix_socket_mode != 0) {
+    status = check(::chmod(path.c_str(), config.unix_socket_mode) == 0);
   }
-  absl::Status failure = absl::ErrnoToStatus(errno, what);
+  if (status.ok()) status = check(::listen(descriptor, static_cast<int>(config.tcp_backlog)) == 0);
+  if (status.ok()) return descriptor;
   ::close(descriptor);
-  return failure;
+  return status;
 }
 
 absl::Status MarkSocket(int descriptor, uint32_t mark) {

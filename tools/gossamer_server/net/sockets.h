@@ -42,6 +42,7 @@ absl::Status OpenListeners(const ServerConfig& config, uint16_t port, const std:
                            std::vector<int>* descriptors);
 
 // Listens on the Unix socket, in place of a socket that an earlier process has left.
+// REQUIRES: no other thread uses the working directory, which may change for a moment.
 absl::StatusOr<int> OpenUnixListener(const ServerConfig& config);
 
 // Applies socket-mark-id to a listener, whose connections inherit it. 0 is no mark.

@@ -5,11 +5,28 @@
 
 #include <utility>
 
+#include "tools/gossamer_server/os/call_filter.h"
 #include "tools/gossamer_server/os/crash_report.h"
 
 namespace gossamer::server {
+namespace {
+
+void LowerPriority() {
+  constexpr int kNice = 10;
+  // Linux keeps a priority for each thread.
+  ::setpriority(PRIO_PROCESS, static_cast<id_t>(::gettid()), kNice);
+}
+
+bool MayLowerPriority() {
+  static const bool kAllowed = SurvivesCall(LowerPriority);
+  return kAllowed;
+}
+
+}  // namespace
 
 BackgroundThread::BackgroundThread() {
+  // The first call may fork, which has to happen before the data is loaded.
+  MayLowerPriority();
   StartThread([this] { Run(); }, &thread_).IgnoreError();
 }
 
@@ -35,9 +52,7 @@ size_t BackgroundThread::pending() {
 }
 
 void GoBehindOthers() {
-  constexpr int kNice = 10;
-  // Linux keeps a priority for each thread.
-  ::setpriority(PRIO_PROCESS, static_cast<id_t>(::gettid()), kNice);
+  if (MayLowerPriority()) LowerPriority();
 }
 
 void BackgroundThread::Run() {

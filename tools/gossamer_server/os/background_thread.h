@@ -35,7 +35,8 @@ class BackgroundThread {
   std::thread thread_;
 };
 
-// Lowers the calling thread's scheduling priority below that of the server's other threads.
+// Lowers the calling thread's scheduling priority below that of the server's other threads, unless
+// a system call filter forbids it.
 void GoBehindOthers();
 
 }  // namespace gossamer::server

@@ -83,6 +83,9 @@ Result ControlProcess(Call& call) {
     case PR_SET_VMA:
     case PR_SET_THP_DISABLE:
       return 0;
+    // The filter that traps a guest's calls is not the guest's own.
+    case PR_GET_SECCOMP:
+      return 0;
     // This is how a kernel without capabilities answers.
     case PR_CAPBSET_READ:
       return -EINVAL;
