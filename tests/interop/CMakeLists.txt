@@ -1,5 +1,5 @@
-# gossamer-server among real servers. Needs the Debian packages redis-server, redis-tools, python3-redis, tshark, iproute2, and
-# npm, and fails without them. What needs root says that it is skipped.
+# gossamer-server among real servers. Needs the Debian packages redis-server, redis-tools, python3-redis, tshark, iproute2,
+# systemd and npm, and fails without them. What needs root says that it is skipped.
 if(NOT TARGET gossamer-server OR GOSSAMER_COVERAGE OR GOSSAMER_FUZZ)
   return()
 endif()
@@ -94,6 +94,15 @@ gossamer_interop_slow(real_times real_times)
 gossamer_interop_slow(redis_8 redis_8)
 gossamer_interop_slow(sixty sixty)
 gossamer_interop_slow(soak soak)
+
+# A sanitizer's runtime makes calls that the units forbid.
+if(NOT GOSSAMER_SANITIZE)
+  gossamer_interop(deployment 5 Direct)
+  gossamer_add_ctest(interop_systemd LABELS interop
+    COMMAND "${Python3_EXECUTABLE}" "${CMAKE_CURRENT_SOURCE_DIR}/deployment_test.py"
+      $<TARGET_FILE:gossamer-server> $<TARGET_FILE:gossamer-sim> Systemd)
+  gossamer_interop_slow(systemd_more deployment MoreSystemd)
+endif()
 
 # One case of durable_failover. Its node timeout is short, so nothing runs beside it.
 gossamer_add_ctest(interop_sync_failover LABELS interop

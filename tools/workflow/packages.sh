@@ -11,7 +11,7 @@ packages_servers=(redis-server redis-tools openssl)
 packages_basic=(redis-tools)
 packages_test=(clang-format shellcheck flake8 mypy python3-jsonschema python3-yaml python3-prometheus-client python3-junitparser
   python3-markdown-it mandoc zsh fish tshark dpkg-dev file chromium "${packages_servers[@]}" python3-redis iproute2
-  curl gdb git parallel rsync eslint node-css-tree lintian)
+  curl gdb git parallel rsync eslint node-css-tree lintian systemd)
 # npm comes with Node wherever that was installed otherwise; Debian's would fight with it.
 command -v npm >/dev/null || packages_test+=(nodejs npm)
 packages_slow=(debootstrap mmdebstrap umoci crun containernetworking-plugins iptables)
