@@ -38,7 +38,7 @@ set_target_properties(machine_faults PROPERTIES LIBRARY_OUTPUT_DIRECTORY "${PROJ
 
 gossamer_interop(acl 2)
 gossamer_interop(append_only 14)
-gossamer_interop(backup 18)
+gossamer_interop(backup 28)
 gossamer_interop(bus 42)
 gossamer_interop(capture 35 $<TARGET_FILE:decode_capture>)
 gossamer_interop(clients 15)
