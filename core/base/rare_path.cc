@@ -75,6 +75,7 @@ constexpr std::string_view kRarePathNames[] = {
     "withdrawn-import-reopened",
     "export-timed-out-after-grant",
     "export-outbids-claim",
+    "dual-channel-sync",
 };
 static_assert(std::size(kRarePathNames) == kRarePaths);
 

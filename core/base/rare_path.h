@@ -91,8 +91,9 @@ enum class RarePath : uint8_t {
   kWithdrawnImportReopened,
   kExportTimedOutAfterGrant,
   kExportOutbidsClaim,
+  kDualChannelSync,
 };
-inline constexpr size_t kRarePaths = static_cast<size_t>(RarePath::kExportOutbidsClaim) + 1;
+inline constexpr size_t kRarePaths = static_cast<size_t>(RarePath::kDualChannelSync) + 1;
 
 // Returns a name such as "election-expired".
 std::string_view RarePathName(RarePath path);

@@ -263,6 +263,7 @@ constexpr Directive kDataDirectives[] = {
                 "writes one."),
     Flag<&C::compress_dumps>("rdbcompression")
         .Partly("The payloads of DUMP and MIGRATE are always compressed."),
+    Flag<&C::dual_channel>("dual-channel-replication-enabled"),
     Memory<&C::backlog_bytes>("repl-backlog-size", 1),
     Integer<&C::backlog_ttl_s>("repl-backlog-ttl", 0, INT64_MAX),
     Flag<&C::diskless_sync>("repl-diskless-sync"),

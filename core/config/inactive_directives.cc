@@ -52,7 +52,6 @@ constexpr Directive kInactiveDirectives[] = {
     Missing(Unchecked("bio-cpulist").Fixed(), "", "server-cpulist applies to all threads."),
     Meaningless(Flag("crash-memcheck-enabled"), "yes", "A crash report includes no memory test."),
     Meaningless(Unchecked("debug-context").Hidden(), "", kForValkeyTests),
-    Missing(Flag("dual-channel-replication-enabled"), "no", "A full sync uses one connection."),
     Meaningless(Flag("dynamic-hz"), "yes", kRemoved),
     Meaningless(Flag("enable-debug-assert").Fixed().Hidden(), "no", kForValkeyTests),
     Missing(Choice("enable-module-command", kModuleAccess).Fixed(), "no", kNoModules),

@@ -97,8 +97,6 @@ struct ServerConfig : StorageOptions {
   std::string file;       // absolute; empty: none, or standard input
   uint16_t port = 6379;   // 0: clients come by TLS or by the Unix socket only
   uint16_t bus_port = 0;  // 0: cluster_client_port() + 10000
-  // The directives for which AnnounceOwnPorts has put a port into `cluster`. They still read as 0.
-  std::set<std::string, std::less<>> announcing_own_port;
   std::vector<BindAddress> bind = {{"0.0.0.0", false}};
   std::string source_address;  // of the connections to other servers; empty: the kernel's choice
   bool multipath = false;      // directive mptcp: all ports accept Multipath TCP
@@ -228,6 +226,10 @@ struct ServerConfig : StorageOptions {
   // primary's address after another node has answered there.
   bool dials_lost_address = false;
   bool claims_slots_at_start = false;  // those unassigned ones in which a primary has loaded keys
+  // Full syncs use a second connection for the snapshot, if both nodes say so.
+  bool dual_channel = false;
+  // The directives for which AnnounceOwnPorts has put a port into `cluster`. They still read as 0.
+  std::set<std::string, std::less<>> announcing_own_port;
 
   // Returns a node's address with the port of replication first, in place of that of the bus's
   // kind.

@@ -5,6 +5,9 @@
 #include <iterator>
 #include <utility>
 
+#include "core/base/check.h"
+#include "core/base/strings.h"
+
 namespace gossamer {
 namespace {
 
@@ -47,6 +50,11 @@ std::vector<std::vector<std::string>> ReplconfArguments(const ReplicaSession::Op
       {"capa", "eof", "capa", "psync2"},
       {"version", kVersion}};
   if (!options.announced_host.empty()) requests.push_back({"ip-address", options.announced_host});
+  if (options.asks_for_offer) {
+    requests.push_back({"rdb-only", "1", "rdb-channel", "1"});
+    return requests;
+  }
+  if (options.dual_channel) requests.push_back({"capa", "dual-channel"});
   if (!options.capability.empty()) requests.push_back({"capa", std::string(options.capability)});
   for (const std::string& id : options.other_ids) {
     requests.push_back({"capa", std::string(kOtherIdPrefix) + id});
@@ -90,7 +98,10 @@ std::string ReplicaSession::Ack() const {
 
 absl::Status ReplicaSession::Feed(std::string_view bytes, std::string* out) {
   while (!bytes.empty()) {
+    const bool offered = stage_ == Stage::kOfferedSync;
     if (absl::Status taken = Step(&bytes, out); !taken.ok()) return taken;
+    if (stage_ == Stage::kOffered || (offered && receiving_payload()))
+      rest_ += std::exchange(bytes, {});
   }
   return absl::OkStatus();
 }
@@ -109,6 +120,8 @@ absl::Status ReplicaSession::Step(std::string_view* bytes, std::string* out) {
       return TakeMarked(bytes, out);
     case Stage::kStream:
       return TakeStream(bytes, out);
+    case Stage::kOffered:
+      return absl::OkStatus();
     default:
       break;
   }
@@ -153,22 +166,19 @@ absl::Status ReplicaSession::OnLine(const std::string& line, std::string* out) {
     case Stage::kAuth:
       if (line[0] != '+') return absl::InvalidArgumentError("Unable to AUTH to PRIMARY: " + line);
       break;
-    case Stage::kReplconf: {
-      if (line.find(kLineageReply) == 1) lineage_ = line.substr(1 + kLineageReply.size());
-      if (--replconfs_left_ > 0) return absl::OkStatus();
-      if (!options_.sync_copy.empty() && line[0] != '+') {
-        return absl::FailedPreconditionError("the primary refused this replica's term: " + line);
-      }
-      const bool known = !position_.id.empty();
-      std::vector<std::string> words = {"PSYNC", known ? position_.id : "?",
-                                        std::to_string(known ? position_.offset + 1 : -1)};
-      if (options_.hand_over) words.emplace_back("FAILOVER");
-      *out += Request(words);
-      stage_ = Stage::kSync;
-      return absl::OkStatus();
-    }
+    case Stage::kReplconf:
+      return OnReplconfReply(line, out);
     case Stage::kSync:
-      return OnSyncReply(line);
+      return options_.asks_for_offer ? OnOffer(line) : OnSyncReply(line);
+    case Stage::kAwaitsOffer:
+      return absl::InvalidArgumentError("the primary sent a reply without a request: " + line);
+    case Stage::kClientId:
+      if (line[0] != '+') return absl::AbortedError("the primary gave up the snapshot: " + line);
+      *out += Psync();
+      stage_ = Stage::kOfferedSync;
+      return absl::OkStatus();
+    case Stage::kOfferedSync:
+      return OnOfferedSyncReply(line);
     default:
       return OnPayloadHeader(line);
   }
@@ -182,7 +192,67 @@ absl::Status ReplicaSession::OnLine(const std::string& line, std::string* out) {
   return absl::OkStatus();
 }
 
+absl::Status ReplicaSession::OnReplconfReply(const std::string& line, std::string* out) {
+  if (line.find(kLineageReply) == 1) lineage_ = line.substr(1 + kLineageReply.size());
+  if (--replconfs_left_ > 0) return absl::OkStatus();
+  if (options_.asks_for_offer && line[0] != '+')
+    return absl::InvalidArgumentError("the primary refused a second channel: " + line);
+  if (!options_.sync_copy.empty() && line[0] != '+') {
+    return absl::FailedPreconditionError("the primary refused this replica's term: " + line);
+  }
+  *out += options_.asks_for_offer ? Request({"SYNC"}) : Psync();
+  stage_ = Stage::kSync;
+  return absl::OkStatus();
+}
+
+std::string ReplicaSession::Psync() const {
+  const bool known = !position_.id.empty();
+  std::vector<std::string> words = {"PSYNC", known ? position_.id : "?",
+                                    std::to_string(known ? position_.offset + 1 : -1)};
+  if (options_.hand_over && !offer_) words.emplace_back("FAILOVER");
+  return Request(words);
+}
+
+// $ENDOFF:<offset> <replication ID> <database> <client ID>. The snapshot states the database too.
+absl::Status ReplicaSession::OnOffer(const std::string& line) {
+  constexpr std::string_view kPrefix = "$ENDOFF:";
+  if (!line.starts_with(kPrefix))
+    return absl::AbortedError("the primary refused a snapshot on the second channel: " + line);
+  const std::vector<std::string_view> words =
+      SplitWords(std::string_view(line).substr(kPrefix.size()), " ");
+  int64_t offset = 0;
+  int64_t client_id = 0;
+  if (words.size() != 4 || !ParseNumber(words[0], &offset) || offset == INT64_MAX ||
+      !IsId(words[1]) || !ParseNumber(words[3], &client_id)) {
+    return absl::InvalidArgumentError(
+        "expected an offset, a replication ID, a database and a client ID in " + line);
+  }
+  offer_ = {{std::string(words[1]), offset}, static_cast<uint64_t>(client_id)};
+  stage_ = Stage::kOffered;
+  return absl::OkStatus();
+}
+
+std::string ReplicaSession::Accept(const SnapshotOffer& offer) {
+  GOSSAMER_CHECK(awaits_offer());
+  offer_ = offer;
+  position_ = offer.position;
+  stage_ = Stage::kClientId;
+  return Request({"REPLCONF", "set-rdb-client-id", std::to_string(offer.client_id)});
+}
+
+absl::Status ReplicaSession::OnOfferedSyncReply(const std::string& line) {
+  // Under another replication ID, the primary would close the second connection anyway.
+  if (line != "+CONTINUE" && line != "+CONTINUE " + position_.id)
+    return absl::AbortedError("the primary does not continue its snapshot's stream: " + line);
+  stage_ = Stage::kPayloadHeader;
+  return options_.sink == nullptr ? absl::OkStatus() : options_.sink->OnDumpBegin(position_);
+}
+
 absl::Status ReplicaSession::OnSyncReply(const std::string& line) {
+  if (options_.dual_channel && line.starts_with("+DUALCHANNELSYNC")) {
+    stage_ = Stage::kAwaitsOffer;
+    return absl::OkStatus();
+  }
   if (line.starts_with("+FULLRESYNC ")) {
     const std::string_view rest = std::string_view{line}.substr(12);
     const size_t space = rest.find(' ');
@@ -230,7 +300,7 @@ absl::Status ReplicaSession::OnPayloadHeader(const std::string& line) {
   if (length == 0 && options_.sink != nullptr) {
     return absl::InvalidArgumentError("the primary sent an empty RDB payload");
   }
-  payload_left_ = static_cast<uint64_t>(length);
+  payload_left_ = payload_bytes_ = static_cast<uint64_t>(length);
   stage_ = payload_left_ == 0 ? Stage::kStream : Stage::kPayloadSized;
   return absl::OkStatus();
 }
@@ -245,6 +315,7 @@ absl::Status ReplicaSession::StartStream(std::string* out) {
 }
 
 absl::Status ReplicaSession::TakeDump(std::string_view bytes) {
+  received_bytes_ += bytes.size();
   if (options_.sink == nullptr || bytes.empty()) return absl::OkStatus();
   return options_.sink->OnDump(bytes);
 }

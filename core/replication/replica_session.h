@@ -50,6 +50,12 @@ inline constexpr std::string_view kNewerDataError =
 // core/sync/README.md, "Replication".
 inline constexpr std::string_view kSyncCopyOption = "sync-copy";
 
+// What a primary says on the second connection of a dual-channel sync, before the snapshot.
+struct SnapshotOffer {
+  ReplicationPosition position;
+  uint64_t client_id = 0;  // of that connection, at the primary
+};
+
 // A ReplicationSink takes what a primary sends. An error ends the session.
 class ReplicationSink {
  public:
@@ -93,6 +99,10 @@ class ReplicaSession {
     std::vector<std::string> left_ids = {};   // see kLeftIdPrefix
     bool has_followed = false;
     bool wants_lineage = false;
+    // The primary may send a snapshot on a second connection: see awaits_offer().
+    bool dual_channel = false;
+    // This session is the handshake of such a connection, and ends with offer().
+    bool asks_for_offer = false;
   };
 
   explicit ReplicaSession(const Options& options);
@@ -121,12 +131,30 @@ class ReplicaSession {
   // REPLCONF ACK with the position, due once per second while streaming.
   std::string Ack() const;
 
+  // A dual-channel sync. While awaits_offer(), the owner runs a second session until that has an
+  // offer(), and sends what Accept returns. Once receiving_payload(), it feeds this session the
+  // bytes of the second connection, and keeps those of the first until streaming().
+  bool awaits_offer() const { return stage_ == Stage::kAwaitsOffer; }
+  const std::optional<SnapshotOffer>& offer() const { return offer_; }
+  // REQUIRES: awaits_offer().
+  std::string Accept(const SnapshotOffer& offer);
+  // Returns the bytes that followed the offer, or the primary's consent to it.
+  std::string TakeRest() { return std::exchange(rest_, {}); }
+
+  // The size of the snapshot, or 0 if the primary has not told it, and how much of it has come.
+  uint64_t payload_bytes() const { return payload_bytes_; }
+  uint64_t received_bytes() const { return received_bytes_; }
+
  private:
   enum class Stage : uint8_t {
     kPing,
     kAuth,
-    kReplconf,       // replies that are read and not looked at
-    kSync,           // the answer to PSYNC
+    kReplconf,  // replies that are read and not looked at
+    kSync,      // the answer to PSYNC
+    kAwaitsOffer,
+    kClientId,       // the answer to REPLCONF set-rdb-client-id
+    kOfferedSync,    // the answer to PSYNC from the offered position
+    kOffered,        // the end of a session that asks for an offer
     kPayloadHeader,  // `$<length>` or `$EOF:<mark>`
     kPayloadSized,
     kPayloadMarked,
@@ -139,6 +167,10 @@ class ReplicaSession {
   bool TakeLine(std::string_view* bytes, std::string* line);
   absl::Status OnLine(const std::string& line, std::string* out);
   absl::Status OnSyncReply(const std::string& line);
+  absl::Status OnOffer(const std::string& line);
+  absl::Status OnOfferedSyncReply(const std::string& line);
+  absl::Status OnReplconfReply(const std::string& line, std::string* out);
+  std::string Psync() const;
   absl::Status OnPayloadHeader(const std::string& line);
   absl::Status TakeSized(std::string_view* bytes, std::string* out);
   absl::Status TakeMarked(std::string_view* bytes, std::string* out);
@@ -159,6 +191,10 @@ class ReplicaSession {
   bool failover_requested_ = false;
   bool queued_ = false;
   std::string lineage_;
+  std::optional<SnapshotOffer> offer_;
+  std::string rest_;
+  uint64_t payload_bytes_ = 0;
+  uint64_t received_bytes_ = 0;
 };
 
 }  // namespace gossamer

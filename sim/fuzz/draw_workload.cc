@@ -27,6 +27,7 @@ const std::vector<DirectiveRow>& DirectiveRows() {
       {"auto-aof-rewrite-min-size", {"4kb", "64kb"}},
       {"client-output-buffer-limit", {"replica 256kb 128kb 1"}},
       {"data-plane-stall-timeout", {"500"}},
+      {"dual-channel-replication-enabled", {"yes"}},
       {"maxmemory", {"4kb", "16kb", "128kb"}},
       {"maxmemory-policy", {"allkeys-lru", "allkeys-random", "volatile-ttl"}},
       {"no-appendfsync-on-rewrite", {"yes"}},
@@ -53,6 +54,7 @@ void DrawDirectives(Rng* rng, WorkloadSpec* w) {
   }
   // Faults also hit replicas that are loading a full sync.
   if (rng->Chance(1, 2)) w->server["key-load-delay"] = "30000";
+  if (rng->Chance(1, 6)) w->server["dual-channel-replication-enabled"] = "yes";
   // The default is a multiple of these node timeouts.
   if (rng->Chance(1, 2)) w->server["data-plane-stall-timeout"] = "500";
 }

@@ -71,7 +71,10 @@ bool MayWaitFor(const std::string& path, const server::ServerConfig& config,
                 const server::DataNode& node) {
   const DataState& data = node.data();
   if (path == server::SyncConfPath(config) || path.ends_with(".mode")) {
-    return config.sync.enabled || data.commit.enabled() || node.sync().has_copy();
+    // After an error, a node has to learn at once whether it can save again.
+    if (node.sync().participant().store().failing()) return true;
+    const bool synchronous = config.sync.enabled || data.commit.enabled() || node.sync().has_copy();
+    return synchronous && !node.sync().witnessing();
   }
   // As Valkey documents, a replica blocks while it changes over to the snapshot of a full sync. A
   // small snapshot arrives together with the end of the handshake.

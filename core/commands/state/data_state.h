@@ -190,6 +190,8 @@ struct ConnectedReplica {
   bool waits_for_dump = false;  // its RDB snapshot is not ready yet
   std::string node_id = {};     // its cluster node ID, if announced
   uint64_t sync_copy = 0;       // its copy ID, if it follows this node in the present term
+  // In a dual-channel sync a replica has two entries until its snapshot is sent.
+  enum class Channel : uint8_t { kOnly, kSnapshot, kMain } channel = Channel::kOnly;
 };
 
 using Follower = ConnectedReplica;  // the name in 0.2.0

@@ -28,7 +28,13 @@ bool MayChangeRouting(const ClusterCommand& command) {
   });
 }
 
-void AddLoadProgress(const HostCommands::Parts& parts, ServerFacts* facts) {
+void AddLoadProgress(const HostCommands::Parts& parts, const DataState& data, ServerFacts* facts) {
+  const PrimaryLink::Transfer transfer = parts.primary->transfer();
+  const bool parses = parts.primary->loading() && !transfer.keeps_serving;
+  facts->same_history = parses && parts.primary->reloading();
+  facts->loads = data.loading || data.loading_sync || (parses && !facts->same_history);
+  facts->load = facts->transfer = {transfer.began_s, transfer.total_bytes, transfer.read_bytes};
+  facts->transfer_silent_s = transfer.silence.us / 1'000'000;
   if (const StartLoader* loader = parts.loader->get()) {
     facts->load = {loader->began().wall.ms() / 1000, loader->total_bytes(), loader->read_bytes()};
   }
@@ -128,7 +134,8 @@ void HostCommands::RunInfo(Call& call) {
   facts.receives_dump = parts_.primary->loading() || call.data.loading_sync;
   facts.held_stream_bytes = static_cast<int64_t>(parts_.primary->held_bytes());
   facts.sync_disk_error = parts_.primary->disk_error();
-  facts.same_history = parts_.primary->reloading();
+  facts.most_held_stream_bytes = parts_.primary->most_held_bytes();
+  facts.open_offers = parts_.replica_links->open_offers();
   if (parts_.primary->fresh().us != kLongAgo) {
     facts.primary_silent_s = (call.data.now.mono - parts_.primary->fresh()).us / 1'000'000;
   }
@@ -141,7 +148,7 @@ void HostCommands::RunInfo(Call& call) {
   facts.backlog_bytes = config_.backlog_bytes;
   std::vector<std::string> sections;
   for (const std::string_view word : call.words.subspan(1)) sections.push_back(Lower(word));
-  AddLoadProgress(parts_, &facts);
+  AddLoadProgress(parts_, call.data, &facts);
   facts.aof = parts_.append_only->Facts();
   facts.defrag = parts_.defrag->Facts(call.data.now.mono);
   facts.sync = parts_.sync->status();

@@ -220,7 +220,9 @@ void AddMemory(const ServerFacts& facts, const ServerConfig& config, const DataS
   out->Add("mem_fragmentation_bytes", static_cast<int64_t>(resident - used));
   const auto log_bytes = static_cast<uint64_t>(data.log.end() - data.log.begin());
   out->Count("mem_replication_backlog", log_bytes);
-  out->Count("mem_total_replication_buffers", std::max(log_bytes, facts.replica_bytes));
+  out->Count("mem_total_replication_buffers", std::max(log_bytes, facts.replica_bytes) +
+                                                  static_cast<uint64_t>(facts.held_stream_bytes));
+  out->Add("mem_replicas_repl_buffer", facts.held_stream_bytes);
   out->Count("mem_clients_slaves", facts.replica_bytes);
   out->Count("mem_clients_normal", facts.client_bytes);
   out->Count("mem_cluster_links", facts.bus.link_bytes);
@@ -236,8 +238,22 @@ void AddMemory(const ServerFacts& facts, const ServerConfig& config, const DataS
   out->Count("lazyfreed_objects", data.stats.lazily_freed);
 }
 
+// The time that is left follows from the speed so far. As in Valkey, it is 1 s while unknown.
+void AddLoadProgress(const LoadFacts& load, WallTime now, Sections* out) {
+  const auto elapsed_s =
+      static_cast<uint64_t>(std::max<int64_t>(now.ms() / 1000 - load.began_s, 0));
+  const bool known = elapsed_s != 0 && load.read_bytes != 0 && load.total_bytes >= load.read_bytes;
+  out->Add("loading_start_time", load.began_s);
+  out->Count("loading_total_bytes", load.total_bytes);
+  out->Add("loading_rdb_used_mem", 0);
+  out->Count("loading_loaded_bytes", load.read_bytes);
+  out->Add("loading_loaded_perc", Ratio(100 * load.read_bytes, load.total_bytes));
+  out->Count("loading_eta_seconds",
+             known ? elapsed_s * (load.total_bytes - load.read_bytes) / load.read_bytes : 1);
+}
+
 void AddPersistence(const ServerFacts& facts, const DataState& data, Sections* out) {
-  out->Add("loading", data.loading || (facts.receives_dump && !facts.same_history) ? 1 : 0);
+  out->Add("loading", facts.loads ? 1 : 0);
   out->Add("async_loading", facts.same_history ? 1 : 0);
   out->Count("current_save_keys_processed", data.snapshot_under_way ? data.save.processed_keys : 0);
   out->Count("current_save_keys_total", data.snapshot_under_way ? data.save.total_keys : 0);
@@ -254,14 +270,7 @@ void AddPersistence(const ServerFacts& facts, const DataState& data, Sections* o
     out->Add(field, 0);
   out->Count("rdb_last_load_keys_expired", data.save.expired_keys);
   out->Count("rdb_last_load_keys_loaded", data.save.loaded_keys);
-  if (data.loading || data.loading_sync) {
-    const LoadFacts& load = facts.load;
-    out->Add("loading_start_time", load.began_s);
-    out->Count("loading_total_bytes", load.total_bytes);
-    out->Count("loading_loaded_bytes", load.read_bytes);
-    out->Count("loading_loaded_perc",
-               load.total_bytes == 0 ? 0 : load.read_bytes * 100 / load.total_bytes);
-  }
+  if (facts.loads || facts.same_history) AddLoadProgress(facts.load, data.now.wall, out);
   const AofFacts& aof = facts.aof;
   out->Add("aof_enabled", data.aof.on ? 1 : 0);
   // A tool that copies the directory waits for this, and must not see files go.
@@ -278,6 +287,7 @@ void AddPersistence(const ServerFacts& facts, const DataState& data, Sections* o
     out->Count("aof_base_size", aof.bytes_at_rewrite);
     out->Add("aof_pending_rewrite", aof.scheduled ? 1 : 0);
     out->Add("aof_buffer_length", 0);
+    out->Add("aof_pending_bio_fsync", aof.syncing ? 1 : 0);
     out->Count("aof_delayed_fsync", aof.delayed_syncs);
   }
   out->Count("nodes_conf_saves_failed", facts.bus.saves_failed);
@@ -376,6 +386,31 @@ void AddTurns(const ServerFacts& facts, const DataState& data, Sections* out) {
              turns_per_s == 0 ? 0 : stats.turn_ns_per_s.value() / turns_per_s / 1000);
 }
 
+void AddTransferProgress(const ServerFacts& facts, Sections* out) {
+  const LoadFacts& transfer = facts.transfer;
+  out->Count("master_sync_total_bytes", transfer.total_bytes);
+  out->Count("master_sync_read_bytes", transfer.read_bytes);
+  // As in Valkey, this is negative while the size is unknown.
+  out->Add("master_sync_left_bytes",
+           static_cast<int64_t>(transfer.total_bytes - transfer.read_bytes));
+  out->Add("master_sync_perc", Ratio(100 * transfer.read_bytes, transfer.total_bytes));
+  out->Add("master_sync_last_io_seconds_ago", facts.transfer_silent_s);
+}
+
+std::string ReplicaText(const ConnectedReplica& replica, Instant now) {
+  using enum ConnectedReplica::Channel;
+  std::string state = replica.waits_for_dump ? "wait_bgsave" : "send_bulk";
+  if (replica.channel == kMain) state = "bg_transfer";
+  if (replica.online) state = "online";
+  // Scripts expect the line of an ordinary replica to end with its lag.
+  std::string type;
+  if (replica.channel != kOnly)
+    type = replica.channel == kMain ? ",type=main-channel" : ",type=rdb-channel";
+  return "ip=" + replica.address + ",port=" + std::to_string(replica.port) + ",state=" + state +
+         ",offset=" + std::to_string(std::max<int64_t>(replica.acknowledged, 0)) +
+         ",lag=" + std::to_string((now - replica.acknowledged_at).us / 1'000'000) + type;
+}
+
 void AddReplication(const ServerFacts& facts, const ServerConfig& config, const DataState& data,
                     Sections* out) {
   const int64_t offset = data.log.end();
@@ -392,6 +427,9 @@ void AddReplication(const ServerFacts& facts, const ServerConfig& config, const 
     out->Add("master_sync_in_progress", facts.receives_dump ? 1 : 0);
     out->Add("slave_read_repl_offset", offset + facts.held_stream_bytes);
     out->Add("slave_repl_offset", offset);
+    out->Add("replicas_repl_buffer_size", facts.held_stream_bytes);
+    out->Count("replicas_repl_buffer_peak", facts.most_held_stream_bytes);
+    if (facts.receives_dump) AddTransferProgress(facts, out);
     // Sentinel never promotes a replica with priority 0.
     out->Add("slave_priority",
              data.electable() && !data.loading_sync ? config.replica_priority : 0);
@@ -403,17 +441,9 @@ void AddReplication(const ServerFacts& facts, const ServerConfig& config, const 
     out->Add("min_slaves_good_slaves", CountGoodReplicas(data));
   }
   for (size_t i = 0; i < data.followers.size(); ++i) {
-    const ConnectedReplica& follower = data.followers[i];
-    const int64_t lag_s = (data.now.mono - follower.acknowledged_at).us / 1'000'000;
-    const char* const before = follower.waits_for_dump ? "wait_bgsave" : "send_bulk";
-    out->Add("slave" + std::to_string(i),
-             "ip=" + follower.address + ",port=" + std::to_string(follower.port) +
-                 ",state=" + (follower.online ? "online" : before) +
-                 ",offset=" + std::to_string(std::max<int64_t>(follower.acknowledged, 0)) +
-                 ",lag=" + std::to_string(lag_s));
+    out->Add("slave" + std::to_string(i), ReplicaText(data.followers[i], data.now.mono));
   }
-  // Only replicas with a second connection for the snapshot wait so, and none gets one.
-  out->Add("replicas_waiting_psync", 0);
+  out->Count("replicas_waiting_psync", facts.open_offers);
   out->Add("master_failover_state", facts.failover);
   out->Add("master_replid", data.log.id());
   const bool forked = !data.log.former_id().empty();
@@ -543,6 +573,7 @@ std::string InfoText(const ServerFacts& facts, const ServerConfig& config, const
     }
   }
   if (out.Begin("CPU")) AddCpu(facts.process->CpuTimes(), &out);
+  out.Begin("Modules");
   if (out.Begin("Commandstats", true)) AddCommandStats(facts, data, &out);
   if (out.Begin("Latencystats", true)) AddLatencyStats(config, data, &out);
   if (out.Begin("Errorstats")) AddErrorStats(data, &out);

@@ -51,7 +51,7 @@ struct ServerFacts {
   // Of a replica's link to its primary.
   bool in_sync = false;
   bool receives_dump = false;
-  int64_t held_stream_bytes = 0;  // that wait for the end of a pause
+  int64_t held_stream_bytes = 0;  // that wait for the end of a pause or a full sync
   std::string sync_disk_error;    // why the snapshot of the last full sync could not be stored
   int64_t primary_silent_s = -1;  // since its last byte; -1: no link
   std::string_view failover = "no-failover";
@@ -62,6 +62,11 @@ struct ServerFacts {
   bool discard_postponed = false;
   uint64_t timed_clients = 0;  // that wait with a timeout
   LoadFacts load;
+  LoadFacts transfer;  // of the snapshot of a full sync
+  int64_t transfer_silent_s = 0;
+  bool loads = false;  // in Valkey's terms, which include a snapshot that is parsed as it arrives
+  uint64_t most_held_stream_bytes = 0;
+  uint64_t open_offers = 0;  // see ReplicaLinks
   AofFacts aof;
   uint64_t backlog_bytes = 0;
   BusFacts bus;

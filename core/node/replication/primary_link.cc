@@ -12,8 +12,6 @@
 namespace gossamer::server {
 namespace {
 
-// More of the stream waits at the primary while this replica is paused.
-constexpr size_t kMaxHeldBytes = size_t{16} << 20;
 constexpr Instant kLongBefore{kLongAgo};
 
 // Returns the earlier replication IDs from whose streams the log has diverged.
@@ -101,7 +99,8 @@ void PrimaryLink::Stop() {
 // Ends the connection.
 void PrimaryLink::End() {
   link_->Close();
-  peer_loading_ = false;
+  channel_.Close();
+  peer_loading_ = buffers_ = false;
   session_.reset();
   received_.PassTo(nullptr);
   reading_stopped_ = false;
@@ -129,7 +128,8 @@ void PrimaryLink::Acknowledge() {
 
 void PrimaryLink::ReconnectIfSilent(Duration time, bool after_partition) {
   const Duration silence = data_.now.mono - heard_;
-  const bool busy = data_.loading_sync || !held_.empty() || reading_stopped_;
+  const bool busy = data_.loading_sync || received_.waits_for_disk() ||
+                    (streaming() && (!held_.empty() || reading_stopped_));
   if (!link_->open() || busy || silence <= time) return;
   // TCP may wait as long again before it retransmits, which has to outweigh the lost transfer.
   if (loading() && !(after_partition && silence > heard_ - opened_)) return;
@@ -141,7 +141,8 @@ void PrimaryLink::ReconnectIfSilent(Duration time, bool after_partition) {
 void PrimaryLink::OnLost(const std::string& why) {
   link_->Close();
   // In a synchronous shard no client relies on what this replica has not acknowledged.
-  const bool applies = !held_.empty() && claim_ == "" && !data_.pauses.ByClient(data_.now.mono);
+  const bool applies =
+      streaming() && !held_.empty() && claim_ == "" && !data_.pauses.ByClient(data_.now.mono);
   // Load calls this again.
   if (applies && data_.loading_sync) return;
   if (applies) data_.Mark(RarePath::kHeldStreamAppliedAfterLinkLoss);
@@ -202,13 +203,18 @@ void PrimaryLink::Connect() {
   if (const absl::Status opened = link_->Open(primary.host, primary.port); !opened.ok()) {
     return Disconnect(Cause::kCannotConnect, std::string(opened.message()));
   }
-  peer_ = primary.name;
+  dialed_ = primary;
   opened_ = heard_ = data_.now.mono;
   data_.primary.state = "connecting";
   stream_ = std::make_unique<PrimaryStream>(&data_, host_, primary.node_id);
   stream_->session().address = AddressText(primary.host, primary.port);
   stream_->session().since = data_.now.mono;
   if (copies_) stream_->SkipCommands();
+  received_.PassTo(stream_.get(), std::bind_front(&PrimaryLink::Judge, this));
+  session_.emplace(SessionOptions());
+}
+
+ReplicaSession::Options PrimaryLink::SessionOptions() const {
   ReplicaSession::Options options;
   options.listening_port =
       config_.tls.replication && config_.tls.port != 0 ? config_.tls.port : config_.port;
@@ -216,10 +222,11 @@ void PrimaryLink::Connect() {
   options.announced_host = config_.announced_host;
   options.user = config_.primary_user;
   options.password = config_.primary_auth;
-  options.node_id = primary.node_id;
+  options.node_id = dialed_.node_id;
   options.hand_over = hand_over_;
-  options.sync_copy = *claim_;
-  received_.PassTo(stream_.get(), std::bind_front(&PrimaryLink::Judge, this));
+  options.sync_copy = claim_.value_or("");
+  // A copy needs no commands.
+  options.dual_channel = config_.dual_channel && !copies_;
   options.sink = &received_;
   // The stream at hand counts if the data belongs to it.
   if (!full_sync_ && data_.complete && data_.log.active()) {
@@ -230,7 +237,7 @@ void PrimaryLink::Connect() {
   }
   if (config_.cluster_enabled) options.capability = Capability();
   options.wants_lineage = !full_sync_ && discards_.ProtectsData();
-  session_.emplace(options);
+  return options;
 }
 
 DiscardReason PrimaryLink::ReasonToLeave() const {
@@ -241,7 +248,7 @@ DiscardReason PrimaryLink::ReasonToLeave() const {
   bool primary_lives = false;
   env_.member->Inspect([&](const ClusterNode& member) {
     const State& s = member.state();
-    const NodeKey node = s.peers.Find(peer_);
+    const NodeKey node = s.peers.Find(dialed_.name);
     if (!node.valid() || SeemsDown(s, node) || !s.peers.HasOutLink(node)) return;
     const bool same_process = s.peers.out_link_ms(node) < down_since_.us / 1000;
     const bool silent = s.peers.PingPending(node) &&
@@ -253,7 +260,7 @@ DiscardReason PrimaryLink::ReasonToLeave() const {
 
 DiscardReason PrimaryLink::ReasonToReplace() const {
   if (copies_) return DiscardReason::kSameHistory;
-  if (full_sync_) return chosen_ == peer_ ? DiscardReason::kOperator : permit_;
+  if (full_sync_) return chosen_ == dialed_.name ? DiscardReason::kOperator : permit_;
   if (guard_ != nullptr && guard_->RecordCoversData()) return DiscardReason::kRecord;
   if (config_.cluster.data_check_timeout.us == 0) return DiscardReason::kOperator;
   return DiscardReason::kNone;
@@ -321,7 +328,7 @@ void PrimaryLink::OnConnected() {
 }
 
 bool PrimaryLink::HasRoom() const {
-  return !received_.waits_for_disk() && held_bytes_ < kMaxHeldBytes;
+  return (channel_.open() || !received_.waits_for_disk()) && held_bytes_ < MaxHeldBytes();
 }
 
 bool PrimaryLink::WantsInput() {
@@ -331,7 +338,8 @@ bool PrimaryLink::WantsInput() {
 
 // The snapshot budget does not hold the stream, as a promotion would lose what waits.
 bool PrimaryLink::holds() const {
-  return data_.loading_sync || (up() && data_.pauses.ByClient(data_.now.mono));
+  return channel_.admitted() || data_.loading_sync ||
+         (up() && data_.pauses.ByClient(data_.now.mono));
 }
 
 Instant PrimaryLink::Step() {
@@ -342,6 +350,8 @@ Instant PrimaryLink::Step() {
     TakeHeld();
     due = data_.now.mono;
   }
+  if (held_.empty() && !holds()) buffers_ = false;
+  channel_.Step();
   if (reading_stopped_ && HasRoom()) {
     reading_stopped_ = false;
     link_->ResumeReading();
@@ -389,16 +399,19 @@ void PrimaryLink::Hold(std::string_view bytes) {
   if (held_.empty() || held_.back().size() >= kPieceBytes) held_.emplace_back();
   held_.back() += bytes;
   held_bytes_ += bytes.size();
+  most_held_bytes_ = std::max(most_held_bytes_, held_bytes_);
 }
 
 void PrimaryLink::OnBytes(std::string_view bytes) {
-  heard_ = data_.now.mono;
+  // Commands must not hide that the snapshot has stalled.
+  if (!channel_.admitted()) heard_ = data_.now.mono;
   data_.stats.replication_in_bytes += bytes.size();
-  if (holds() || !held_.empty()) {
-    Hold(bytes);
-  } else {
-    Take(bytes);
-  }
+  if (holds() || !held_.empty()) return Hold(bytes);
+  Take(bytes);
+  if (!channel_.open() || !loading()) return;
+  buffers_ = true;
+  Hold(session_->TakeRest());
+  channel_.Admit();
 }
 
 void PrimaryLink::OnRefusedData(const std::string& problem) {
@@ -419,6 +432,22 @@ void PrimaryLink::BackOff() {
   pause_after_problem_ = std::min(pause_after_problem_ * 2, kLongestPause);
 }
 
+void PrimaryLink::OnRejected(const absl::Status& why) {
+  refused_ = why.code() == absl::StatusCode::kFailedPrecondition;
+  if (refused_ && ToStd(why.message()).ends_with(kNewerDataError)) OnNewerData();
+  Disconnect(Cause::kRejected, std::string(why.message()), why.code());
+  peer_loading_ = ToStd(why.message()).ends_with("is loading the dataset in memory");
+  if (!absl::IsResourceExhausted(why)) return;
+  if (disk_error().find("No space left") != std::string::npos) discards_.MakeRoom();
+  BackOff();
+}
+
+PrimaryLink::Transfer PrimaryLink::transfer() const {
+  if (!session_) return {};
+  return {transfer_began_s_, session_->payload_bytes(), session_->received_bytes(),
+          data_.now.mono - heard_, received_.loads_later()};
+}
+
 void PrimaryLink::Take(std::string_view bytes) {
   const bool was_loading = loading();
   const bool was_up = up();
@@ -428,16 +457,10 @@ void PrimaryLink::Take(std::string_view bytes) {
   if (const std::string problem = stream_->TakeProblem(); !problem.empty()) {
     return OnRefusedData(problem);
   }
-  if (!taken.ok()) {
-    refused_ = taken.code() == absl::StatusCode::kFailedPrecondition;
-    if (refused_ && ToStd(taken.message()).ends_with(kNewerDataError)) OnNewerData();
-    Disconnect(Cause::kRejected, std::string(taken.message()), taken.code());
-    peer_loading_ = ToStd(taken.message()).ends_with("is loading the dataset in memory");
-    if (!absl::IsResourceExhausted(taken)) return;
-    if (disk_error().find("No space left") != std::string::npos) discards_.MakeRoom();
-    BackOff();
-    return;
-  }
+  if (!taken.ok()) return OnRejected(taken);
+  if (!FollowSession()) return;
+  if (!was_loading && (loading() || data_.loading_sync))
+    transfer_began_s_ = data_.now.wall.ms() / 1000;
   if (streaming() && std::exchange(full_sync_, false)) chosen_.reset();
   if (streaming()) {
     hand_over_ = knows_fork_ = false;
@@ -502,12 +525,12 @@ void PrimaryLink::Write(std::string_view bytes) {
 
 void PrimaryLink::Tick() {
   if (!following_) return;
-  if (data_.loading_sync) {
-    if (!streaming() || data_.now.mono < next_ack_) return;
+  if ((data_.loading_sync ? streaming() : channel_.open()) && data_.now.mono >= next_ack_) {
     // An empty line keeps the primary from timing this replica out.
     next_ack_ = data_.now.mono + Millis(250);
-    return Write("\n");
+    Write("\n");
   }
+  if (data_.loading_sync) return;
   if (!link_->open()) {
     if (data_.now.mono >= next_try_) Connect();
     return;

@@ -18,12 +18,13 @@
 #include "core/node/environment/environment.h"
 #include "core/node/persistence/discard_gate.h"
 #include "core/node/replication/received_snapshot.h"
+#include "core/node/replication/snapshot_channel.h"
 #include "core/replication/replica_session.h"
 #include "core/storage/append_only_file.h"
 
 namespace gossamer::server {
 
-class PrimaryLink final : private OutboundLink::Owner {
+class PrimaryLink final : private OutboundLink::Owner, private SnapshotChannel::Receiver {
  public:
   // A Guard is what synchronous replication asks of the link.
   class Guard {
@@ -43,6 +44,14 @@ class PrimaryLink final : private OutboundLink::Owner {
 
    protected:
     ~Guard() = default;
+  };
+
+  struct Transfer {
+    int64_t began_s = 0;       // Unix time
+    uint64_t total_bytes = 0;  // 0 if the primary has not told it
+    uint64_t read_bytes = 0;
+    Duration silence;
+    bool keeps_serving = false;  // it goes to disk, and the old data are served meanwhile
   };
 
   // All of them outlive the link.
@@ -107,15 +116,20 @@ class PrimaryLink final : private OutboundLink::Owner {
   bool peer_loading() const { return peer_loading_; }
   // Returns the link as CLIENT LIST shows it, or null unless it is up.
   Session* session();
-  // Bytes of the stream that are buffered until a pause or a load ends.
+  // Bytes of the stream that are buffered until a pause, a transfer or a load ends, and the most
+  // that there have been.
   size_t held_bytes() const { return held_bytes_; }
+  size_t most_held_bytes() const { return most_held_bytes_; }
+  // Describes the last snapshot of this connection.
+  Transfer transfer() const;
   // Returns whether the current data belong to another shard.
   bool foreign() const { return full_sync_ && !copies_; }
   bool copies() const { return copies_; }
   bool loading() const { return session_ && session_->receiving_payload(); }
   // The other node is alive, and will start a snapshot when its current one has ended.
   bool queued() const {
-    return session_ && session_->queued() && data_.now.mono - heard_ < Seconds(2);
+    return session_ && (session_->queued() || channel_.queued()) &&
+           data_.now.mono - heard_ < Seconds(2);
   }
   // Like loading(), but only if the current data have the same replication ID as the snapshot.
   bool reloading() const { return loading() && stream_->same_history(); }
@@ -149,9 +163,20 @@ class PrimaryLink final : private OutboundLink::Owner {
   void OnWritable() override { Write(""); }
   void OnLost(const std::string& why) override;
 
+  // A dual-channel sync: see primary_link_dual.cc.
+  void OnChannelAlive() override { heard_ = data_.now.mono; }
+  void OnOffer(const SnapshotOffer& offer) override { Write(session_->Accept(offer)); }
+  bool HasRoomForSnapshot() const override { return !received_.waits_for_disk(); }
+  void OnSnapshotBytes(std::string_view bytes) override;
+  void OnChannelLost(const std::string& why) override;
+  // Opens or closes the second connection as the session needs it. Returns false after a failure.
+  bool FollowSession();
+  size_t MaxHeldBytes() const;
+
   void Begin(bool full_sync);
   Primary FindPrimary() const;
   void Connect();
+  ReplicaSession::Options SessionOptions() const;
   bool HasRoom() const;
   // Returns why the present data may go when this node leaves their shard.
   DiscardReason ReasonToLeave() const;
@@ -181,6 +206,7 @@ class PrimaryLink final : private OutboundLink::Owner {
   // Delays the next attempt, longer each time.
   void BackOff();
   void Write(std::string_view bytes);
+  void OnRejected(const absl::Status& why);
   void OnRefusedData(const std::string& problem);
   void End();
 
@@ -193,6 +219,8 @@ class PrimaryLink final : private OutboundLink::Owner {
   const Environment& env_;
   Log& log_;
   const std::unique_ptr<OutboundLink> link_;
+  SnapshotChannel channel_{&env_.dialer, this};
+  Primary dialed_;  // by the last attempt
   Guard* guard_ = nullptr;
   std::optional<std::string> claim_ = "";        // Guard::claim() of the link or the last attempt
   bool has_synced_ = false;                      // with the primary of the last Follow()
@@ -201,7 +229,6 @@ class PrimaryLink final : private OutboundLink::Owner {
   std::optional<NodeName> chosen_;               // by an operator, until a sync has succeeded
   std::optional<NodeName> source_;               // as in CopyFromReplica
   Endpoint last_address_;
-  NodeName peer_;  // of the last attempt
   bool following_ = false;
   bool full_sync_ = false;
   bool copies_ = false;
@@ -217,6 +244,9 @@ class PrimaryLink final : private OutboundLink::Owner {
   std::string out_;
   std::deque<std::string> held_;  // buffered stream; one piece is applied per turn
   size_t held_bytes_ = 0;
+  size_t most_held_bytes_ = 0;
+  bool buffers_ = false;  // from the start of a dual-channel transfer until held_ is applied
+  int64_t transfer_began_s_ = 0;
   Instant next_try_;
   Instant next_ack_;
   Instant opened_;

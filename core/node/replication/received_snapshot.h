@@ -51,6 +51,8 @@ class ReceivedSnapshot final : public ReplicationSink {
   void PassTo(PrimaryStream* sink, Judge judge = nullptr);
   // Says that the link must not be read until the disk has caught up.
   bool waits_for_disk() const { return writer_ != nullptr && writer_->full(); }
+  // Says that the incoming snapshot only goes to disk for now.
+  bool loads_later() const { return loads_later_; }
   // Why a snapshot could not be stored. Empty once a sync has succeeded.
   const std::string& disk_error() const { return disk_error_; }
 

@@ -45,11 +45,23 @@ ReplicaLinks::ReplicaLinks(const ServerConfig& config, DataState* data, ClientTa
     : config_(config), data_(*data), clients_(*clients), env_(env), log_(env.log) {}
 
 void ReplicaLinks::Forget(uint64_t id) {
+  OnChannelClosed(id, feeds_.at(id));
   feeds_.erase(id);
   if (dump_ != nullptr) std::erase(dump_->readers, id);
 }
 
 // ---- What replicas say ----
+
+void ReplicaLinks::NoteCapability(std::string_view name, Feed* feed) const {
+  feed->takes_mark = feed->takes_mark || IsWord(name, "eof");
+  feed->saves_newer_data = feed->saves_newer_data || IsWord(name, kSavesNewerData);
+  feed->has_followed = feed->has_followed || IsWord(name, kHasFollowed);
+  feed->copies = feed->copies || IsWord(name, kCopiesReplica);
+  if (IsWord(name, "dual-channel"))
+    feed->dual_channel = config_.dual_channel && config_.diskless_sync;
+  NoteId(kOtherIdPrefix, name, &feed->other_ids);
+  NoteId(kLeftIdPrefix, name, &feed->left_ids);
+}
 
 void ReplicaLinks::OnReplconf(Call& call) {
   if (call.words.size() % 2 == 0) return call.reply.Error(kSyntaxError);
@@ -61,12 +73,11 @@ void ReplicaLinks::OnReplconf(Call& call) {
     if (IsWord(option, "listening-port")) {
       feed.port = static_cast<uint16_t>(number);
     } else if (IsWord(option, "capa")) {
-      feed.takes_mark = feed.takes_mark || IsWord(value, "eof");
-      feed.saves_newer_data = feed.saves_newer_data || IsWord(value, kSavesNewerData);
-      feed.has_followed = feed.has_followed || IsWord(value, kHasFollowed);
-      feed.copies = feed.copies || IsWord(value, kCopiesReplica);
-      NoteId(kOtherIdPrefix, value, &feed.other_ids);
-      NoteId(kLeftIdPrefix, value, &feed.left_ids);
+      NoteCapability(value, &feed);
+    } else if (IsWord(option, "rdb-channel")) {
+      feed.is_channel = number != 0;
+    } else if (IsWord(option, "set-rdb-client-id")) {
+      if (!NoteChannel(call, value, &feed)) return;
     } else if (IsWord(option, "rdb-only")) {
       feed.dump_only = number != 0;
     } else if (IsWord(option, "ack")) {
@@ -77,6 +88,7 @@ void ReplicaLinks::OnReplconf(Call& call) {
         feed.synced = std::max(feed.synced, ParseInteger(call.words[at + 3]).value_or(-1));
       }
       if (feed.stage == Stage::kAcknowledge) feed.stage = Stage::kStream;
+      if (feed.stage == Stage::kStream) feed.channel = 0;
       if (feed.sync_copy != 0) data_.commit.poll_wanted = true;
       return;
     } else if (IsWord(option, "getack")) {
@@ -136,8 +148,25 @@ void ReplicaLinks::OnSync(Call& call, bool linked) {
   call.session.replica = true;
   feed.acknowledged_at = feed.within_limit_at = feed.progress_at = data_.now.mono;
   if (feed.without_keys) return ReplyWithoutKeys(call, &feed);
-  const int64_t known = feed.wants_history ? ParseInteger(call.words[2]).value_or(0) - 1 : -2;
-  std::string_view id = feed.wants_history ? call.words[1] : "";
+  if (feed.wants_history && TryPartialSync(call, &feed)) return;
+  if (feed.wants_history && call.words[1] != "?") ++data_.stats.refused_partial_syncs;
+  feed.channel = 0;
+  if (feed.wants_history && feed.dual_channel && !feed.is_channel) {
+    // It asks again once it knows where its snapshot ends.
+    call.session.replica = false;
+    return call.reply.Simple("DUALCHANNELSYNC");
+  }
+  feed.dump_only = feed.dump_only || feed.is_channel;
+  ++data_.stats.full_syncs;
+  feed.stage = Stage::kWaits;
+  feed.asked_at = data_.now.mono;
+  log_.Notice({DataEventType::kFullSyncRequested},
+              "Replica " + call.session.address + " asks for a full synchronization");
+}
+
+bool ReplicaLinks::TryPartialSync(Call& call, Feed* feed) {
+  const int64_t known = std::max<int64_t>(ParseInteger(call.words[2]).value_or(0), -1) - 1;
+  std::string_view id = call.words[1];
   if (data_.Has(Bug::kPsyncBeyondFork) && id == data_.log.former_id()) id = data_.log.id();
   // The log keeps up to a block more than the backlog. From there, every link would be closed at
   // once.
@@ -145,22 +174,19 @@ void ReplicaLinks::OnSync(Call& call, bool linked) {
     return data_.log.CanContinue(one, known) &&
            !IsOverLimit(known, config_.output_limits[1].hard_bytes);
   };
-  if (feed.wants_history && (continues(id) || std::ranges::any_of(feed.other_ids, continues))) {
-    if (!continues(id)) data_.Mark(RarePath::kPartialSyncByOtherId);
-    ++data_.stats.partial_syncs;
-    feed.position = feed.acknowledged = known;
-    feed.stage = Stage::kStream;
-    feed.history = data_.log.id();
-    log_.Notice({DataEventType::kPartialSyncAccepted},
-                "Partial resynchronization request from " + call.session.address + " accepted");
-    return call.reply.Simple("CONTINUE " + data_.log.id());
-  }
-  if (feed.wants_history && call.words[1] != "?") ++data_.stats.refused_partial_syncs;
-  ++data_.stats.full_syncs;
-  feed.stage = Stage::kWaits;
-  feed.asked_at = data_.now.mono;
-  log_.Notice({DataEventType::kFullSyncRequested},
-              "Replica " + call.session.address + " asks for a full synchronization");
+  if (!continues(id) && std::ranges::none_of(feed->other_ids, continues)) return false;
+  if (!continues(id)) data_.Mark(RarePath::kPartialSyncByOtherId);
+  ++data_.stats.partial_syncs;
+  feed->position = known;
+  // In a dual-channel sync the replica does not have the data up to there yet.
+  if (feed->channel == 0) feed->acknowledged = known;
+  offers_.erase(feed->channel);
+  feed->stage = Stage::kStream;
+  feed->history = data_.log.id();
+  log_.Notice({DataEventType::kPartialSyncAccepted},
+              "Partial resynchronization request from " + call.session.address + " accepted");
+  call.reply.Simple("CONTINUE " + data_.log.id());
+  return true;
 }
 
 bool ReplicaLinks::IsOverLimit(int64_t position, uint64_t limit_bytes) const {
@@ -263,10 +289,12 @@ std::string_view ReplicaLinks::Complaint(Feed* feed, Connection* connection) {
   // While it gets or loads a snapshot a replica acknowledges nothing, and after SYNC it never does.
   connection->CountSent();
   const Session& session = connection->session();
-  const bool acknowledges = feed->stage == Stage::kStream && feed->wants_history;
+  const bool acknowledges =
+      feed->stage == Stage::kStream && feed->wants_history && feed->channel == 0;
   const uint64_t bytes = session.net_in + (acknowledges ? 0 : session.net_out);
   const bool moved = std::exchange(feed->moved_bytes, bytes) != bytes;
-  if (moved || (!acknowledges && connection->waiting() == 0)) feed->progress_at = now;
+  const bool idle = !acknowledges && (connection->waiting() == 0 || IsSending(feed->channel));
+  if (moved || idle) feed->progress_at = now;
   // The others that share its snapshot get nothing meanwhile, and must not time out with it.
   const bool holds_up_others =
       feed->stage == Stage::kDump && dump_ != nullptr && dump_->readers.size() > 1;
@@ -288,7 +316,7 @@ uint64_t ReplicaLinks::UnsentBytes() const {
 
 bool ReplicaLinks::Step() {
   needed_ = INT64_MAX;
-  if (feeds_.empty()) return false;
+  if (feeds_.empty() && offers_.empty()) return false;
   if (std::exchange(data_.acknowledgement_wanted, false) && !data_.followers.empty() &&
       !data_.replica) {
     OrderReplicas({"REPLCONF", "GETACK", "*"}, &data_);
@@ -318,6 +346,7 @@ bool ReplicaLinks::Step() {
   if (dump_ == nullptr && !data_.snapshot_under_way && data_.savable()) {
     if (const std::optional<bool> by_file = IsDumpDue()) BeginDump(*by_file);
   }
+  CheckOffers();
   return (dump_ != nullptr && dump_->snapshot != nullptr && StepDump()) || more;
 }
 
@@ -326,7 +355,8 @@ void ReplicaLinks::PublishFollowers() {
   size_t count = 0;
   for (const auto& [id, feed] : feeds_) {
     Connection* const connection = clients_.Find(id);
-    if (feed.stage < Stage::kWaits || feed.dump_only || connection == nullptr) continue;
+    const bool shown = !feed.dump_only || (feed.is_channel && IsSending(id));
+    if (feed.stage < Stage::kWaits || !shown || connection == nullptr) continue;
     if (count == data_.followers.size()) data_.followers.emplace_back();
     ConnectedReplica& replica = data_.followers[count++];
     const bool miscounted = feed.stage > Stage::kWaits && feed.stage != Stage::kStream &&
@@ -334,12 +364,15 @@ void ReplicaLinks::PublishFollowers() {
     replica.address =
         feed.announced_host.empty() ? connection->session().ip_view() : feed.announced_host;
     replica.port = feed.port;
-    replica.online = feed.stage == Stage::kStream || miscounted;
+    using enum ConnectedReplica::Channel;
+    replica.channel = feed.is_channel ? kSnapshot : feed.channel != 0 ? kMain : kOnly;
+    replica.online = (feed.stage == Stage::kStream || miscounted) && replica.channel == kOnly;
     replica.version = feed.version;
     replica.acknowledged = miscounted ? feed.position : feed.acknowledged;
     replica.synced = feed.synced;
     replica.acknowledged_at = feed.acknowledged_at;
-    replica.waits_for_dump = feed.stage < Stage::kAcknowledge && feed.file == nullptr;
+    replica.waits_for_dump = feed.is_channel || IsSending(feed.channel) ||
+                             (feed.stage < Stage::kAcknowledge && feed.file == nullptr);
     replica.node_id = feed.node_id;
     replica.sync_copy = feed.sync_copy;
   }
@@ -352,8 +385,8 @@ void ReplicaLinks::ForgetOldHistory() {
   });
   // The append-only file and slots that leave need the log, too, and a replica may have to take
   // over.
-  if (follows || data_.replica || data_.aof.on || !data_.migrations.under_way().empty() ||
-      !data_.log.active() || data_.commit.enabled()) {
+  if (follows || !offers_.empty() || data_.replica || data_.aof.on ||
+      !data_.migrations.under_way().empty() || !data_.log.active() || data_.commit.enabled()) {
     alone_since_ = data_.now.mono;
   }
   const int64_t ttl_s = config_.backlog_ttl_s;

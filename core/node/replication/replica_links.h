@@ -63,6 +63,8 @@ class ReplicaLinks {
   uint64_t UnsentBytes() const;
   // When the snapshot under way began; kNever without one.
   Instant dump_began() const { return dump_ == nullptr ? kNever : dump_->began; }
+  // Counts the snapshots whose replicas have not asked for the later commands yet.
+  size_t open_offers() const { return offers_.size(); }
   // Gives up the snapshot under way. Its replicas try again.
   void Cancel();
   // Closes all replica links, as their replication stream has ended.
@@ -94,6 +96,10 @@ class ReplicaLinks {
     bool has_followed = false;
     bool copies = false;  // kCopiesReplica
     bool dump_only = false;
+    bool dual_channel = false;  // may be told to get its snapshot on a second connection
+    bool is_channel = false;    // is such a connection
+    uint64_t channel =
+        0;  // the client ID of its second connection, until it has loaded the snapshot
     bool without_keys = false;  // rdb-filter-only
     bool with_functions = true;
     Instant asked_at;     // when it requested a snapshot
@@ -112,6 +118,12 @@ class ReplicaLinks {
     std::vector<std::string> other_ids;  // see kOtherIdPrefix
     std::vector<std::string> left_ids;   // see kLeftIdPrefix
   };
+  // Where the snapshot of a second connection ends. The log is kept from there until the replica's
+  // first connection asks for it.
+  struct Offer {
+    int64_t position = 0;
+    Instant expires = kNever;  // repl-timeout after the snapshot is sent
+  };
   // A snapshot for replicas that asked at about one time.
   struct Dump {
     std::unique_ptr<Snapshot> snapshot;
@@ -129,7 +141,7 @@ class ReplicaLinks {
   // A replica gets its snapshot from a file if it has to know the length first, or if
   // repl-diskless-sync says so. The snapshot then proceeds at the disk's pace, not the replica's.
   bool NeedsFile(const Feed& feed) const {
-    return !feed.takes_mark || (!config_.diskless_sync && !file_failed_);
+    return !feed.takes_mark || (!config_.diskless_sync && !file_failed_ && !feed.is_channel);
   }
   // If a snapshot is due for waiting replicas, returns whether it goes through a file; otherwise
   // nothing.
@@ -154,13 +166,28 @@ class ReplicaLinks {
   // Frees the backlog of a primary that has had no replica for long.
   void ForgetOldHistory();
   void Forget(uint64_t id);
+  void NoteCapability(std::string_view name, Feed* feed) const;
+  // Returns whether the replica can go on from `position`, and has it do so.
+  bool TryPartialSync(Call& call, Feed* feed);
+
+  // Dual-channel syncs: see replica_channels.cc.
+  void MakeOffer(uint64_t id, Connection* channel);
+  // Returns false, after an error reply, if there is no offer with that client ID.
+  bool NoteChannel(Call& call, std::string_view id, Feed* feed) const;
+  // Says whether a snapshot is still on its way over that second connection.
+  bool IsSending(uint64_t channel) const;
+  // Drops the offers that have expired or cost too much, and counts the others in needed_.
+  void CheckOffers();
+  // Ends what the other connection of a dual-channel sync does for the one that is closed.
+  void OnChannelClosed(uint64_t id, const Feed& feed);
 
   const ServerConfig& config_;
   DataState& data_;
   ClientTable& clients_;
   const Environment& env_;
   Log& log_;
-  std::map<uint64_t, Feed> feeds_;  // by the id of the session
+  std::map<uint64_t, Feed> feeds_;    // by the id of the session
+  std::map<uint64_t, Offer> offers_;  // by the id of the second connection
   std::unique_ptr<Dump> dump_;
   bool file_failed_ = false;  // the last snapshot file failed, so the next is diskless if possible
   int64_t needed_ = INT64_MAX;

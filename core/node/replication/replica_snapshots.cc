@@ -77,7 +77,8 @@ void ReplicaLinks::BeginDump(bool by_file) {
     feed.stage = by_file ? Stage::kFile : Stage::kDump;
     feed.position = dump_->position;
     feed.history = data_.log.id();
-    if (feed.wants_history) Give(connection, history);
+    if (feed.is_channel) MakeOffer(id, connection);
+    if (feed.wants_history && !feed.is_channel) Give(connection, history);
     if (!by_file) Give(connection, "$EOF:" + dump_->mark + "\r\n");
   }
   dump_->may_spill = !std::exchange(file_failed_, false) && !by_file;
