@@ -109,6 +109,8 @@ class Collection {
   // Offers the object itself, and returns where it is now. It is moved as plain bytes, so an object
   // that has pointers to itself must correct them.
   virtual Collection* Relocate(Relocator* relocator);
+  // Estimates how many allocations it has, which decides how long freeing it takes.
+  virtual size_t allocations() const { return size(); }
   const CollectionHome& home() const { return home_; }
 
  protected:

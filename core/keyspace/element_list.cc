@@ -1,13 +1,14 @@
 #include "core/keyspace/element_list.h"
 
 #include <algorithm>
+#include <array>
 #include <utility>
 
 #include "core/keyspace/frozen_values.h"
 
 namespace gossamer {
 
-ElementList::~ElementList() { Erase(0, size()); }
+ElementList::~ElementList() { ElementList::FreeSome(nullptr, SIZE_MAX); }
 
 size_t ElementList::size() const { return many_ == nullptr ? only_.count() : many_->size; }
 
@@ -31,12 +32,6 @@ std::unique_ptr<Collection> ElementList::Copy() const {
   copy->many_ = std::make_unique<Blocks>(*many_);
   for (Block& block : copy->many_->list) block.texts = block.texts.Copy(&home_.slab);
   return copy;
-}
-
-bool ElementList::FreeSome(uint64_t* /*position*/, size_t elements) {
-  const size_t all = size();
-  Erase(all - std::min(all, elements), all);
-  return all > elements;
 }
 
 // ---- Places ----
@@ -81,6 +76,18 @@ void ElementList::Edit(Block* block, Change change) {
   many_->size += block->size;
   many_->bytes += texts.bytes();
   many_->memory_bytes += texts.memory_bytes();
+}
+
+bool ElementList::FreeSome(uint64_t* /*position*/, size_t elements) {
+  only_.Free(&home_.slab);
+  if (many_ == nullptr) return false;
+  std::deque<Block>& list = many_->list;
+  for (size_t freed = 0; freed < elements && !list.empty(); list.pop_back()) {
+    freed += list.back().size;
+    Edit(&list.back(), [this](PackedTexts* texts) { texts->Free(&home_.slab); });
+  }
+  if (list.empty()) many_.reset();
+  return many_ != nullptr;
 }
 
 void ElementList::Replace(size_t block, size_t at, size_t removed,
@@ -137,18 +144,33 @@ void ElementList::Insert(size_t place, std::string_view element) {
   Replace(found.block, found.at, 0, std::span(&text, 1));
 }
 
+// Writes as many elements as fit in *room, and returns how many. *room becomes their bytes.
+[[gnu::flatten]] static size_t CodeWhileFitting(std::span<const std::string_view> elements,
+                                                std::span<char>* room) {
+  size_t count = 0;
+  size_t bytes = 0;
+  const std::span<char> to = *room;
+  for (; count < elements.size(); ++count) {
+    const CodedText text(elements[count]);
+    if (text.bytes() > to.size() - bytes) break;
+    text.Write(to.data() + bytes);
+    bytes += text.bytes();
+  }
+  *room = to.first(bytes);
+  return count;
+}
+
 void ElementList::Append(std::span<const std::string_view> elements) {
-  std::vector<CodedText> texts;
-  texts.reserve(std::min(elements.size(), kMaxBytes + 1));
+  std::array<char, kMaxBytes> buffer;
   while (!elements.empty()) {
-    const size_t last = blocks() - 1;
-    size_t bytes = block(last).bytes();
-    for (texts.clear(); !elements.empty(); elements = elements.subspan(1)) {
-      bytes += texts.emplace_back(elements.front()).bytes();
-      if (bytes > kMaxBytes) break;
-    }
-    Replace(last, size_of(last), 0,
-            std::span(texts).first(texts.size() - (elements.empty() ? 0 : 1)));
+    const size_t used = std::min(block(blocks() - 1).bytes(), kMaxBytes);
+    std::span<char> coded = std::span(buffer).subspan(used);
+    const size_t count = CodeWhileFitting(elements, &coded);
+    const auto append = [&](PackedTexts* texts) {
+      texts->Append(&home_.slab, {coded.data(), coded.size()}, count);
+    };
+    many_ == nullptr ? append(&only_) : Edit(&many_->list.back(), append);
+    elements = elements.subspan(count);
     if (elements.empty()) return;
     // This begins the next block.
     Insert(size(), elements.front());

@@ -27,6 +27,7 @@ class ElementList final : public Collection {
   bool Defragment(Position* position, size_t elements, Relocator* relocator) override;
   size_t memory_bytes() const override;
   size_t slab_bytes() const override;
+  size_t allocations() const override { return blocks(); }
   void Prefetch() const override {
     many_ == nullptr ? only_.Prefetch() : PrefetchLine(many_.get());
   }
@@ -72,11 +73,18 @@ class ElementList final : public Collection {
     }
   }
 
+  // Calls visit(coded texts) for each block. See TakeCodedText.
+  template <class Visit>
+  void ForEachBlock(Visit visit) const {
+    for (size_t i = 0; i < blocks(); ++i) visit(block(i).coded());
+  }
+
  private:
   friend class FrozenList;
 
-  // A block exceeds this size only if it holds a single element.
-  static constexpr size_t kMaxBytes = 2048;
+  // A block exceeds this size only if it holds a single element. With its header it fills a size
+  // class of the slab.
+  static constexpr size_t kMaxBytes = 2048 - PackedTexts::begin();
 
   // The element count is stored outside the packed data, so a lookup by index touches little
   // memory.

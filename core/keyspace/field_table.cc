@@ -107,21 +107,18 @@ std::optional<Field> FieldTable::Find(std::string_view name) const {
   return place ? std::optional(at(*place)) : std::nullopt;
 }
 
-Field FieldTable::at(Place place) const {
-  Field field;
+// The members are built in place: copying a HeldText that was just written stalls the processor.
+[[gnu::flatten]] Field FieldTable::at(Place place) const {
   const Content held = content();
   if (large_ != nullptr) {
     const Entry& entry = *EntryAt(place);
-    field.name = HeldText(entry.key());
-    field.expiry = entry.expiry();
-    if (held == Content::kValues) field.value = HeldText(entry.value());
-    if (held == Content::kScores) field.score = SortedBlocks::ScoreOf(entry);
-    return field;
+    return {HeldText(entry.key()),
+            HeldText(held == Content::kValues ? entry.value() : std::string_view()), entry.expiry(),
+            held == Content::kScores ? SortedBlocks::ScoreOf(entry) : 0};
   }
-  field.name = has_integers() ? HeldText(packed_.integers().at(place)) : packed_.at(place);
-  if (held == Content::kValues) field.value = packed_.at(packed_.Next(place));
-  if (held == Content::kScores) field.score = packed_.ScoreAt(packed_.Next(place));
-  return field;
+  return {has_integers() ? HeldText(packed_.integers().at(place)) : packed_.at(place),
+          held == Content::kValues ? packed_.at(packed_.Next(place)) : HeldText(), Expiry{},
+          held == Content::kScores ? packed_.ScoreAt(packed_.Next(place)) : 0};
 }
 
 FieldTable::Place FieldTable::Random(Rng* rng) const {

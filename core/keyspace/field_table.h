@@ -12,6 +12,7 @@
 #ifndef GOSSAMER_CORE_KEYSPACE_FIELD_TABLE_H_
 #define GOSSAMER_CORE_KEYSPACE_FIELD_TABLE_H_
 
+#include <algorithm>
 #include <cstddef>
 #include <cstdint>
 #include <memory>
@@ -107,11 +108,13 @@ class FieldTable : public Collection {
   // The same until visit(field) returns false.
   template <class Visit>
   void ForEachWhile(Visit visit) const {
-    constexpr size_t kAtOnce = 16;
+    // The steps begin short for a caller that wants few fields. Long ones can prefetch.
+    size_t step = 16;
     bool more = true;
     uint64_t position = 0;
     do {
-      position = Scan(position, kAtOnce, [&](Place place) { more = more && visit(at(place)); });
+      position = Scan(position, step, [&](Place place) { more = more && visit(at(place)); });
+      step = std::min<size_t>(2 * step, Index::kSplitAt);
     } while (more && position != 0);
   }
   // Calls visit(place) for the fields from `position` on, as Index::Scan does. A small table is

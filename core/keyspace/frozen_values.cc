@@ -159,11 +159,16 @@ void FrozenList::Preserve(uint64_t id, const PackedTexts& texts) {
 }
 
 bool FrozenList::Next(absl::FunctionRef<void(std::string_view)> visit) {
+  return NextBlock([visit](std::string_view coded) {
+    while (!coded.empty()) visit(TakeCodedText(&coded).view());
+  });
+}
+
+bool FrozenList::NextBlock(absl::FunctionRef<void(std::string_view)> visit) {
   if (abandoned() || next_ == blocks_.size()) return false;
   const ElementList::Block& block = blocks_[next_++];
   const auto preserved = preserved_.extract(block.id);
-  std::string_view coded = preserved.empty() ? block.texts.coded() : preserved.mapped();
-  while (!coded.empty()) visit(TakeCodedText(&coded).view());
+  visit(preserved.empty() ? block.texts.coded() : preserved.mapped());
   return true;
 }
 

@@ -122,6 +122,8 @@ class FrozenList final : public FrozenValue {
 
   // Visits the elements of the next block. Returns false at the end.
   bool Next(absl::FunctionRef<void(std::string_view)> visit);
+  // The same with one call for all of them, as coded texts.
+  bool NextBlock(absl::FunctionRef<void(std::string_view)> visit);
 
   // For the list: the block is about to change.
   void Preserve(uint64_t id, const PackedTexts& texts);

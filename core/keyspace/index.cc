@@ -60,7 +60,15 @@ uint32_t Index::Lower(Block block, uint64_t tag) {
   const Item* items = block.items();
   const uint32_t room = block.room();
   uint32_t at = HomeOf(tag, room);
-  while (at < room && items[at].IsBelow(tag)) ++at;
+  // Keys that are added in the order of a scan form one long run, and belong at its end. No gap
+  // lies between an entry and its home, so all lower tags from here on are in this run.
+  constexpr uint32_t kMaxSteps = 16;
+  const auto is_below = [tag](Item item) { return item.IsBelow(tag); };
+  for (const uint32_t far = at + kMaxSteps; at < room && is_below(items[at]); ++at) {
+    if (at == far)
+      return static_cast<uint32_t>(std::partition_point(items + at, items + room, is_below) -
+                                   items);
+  }
   while (at > 0 && items[at - 1].IsAtLeast(tag)) --at;
   return at;
 }

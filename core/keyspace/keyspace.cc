@@ -91,7 +91,7 @@ uint64_t Keyspace::size() const {
 
 uint64_t Keyspace::shown_size(DatabaseId database) const {
   uint64_t shown = size(database);
-  hidden_.ForEach([&](Slot slot) { shown -= size_of_slot(database, slot); });
+  if (hides_) hidden_.ForEach([&](Slot slot) { shown -= size_of_slot(database, slot); });
   return shown;
 }
 

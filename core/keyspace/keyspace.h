@@ -247,7 +247,10 @@ class Keyspace {
   Entry* Sample(DatabaseId database, Rng* rng) const { return Random(database, rng); }
 
   // Sets the hidden slots. Their keys can be looked up by name, but are not listed or sampled.
-  void Hide(const SlotSet& slots) { hidden_ = slots; }
+  void Hide(const SlotSet& slots) {
+    hidden_ = slots;
+    hides_ = !slots.empty();
+  }
   bool hidden(Slot slot) const { return hidden_.test(slot); }
   uint64_t shown_size(DatabaseId database) const;
 
@@ -382,6 +385,7 @@ class Keyspace {
   uint32_t generation_ = 0;      // Entry::saved() of those that the latest snapshot has
   uint32_t abandoned_cuts_ = 0;  // since all entries last had one generation
   SlotSet hidden_;
+  bool hides_ = false;  // hidden_ is not empty
 };
 
 template <class Visit>

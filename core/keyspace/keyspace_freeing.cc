@@ -8,7 +8,7 @@
 namespace gossamer {
 namespace {
 
-// Freeing so many keys or elements takes less than 100 µs.
+// Freeing so many keys or allocations takes less than 100 µs.
 constexpr size_t kFreedAtOnce = 1000;
 
 bool IsScheduled(const Entry& entry) {
@@ -18,7 +18,7 @@ bool IsScheduled(const Entry& entry) {
 
 bool IsFreedLater(const Collection& collection) {
   constexpr size_t kMaxBytesAtOnce = size_t{1} << 20;
-  return collection.size() > kFreedAtOnce || collection.memory_bytes() > kMaxBytesAtOnce;
+  return collection.allocations() > kFreedAtOnce || collection.memory_bytes() > kMaxBytesAtOnce;
 }
 
 void Dispose(std::unique_ptr<Collection> collection, CollectionHome* home) {
@@ -172,7 +172,7 @@ bool Keyspace::FreeSome(size_t elements) {
       ++freed;
       continue;
     }
-    // A key may have up to kFreedAtOnce elements that are freed with it.
+    // A key may have up to kFreedAtOnce allocations that are freed with it.
     constexpr size_t kKeysPerScan = 8;
     last.position = last.index.Scan(last.position, kKeysPerScan, [&](Entry* entry) {
       const bool string = entry->type() == ValueType::kString;

@@ -78,6 +78,22 @@ HeldText TextAt(const char* at) {
   return HeldText(std::string_view(at + 1 + BytesBehind(head), BitsBehind(at)));
 }
 
+// Copies the first and the last kBytes, which is all if there are at most twice as many.
+template <size_t kBytes>
+void CopyEnds(std::string_view text, char* to) {
+  std::memcpy(to, text.data(), kBytes);
+  std::memcpy(to + text.size() - kBytes, text.data() + text.size() - kBytes, kBytes);
+}
+
+// A call of memcpy would take longer than the rest of the work for a short text.
+void CopyText(std::string_view text, char* to) {
+  if (text.size() > 16) return void(std::memcpy(to, text.data(), text.size()));
+  if (text.size() >= 8) return CopyEnds<8>(text, to);
+  if (text.size() >= 4) return CopyEnds<4>(text, to);
+  if (text.size() >= 2) return CopyEnds<2>(text, to);
+  if (!text.empty()) *to = text[0];
+}
+
 }  // namespace
 
 HeldText::HeldText(int64_t number)
@@ -147,8 +163,8 @@ uint32_t CodedText::Tail() const {
 
 void CodedText::Write(char* to) const {
   *to = head_[0];
-  if (head_bytes_ > 1) std::memcpy(to, head_.data(), head_bytes_);
-  if (!rest_.empty()) std::memcpy(to + head_bytes_, rest_.data(), rest_.size());
+  if (head_bytes_ > 1) CopyText({&head_[1], head_bytes_ - 1}, to + 1);
+  CopyText(rest_, to + head_bytes_);
 }
 
 HeldText TakeCodedText(std::string_view* bytes) {
@@ -157,12 +173,37 @@ HeldText TakeCodedText(std::string_view* bytes) {
   return TextAt(at);
 }
 
+std::string_view TakeShortTexts(std::string_view* bytes, size_t limit) {
+  size_t end = 0;
+  while (end < bytes->size() && HeadAt(&(*bytes)[end]) < limit) end += 1U + HeadAt(&(*bytes)[end]);
+  const std::string_view taken = bytes->substr(0, end);
+  bytes->remove_prefix(end);
+  return taken;
+}
+
 // ---- PackedTexts ----
 
 size_t PackedTexts::Next(size_t place) const { return place + SizeAt(data_ + place); }
 
 size_t PackedTexts::Skip(size_t place, size_t texts) const {
-  for (; texts > 0; --texts) place += SizeAt(data_ + place);
+  // Neighbors often have one size. Their heads can be checked without waiting for one another.
+  constexpr size_t kAtOnce = 8;
+  constexpr size_t kAfterMiss = 32;
+  for (const size_t last = texts < kAtOnce ? 0 : end(); texts > 0;) {
+    const char* const at = data_ + place;
+    const size_t size = SizeAt(at);
+    bool same = texts >= kAtOnce && HeadAt(at) < kMedium && place + kAtOnce * size <= last;
+    if (same) {
+      for (size_t i = 1; i < kAtOnce; ++i) same &= at[i * size] == *at;
+    }
+    const size_t skipped = same ? kAtOnce : std::min(texts, kAfterMiss);
+    texts -= skipped;
+    if (same) {
+      place += kAtOnce * size;
+    } else {
+      for (size_t i = 0; i < skipped; ++i) place += SizeAt(data_ + place);
+    }
+  }
   return place;
 }
 
@@ -265,9 +306,12 @@ void PackedTexts::Move(size_t place, size_t end, size_t to) {
 
 void PackedTexts::Append(Slab* slab, const PackedTexts& from, size_t place, size_t end,
                          size_t count) {
-  if (place == end) return;
-  char* const to = Reshape(slab, this->end(), this->end(), end - place, this->count() + count);
-  std::memcpy(to, from.data_ + place, end - place);
+  if (place != end) Append(slab, {from.data_ + place, end - place}, count);
+}
+
+void PackedTexts::Append(Slab* slab, std::string_view coded, size_t count) {
+  if (coded.empty()) return;
+  coded.copy(Reshape(slab, end(), end(), coded.size(), this->count() + count), coded.size());
 }
 
 void PackedTexts::Remember(size_t longest, size_t most) {

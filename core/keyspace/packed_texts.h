@@ -58,6 +58,9 @@ class CodedText {
   explicit CodedText(std::string_view text);
   explicit CodedText(double score);
 
+  // No text grows by more.
+  static constexpr size_t kMaxHeadBytes = 9;
+
   size_t bytes() const { return head_bytes_ + rest_.size(); }
   void Write(char* to) const;
   // Says whether the text at `at` is this one. REQUIRES: a text begins there.
@@ -74,13 +77,17 @@ class CodedText {
   uint32_t Tail() const;
   void SetNumber(int64_t number);
 
-  std::array<char, 9> head_;
+  std::array<char, kMaxHeadBytes> head_;
   size_t head_bytes_ = 1;
   std::string_view rest_;
 };
 
 // Returns the coded text at the front of *bytes, and removes it. REQUIRES: there is one.
 HeldText TakeCodedText(std::string_view* bytes);
+// Removes the texts at the front of *bytes that are shorter than `limit` and are not numbers, and
+// returns them as they are coded: each is its length in one byte, then its bytes.
+// REQUIRES: `limit` is at most 128.
+std::string_view TakeShortTexts(std::string_view* bytes, size_t limit);
 
 class PackedTexts {
  public:
@@ -126,6 +133,8 @@ class PackedTexts {
   void Move(size_t place, size_t end, size_t to);
   // Puts texts of another block behind these.
   void Append(Slab* slab, const PackedTexts& from, size_t place, size_t end, size_t count);
+  // The same for `count` texts that CodedText has written.
+  void Append(Slab* slab, std::string_view coded, size_t count);
   void Free(Slab* slab) { Replace(slab, begin(), end(), count(), {}); }
 
   // High-water marks stored for the owner: the longest string and the largest count. Both are 0

@@ -31,10 +31,13 @@ double ScoreIn(std::string_view bytes) {
 bool AreDistinct(Texts texts, size_t step, uint64_t seed) {
   constexpr size_t kMaxCompared = 16;
   if (texts.size() <= kMaxCompared * step) {
-    for (size_t i = step; i < texts.size(); i += step) {
+    // Names tend to differ at their ends. Each last byte that has occurred sets a bit.
+    uint64_t ends = 0;
+    for (size_t i = 0; i < texts.size(); i += step) {
       const std::string_view name = texts[i];
+      const uint64_t end = uint64_t{1} << (name.empty() ? 0 : name.back() & 63);
+      if ((std::exchange(ends, ends | end) & end) == 0) continue;
       for (size_t j = 0; j < i; j += step) {
-        // Names tend to differ at their ends.
         if (texts[j].size() == name.size() && (name.empty() || texts[j].back() == name.back()) &&
             texts[j] == name)
           return false;
@@ -58,20 +61,29 @@ bool PairComesBefore(Texts texts, size_t a, size_t b) {
                                    texts[b]);
 }
 
-// Returns the members and their scores in the order of a sorted set.
-std::vector<CodedText> CodeScored(Texts texts) {
+char* WriteCoded(const CodedText& text, char* to) {
+  text.Write(to);
+  return to + text.bytes();
+}
+
+// These return the end of what they have written.
+[[gnu::flatten]] char* WriteTexts(Texts texts, char* to) {
+  for (const std::string_view text : texts) to = WriteCoded(CodedText(text), to);
+  return to;
+}
+
+// Writes the members and their scores in the order of a sorted set.
+[[gnu::flatten]] char* WriteScored(Texts texts, char* to) {
   std::array<uint16_t, FieldTable::kPackedCapacity> room;
   const std::span<uint16_t> order = std::span(room).first(texts.size() / 2);
   for (size_t i = 0; i < order.size(); ++i) order[i] = static_cast<uint16_t>(2 * i);
   const auto before = [texts](size_t a, size_t b) { return PairComesBefore(texts, a, b); };
   if (!std::ranges::is_sorted(order, before)) std::ranges::sort(order, before);
-  std::vector<CodedText> coded;
-  coded.reserve(texts.size());
   for (const size_t at : order) {
-    coded.emplace_back(texts[at]);
-    coded.emplace_back(ScoreIn(texts[at + 1]));
+    to = WriteCoded(CodedText(texts[at]), to);
+    to = WriteCoded(CodedText(ScoreIn(texts[at + 1])), to);
   }
-  return coded;
+  return to;
 }
 
 // A stable sort that distributes the items to buckets by the leading bits in which their `hash`
@@ -146,9 +158,11 @@ bool TableBuilder::Pack(Texts texts, FieldTable* table) {
   const bool fits =
       bytes <= FieldTable::kMaxLongBlockBytes && table->Fits(/*is_new=*/false, longest);
   if (!fits || !AreDistinct(texts, step, table->home_.seed)) return false;
-  table->packed_.Replace(
-      &table->home_.slab, PackedTexts::begin(), PackedTexts::begin(), 0,
-      held == kScores ? CodeScored(texts) : std::vector<CodedText>(texts.begin(), texts.end()));
+  const auto room =
+      std::make_unique_for_overwrite<char[]>(bytes + texts.size() * CodedText::kMaxHeadBytes);
+  char* const end =
+      held == kScores ? WriteScored(texts, room.get()) : WriteTexts(texts, room.get());
+  table->packed_.Append(&table->home_.slab, {room.get(), end}, texts.size());
   table->Note(longest);
   return true;
 }

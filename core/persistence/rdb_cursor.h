@@ -6,6 +6,7 @@
 #include <cstddef>
 #include <cstdint>
 #include <cstring>
+#include <optional>
 #include <string>
 #include <string_view>
 
@@ -85,22 +86,21 @@ class RdbCursor {
     return 0;
   }
 
+  // Reads a string if it is integer-encoded.
+  [[gnu::always_inline]] std::optional<int32_t> Number() {
+    const uint8_t first = at_ < bytes_.size() ? static_cast<uint8_t>(bytes_[at_]) : 0;
+    if (first < rdb::kInt8 || first > rdb::kInt32 || !ok()) return std::nullopt;
+    ++at_;
+    if (first == rdb::kInt8) return Little<int8_t>();
+    return first == rdb::kInt16 ? Little<int16_t>() : Little<int32_t>();
+  }
+
   // Reads a string. Integer-encoded and compressed strings are decoded into *room.
   std::string_view String(std::string* room) {
+    if (const std::optional<int32_t> number = Number()) return *room = IntegerText(*number).view();
     uint8_t special = 0;
     const uint64_t length = Length(&special);
-    switch (special) {
-      case 0:
-        return Take(length);
-      case rdb::kInt8:
-        return *room = IntegerText(static_cast<int8_t>(Byte())).view();
-      case rdb::kInt16:
-        return *room = IntegerText(Little<int16_t>()).view();
-      case rdb::kInt32:
-        return *room = IntegerText(Little<int32_t>()).view();
-      default:
-        break;
-    }
+    if (special == 0) return Take(length);
     const uint64_t packed_size = Length();
     const uint64_t size = Length();
     const std::string_view packed = Take(packed_size);

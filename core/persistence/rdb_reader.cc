@@ -153,27 +153,40 @@ absl::Status RdbSink::OnStrings(DatabaseId database, std::span<const RdbString> 
   return absl::OkStatus();
 }
 
-void RdbReader::Texts::Add(std::string_view text) {
-  constexpr size_t kFirstTexts = 32;
-  if (buffer_.size() - used_bytes_ <= text.size() || views_.capacity() == 0) {
-    buffer_.resize(2 * used_bytes_ + text.size() + 8 * kFirstTexts);
-    views_.reserve(kFirstTexts);
+char* RdbReader::Texts::Allocate(size_t bytes) {
+  if (bytes > unused_.size()) {
+    const size_t room = std::max(bytes, kChunkBytes);
+    unused_ = {chunks_.emplace_back(std::make_unique_for_overwrite<char[]>(room)).get(), room};
   }
-  used_bytes_ += text.copy(&buffer_[used_bytes_], text.size());
-  views_.push_back(text);
+  return std::exchange(unused_, unused_.subspan(bytes)).data();
 }
 
-std::vector<std::string_view>* RdbReader::Texts::Finish() {
-  const char* at = buffer_.data();
-  for (std::string_view& view : views_) view = {std::exchange(at, at + view.size()), view.size()};
-  return &views_;
+std::string_view RdbReader::Texts::Copy(std::string_view text) {
+  if (text.empty()) return "";
+  char* const copy = Allocate(text.size());
+  return {copy, text.copy(copy, text.size())};
+}
+
+std::string_view RdbReader::Texts::Digits(int32_t number) {
+  constexpr size_t kMaxDigits = 11;
+  char* const digits = Allocate(kMaxDigits);
+  return {digits, std::to_chars(digits, digits + kMaxDigits, number).ptr};
+}
+
+void RdbReader::Texts::Keep(std::string_view input) {
+  const auto begin = reinterpret_cast<uintptr_t>(input.data());
+  for (; kept_ < views_.size(); ++kept_) {
+    std::string_view& view = views_[kept_];
+    if (reinterpret_cast<uintptr_t>(view.data()) - begin <= input.size()) view = Copy(view);
+  }
 }
 
 void RdbReader::Texts::Clear() {
-  constexpr size_t kMaxKeptBytes = size_t{16} << 20;
-  if (buffer_.size() > kMaxKeptBytes) std::string().swap(buffer_);
-  used_bytes_ = 0;
   views_.clear();
+  kept_ = 0;
+  bytes_ = 0;
+  chunks_.clear();
+  unused_ = {};
 }
 
 RdbReader::RdbReader(RdbSink* sink, bool more_follows)
@@ -196,7 +209,7 @@ absl::Status RdbReader::Feed(std::string_view bytes) {
   }
   // The checksum is much faster for long pieces than item by item.
   auto update_crc = [&, from = bytes.data()]() mutable {
-    crc_ = Crc64(crc_, {std::exchange(from, bytes.data()), bytes.data()});
+    if (!is_payload_) crc_ = Crc64(crc_, {std::exchange(from, bytes.data()), bytes.data()});
   };
   while (error_.ok() && !bytes.empty()) {
     if (stage_ == Stage::kDone) {
@@ -350,10 +363,14 @@ void RdbReader::ReadImport(RdbCursor* at) {
   sink_.OnImport(import);
 }
 
+std::string_view RdbReader::ReadName(RdbCursor* at, std::string* room) const {
+  return is_payload_ && position_ == 0 ? "" : at->String(room);
+}
+
 void RdbReader::ReadKey(uint8_t type, RdbCursor* at) {
   if (type == rdb::kStringType) return ReadString(at);
   std::string room;
-  const std::string_view key = at->String(&room);
+  const std::string_view key = ReadName(at, &room);
   if (!at->ok()) return;
   if (redis_only_ && type == rdb::kExpiringHashType) return Refuse(key, TypeName(type));
   if (FormOf(type)) return ReadElements(type, key, at);
@@ -368,8 +385,11 @@ void RdbReader::ReadKey(uint8_t type, RdbCursor* at) {
 // In a unity build GCC runs out of its inlining budget before it reaches the cursor's functions.
 [[gnu::flatten]] void RdbReader::ReadString(RdbCursor* at) {
   constexpr size_t kMaxKeptBytes = size_t{16} << 10;
+  // The rooms must not move while strings refer to them.
+  rooms_.reserve(2 * Keyspace::kMaxPrefetched);
+  if (rooms_.size() == 2 * strings_.size()) rooms_.resize(rooms_.size() + 2);
   const std::span<std::string> rooms = std::span(rooms_).subspan(2 * strings_.size(), 2);
-  const std::string_view key = at->String(&rooms[0]);
+  const std::string_view key = ReadName(at, &rooms[0]);
   const std::string_view value = at->String(&rooms[1]);
   if (!at->ok()) return;
   strings_.push_back({key, value, std::exchange(facts_, {})});
@@ -399,86 +419,93 @@ void RdbReader::ReadStreamPart(RdbCursor* at) {
 
 // Reads the head of a collection, and all of it where that is one string.
 void RdbReader::ReadElements(uint8_t type, std::string_view key, RdbCursor* at) {
+  const Form form = *FormOf(type);
   const bool has_triples = type == rdb::kRedisExpiringListpackType;
   const int64_t soonest_ms =
       has_triples || type == rdb::kRedisExpiringHashType ? at->Little<int64_t>() : 0;
-  if (FormOf(type)->unpack == nullptr || FormOf(type)->nodes) {
+  // Small collections are read without a reallocation.
+  constexpr size_t kFirstTexts = 64;
+  texts_.views()->reserve(kFirstTexts);
+  if (type >= rdb::kExpiringHashType) facts_.field_expiries.reserve(kFirstTexts / 2);
+  if (form.unpack == nullptr || form.nodes) {
     const uint64_t parts = at->Length();
     if (!at->ok()) return;
-    const uint64_t texts_each = FormOf(type)->texts_each;
     if (parts > RdbCursor::kMaxBytes) return Fail("an invalid collection length");
-    collection_.emplace(Unfinished{type, std::string(key), parts * texts_each});
+    collection_.emplace(Unfinished{type, std::string(key), parts * form.texts_each});
     collection_->soonest_ms = soonest_ms;
     if (parts == 0) Deliver(0);
     return;
   }
-  RdbElements elements;
-  const std::string_view packed = at->String(elements.Room());
+  std::string room;
+  const std::string_view packed = at->String(&room);
   if (!at->ok()) return;
-  const bool sound = FormOf(type)->unpack(packed, &elements);
-  if (!sound) return Fail("a corrupt packed collection");
+  if (!AddUnpacked(type, packed)) return Fail("a corrupt packed collection");
   collection_.emplace(Unfinished{type, std::string(key), 0});
-  for (const std::string_view text : elements.texts()) texts_.Add(text);
   Deliver(0);
 }
 
+[[gnu::noinline]] bool RdbReader::AddUnpacked(uint8_t type, std::string_view packed) {
+  RdbElements elements;
+  if (!FormOf(type)->unpack(packed, &elements)) return false;
+  for (const std::string_view text : elements.texts()) texts_.Add(texts_.Copy(text));
+  return true;
+}
+
 // Reads elements, or nodes of elements, as many as are whole. Returns how many bytes they were.
-size_t RdbReader::ReadParts(std::string_view bytes) {
+[[gnu::flatten]] size_t RdbReader::ReadParts(std::string_view bytes) {
   constexpr uint64_t kPlainNode = 1;
   RdbCursor at(bytes);
   size_t read = 0;
-  const Form form = *FormOf(collection_->type);
+  const uint8_t type = collection_->type;
+  const Form form = *FormOf(type);
+  const bool takes_parts = sink_.takes_parts_of(form.type);
   // A table is built much faster in one piece, so its first part is large.
   constexpr size_t kPartTexts = 2048;
   constexpr size_t kFirstPartTexts = size_t{1} << 18;
   constexpr size_t kPartBytes = size_t{4} << 20;
   std::string room;
   for (; collection_->left > 0; --collection_->left, read = at.at()) {
-    const bool between_elements = collection_->left % form.texts_each == 0;
+    const bool between_elements = form.texts_each == 1 || collection_->left % 2 == 0;
     const bool first = !collection_->has_parts && form.type != ValueType::kList;
     const bool full =
         texts_.size() >= (first ? kFirstPartTexts : kPartTexts) || texts_.bytes() >= kPartBytes;
-    if (full && between_elements && sink_.takes_parts()) {
+    if (full && between_elements && takes_parts) {
       Deliver(read);
       if (!error_.ok()) return 0;
     }
     std::optional<Expiry> expiry;
-    if (collection_->type == rdb::kRedisExpiringHashType && between_elements) {
+    if (type == rdb::kRedisExpiringHashType && between_elements) {
       expiry = TakeRedisFieldExpiry(collection_->soonest_ms, &at);
     }
-    const bool plain =
-        collection_->type == rdb::kQuicklistType ? at.Length() == kPlainNode : !form.nodes;
-    const bool score = form.type == ValueType::kSortedSet && collection_->left % 2 != 0;
-    const std::string_view text = score ? TakeScore(collection_->type, &at) : at.String(&room);
-    if (form.nodes && at.ok() && text.empty()) at.Fail("an empty list node");
-    if (collection_->type == rdb::kExpiringHashType && !between_elements) {
-      expiry = TakeValkeyFieldExpiry(&at);
+    const bool plain = type == rdb::kQuicklistType ? at.Length() == kPlainNode : !form.nodes;
+    std::string_view text;
+    if (form.type == ValueType::kSortedSet && !between_elements) {
+      text = TakeScore(type, &at);
+    } else {
+      const std::optional<int32_t> number = at.Number();
+      text = number ? texts_.Digits(*number) : at.String(&room);
     }
+    if (form.nodes && at.ok() && text.empty()) at.Fail("an empty list node");
+    if (type == rdb::kExpiringHashType && !between_elements) expiry = TakeValkeyFieldExpiry(&at);
     if (!at.ok()) break;
     if (expiry) facts_.field_expiries.push_back(*expiry);
     if (plain) {
-      texts_.Add(text);
-      continue;
-    }
-    RdbElements elements;
-    if (!form.unpack(text, &elements)) {
+      texts_.Add(text.data() == room.data() ? texts_.Copy(text) : text);
+    } else if (!AddUnpacked(type, text)) {
       Fail("a corrupt list node", read);
       return 0;
-    }
-    for (const std::string_view element : elements.texts()) {
-      texts_.Add(element);
     }
   }
   if (!at.fault().empty()) Fail(at.fault(), read);
   wanted_ = at.wanted() - (at.wanted() == 0 ? 0 : read);
-  if (collection_->left == 0) Deliver(read);
+  collection_->left == 0 ? Deliver(read) : texts_.Keep(bytes);
   return error_.ok() ? read : 0;
 }
 
-void RdbReader::Deliver(size_t ahead) {
+[[gnu::noinline]] void RdbReader::Deliver(size_t ahead) {
   const uint8_t type = collection_->type;
   const Form form = *FormOf(type);
-  std::vector<std::string_view>& texts = *texts_.Finish();
+  std::vector<std::string_view>& texts = *texts_.views();
   if (type == rdb::kRedisExpiringListpackType && !SplitOffExpiries(&texts, &facts_.field_expiries))
     return Fail("a field without a valid expiry");
   if (texts.size() % form.texts_each != 0) return Fail("a field without a value", ahead);
@@ -522,13 +549,10 @@ PayloadError ReadDumpPayload(std::string_view payload, RdbSink* sink, std::strin
     return PayloadError::kChecksum;
   const auto type = static_cast<uint8_t>(payload[0]);
   if (type != rdb::kStringType && !FormOf(type) && !rdb::IsStream(type)) return PayloadError::kType;
-  // A key without a name, so that the value is read as in an RDB file.
   RdbReader reader(sink);
-  std::string item = "REDIS0010";
-  item.push_back(payload[0]);
-  item.push_back('\0');
-  item += payload.substr(1);
-  const absl::Status read = reader.Feed(item);
+  reader.stage_ = RdbReader::Stage::kItems;
+  reader.is_payload_ = true;
+  const absl::Status read = reader.Feed(payload);
   if (why != nullptr) *why = std::string(read.message());
   return read.ok() && reader.between_items() ? PayloadError::kNone : PayloadError::kFormat;
 }

@@ -75,6 +75,8 @@ class RdbSink {
   // Takes up to Keyspace::kMaxPrefetched consecutive strings, so that their lookups can overlap.
   // The default calls OnString for each.
   virtual absl::Status OnStrings(DatabaseId database, std::span<const RdbString> strings);
+  // For a sink that takes parts of some types only.
+  virtual bool takes_parts_of(ValueType /*type*/) const { return takes_parts(); }
 
  protected:
   ~RdbSink() = default;
@@ -106,6 +108,8 @@ class RdbReader {
   bool between_items() const { return rest_.empty() && !collection_ && stream_ == nullptr; }
 
  private:
+  friend PayloadError ReadDumpPayload(std::string_view payload, RdbSink* sink, std::string* why);
+
   enum class Stage : uint8_t { kMagic, kItems, kChecksum, kDone };
 
   // Reads one item from the front of `bytes` and returns how long it is: 0 when it is not whole.
@@ -118,6 +122,7 @@ class RdbReader {
   void ReadOpcode(uint8_t opcode, RdbCursor* at);
   void ReadImport(RdbCursor* at);
   void ReadKey(uint8_t type, RdbCursor* at);
+  std::string_view ReadName(RdbCursor* at, std::string* room) const;
   void ReadString(RdbCursor* at);
   void DeliverStrings();
   void ReadElements(uint8_t type, std::string_view key, RdbCursor* at);
@@ -125,6 +130,8 @@ class RdbReader {
   void Refuse(std::string_view key, std::string_view what);
   void ReadStreamPart(RdbCursor* at);
   size_t ReadParts(std::string_view bytes);
+  // Adds the elements in a packed string, and returns false if it is malformed.
+  bool AddUnpacked(uint8_t type, std::string_view packed);
   // Passes the elements at hand to the sink, and ends the collection if none are left to read.
   void Deliver(size_t ahead);
 
@@ -137,20 +144,35 @@ class RdbReader {
     int64_t soonest_ms = 0;  // of a kRedisExpiringHashType
   };
 
-  // The elements at hand, in one buffer that serves the next collection too.
+  // The elements at hand. They refer to the input where they can, and otherwise to chunks.
   class Texts {
    public:
     size_t size() const { return views_.size(); }
-    size_t bytes() const { return used_bytes_; }
-    void Add(std::string_view text);
-    // The views may be changed, and are valid until Clear.
-    std::vector<std::string_view>* Finish();
+    size_t bytes() const { return bytes_; }
+    // `text` must stay valid until Keep or Clear.
+    void Add(std::string_view text) {
+      bytes_ += text.size();
+      views_.emplace_back(text.data(), text.size());
+    }
+    // These return a text that is valid until Clear.
+    std::string_view Copy(std::string_view text);
+    std::string_view Digits(int32_t number);
+    // Copies the texts that were added from `input`, which is about to go away.
+    void Keep(std::string_view input);
+    // The views may be changed before Clear.
+    std::vector<std::string_view>* views() { return &views_; }
     void Clear();
 
    private:
-    std::string buffer_;
-    size_t used_bytes_ = 0;
-    std::vector<std::string_view> views_;  // only their sizes count until Finish
+    static constexpr size_t kChunkBytes = 4096;
+
+    char* Allocate(size_t bytes);
+
+    std::vector<std::string_view> views_;
+    size_t kept_ = 0;  // so many views do not refer to the input
+    size_t bytes_ = 0;
+    std::vector<std::unique_ptr<char[]>> chunks_;
+    std::span<char> unused_;  // of the last chunk
   };
 
   RdbSink& sink_;
@@ -160,6 +182,7 @@ class RdbReader {
   size_t wanted_ = 0;      // minimum size of that item, in bytes
   uint64_t position_ = 0;  // file offset of the current item
   bool has_checksum_ = true;
+  bool is_payload_ = false;  // of DUMP: its first item is a key without a name
   bool redis_only_ = false;  // see rdb::kFirstRedisOnlyVersion
   uint64_t crc_ = 0;
   DatabaseId database_;
@@ -167,7 +190,7 @@ class RdbReader {
   RdbKeyFacts facts_;  // of the next key
   // Strings that wait for the sink. They refer to the input or to `rooms_`, so none outlasts Feed.
   std::vector<RdbString> strings_;
-  std::array<std::string, 2 * Keyspace::kMaxPrefetched> rooms_;
+  std::vector<std::string> rooms_;
   std::optional<Unfinished> collection_;
   Texts texts_;
   std::unique_ptr<RdbStreamReader> stream_;

@@ -21,6 +21,7 @@ namespace {
 
 // Shorter strings seldom get shorter still, and take as long to try.
 constexpr size_t kLeastCompressed = 256;
+constexpr size_t kOneByteLengths = 64;
 constexpr size_t kDrainBytes = size_t{1} << 20;
 // Compression needs the whole result in memory, as its length comes first.
 constexpr size_t kMaxBufferedString = size_t{16} << 20;
@@ -82,9 +83,21 @@ void AppendField(rdb::Type type, const Field& field, AppendString append_string,
   AppendLittle<int64_t>(field.expiry.exists() ? field.expiry.unix_ms : -1, out);
 }
 
-// `append_string` appends each string of the value to *out.
+// A short text that is no number has the same form in a block of a list as in an RDB file.
+template <class AppendString>
+void AppendListBlock(std::string_view coded, AppendString append_string, std::string* out) {
+  while (true) {
+    const std::string_view same = TakeShortTexts(&coded, kOneByteLengths);
+    if (!same.empty()) *out += same;
+    if (coded.empty()) return;
+    append_string(TakeCodedText(&coded).view());
+  }
+}
+
+// `append_string` appends strings of the value to *out. `after_block` is called for each block of a
+// list, whose strings may bypass it.
 void AppendValue(const Entry& entry, absl::FunctionRef<void(std::string_view)> append_string,
-                 std::string* out) {
+                 absl::FunctionRef<void()> after_block, std::string* out) {
   if (entry.type() == ValueType::kString) return append_string(entry.value());
   if (entry.type() == ValueType::kStream) {
     return AppendRdbStream(StreamOf(entry), append_string, out);
@@ -93,11 +106,10 @@ void AppendValue(const Entry& entry, absl::FunctionRef<void(std::string_view)> a
   AppendRdbLength(collection.size(), out);
   if (entry.type() == ValueType::kList) {
     const auto& list = static_cast<const ElementList&>(collection);
-    list.VisitFrom(0, [&](std::string_view element) {
-      append_string(element);
-      return true;
+    return list.ForEachBlock([&](std::string_view coded) {
+      AppendListBlock(coded, append_string, out);
+      after_block();
     });
-    return;
   }
   const rdb::Type type = TypeOf(entry);
   static_cast<const FieldTable&>(collection).ForEach([&](const Field& field) {
@@ -162,7 +174,10 @@ void EncodeLarge(rdb::Type type, bool compress, ValueEncoder* encoder) {
   encoder->Once([size](std::string* out) { AppendRdbLength(size, out); });
   encoder->Repeat([encoder, type, append](std::string* out) {
     const auto append_string = [&](std::string_view text) { append(text, out); };
-    if (type == rdb::kListType) return encoder->view<FrozenList>().Next(append_string);
+    if (type == rdb::kListType) {
+      return encoder->view<FrozenList>().NextBlock(
+          [&](std::string_view coded) { AppendListBlock(coded, append_string, out); });
+    }
     return encoder->view<FrozenFields>().Next(
         [&](const Field& field) { AppendField(type, field, append_string, out); });
   });
@@ -171,7 +186,7 @@ void EncodeLarge(rdb::Type type, bool compress, ValueEncoder* encoder) {
 }  // namespace
 
 void AppendRdbLength(uint64_t length, std::string* out) {
-  if (length < 64) {
+  if (length < kOneByteLengths) {
     out->push_back(static_cast<char>(length));
   } else if (length < (1 << 14)) {
     out->push_back(static_cast<char>(0x40 | length >> 8));
@@ -203,7 +218,7 @@ void AppendDumpPayload(const Entry& entry, std::string* out) {
   const size_t before = out->size();
   out->push_back(static_cast<char>(TypeOf(entry)));
   AppendValue(
-      entry, [out](std::string_view text) { AppendRdbString(text, true, out); }, out);
+      entry, [out](std::string_view text) { AppendRdbString(text, true, out); }, [] {}, out);
   const bool fields_expire = TypeOf(entry) == rdb::kExpiringHashType;
   AppendPayloadFooter(before, out, fields_expire ? rdb::kFieldExpiryVersion : rdb::kWrittenVersion);
 }
@@ -281,7 +296,8 @@ std::unique_ptr<ValueEncoder> RdbWriter::WriteLarge(DatabaseId database, const E
 void RdbWriter::Write(DatabaseId database, const Entry& entry, const KeyUsage& usage) {
   WriteKey(database, entry, usage);
   AppendValue(
-      entry, [this](std::string_view text) { WriteString(text); }, &out_);
+      entry, [this](std::string_view text) { WriteString(text); }, [this] { DrainIfFull(); },
+      &out_);
 }
 
 void RdbWriter::WriteString(std::string_view text) {

@@ -13,6 +13,7 @@
 #include "core/keyspace/element_list.h"
 #include "core/keyspace/field_table.h"
 #include "core/keyspace/sorted_table.h"
+#include "core/keyspace/table_builder.h"
 
 namespace gossamer {
 namespace {
@@ -46,6 +47,17 @@ void TryHash(ByteReader* in, CollectionHome* home) {
     ++found;
   });
   GOSSAMER_CHECK(found == model.size());
+  // The first field comes twice in the second round.
+  std::vector<std::string_view> texts;
+  for (const auto& [name, value] : model) texts.insert(texts.end(), {name, value});
+  for (int round = 0; round < 2 && !texts.empty(); ++round) {
+    FieldTable filled(home);
+    TableBuilder::Fill(texts, {}, &filled);
+    GOSSAMER_CHECK(filled.size() == model.size());
+    for (const auto& [name, value] : model)
+      GOSSAMER_CHECK(filled.Find(name)->value.view() == value);
+    texts.insert(texts.end(), {texts[0], texts[1]});
+  }
 }
 
 void TrySortedSet(ByteReader* in, CollectionHome* home) {
@@ -93,6 +105,10 @@ void TryList(ByteReader* in, CollectionHome* home) {
   }
   GOSSAMER_CHECK(list.size() == model.size());
   for (size_t i = 0; i < model.size(); ++i) GOSSAMER_CHECK(list.at(i).view() == model[i]);
+  list.Append(std::vector<std::string_view>(model.begin(), model.end()));
+  GOSSAMER_CHECK(list.size() == 2 * model.size());
+  for (size_t i = 0; i < list.size(); ++i)
+    GOSSAMER_CHECK(list.at(i).view() == model[i % model.size()]);
 }
 
 }  // namespace

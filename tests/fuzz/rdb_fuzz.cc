@@ -60,7 +60,10 @@ Found Read(std::string_view bytes, size_t piece) {
   RdbReader reader(&found);
   absl::Status fed;
   for (size_t at = 0; at < bytes.size() && fed.ok(); at += piece) {
-    fed = reader.Feed(bytes.substr(at, piece));
+    // A piece is gone once it has been fed.
+    std::string copy(bytes.substr(at, piece));
+    fed = reader.Feed(copy);
+    copy.assign(copy.size(), '?');
   }
   found.error = std::string(fed.message());
   found.done = reader.done();

@@ -75,13 +75,24 @@ struct Payload final : RdbSink {
     text = std::string(value);
     return absl::OkStatus();
   }
-  absl::Status OnElements(DatabaseId /*database*/, std::string_view /*key*/, ValueType value_type,
+  // A table is built faster in one piece, and a list from parts that stay in the processor's cache.
+  bool takes_parts_of(ValueType of) const override { return of == ValueType::kList; }
+  absl::Status OnPart(DatabaseId /*database*/, std::string_view /*key*/, ValueType value_type,
+                      std::span<const std::string_view> elements,
+                      const RdbKeyFacts& facts) override {
+    if (values != 0) return absl::DataLossError("a second value");
+    type = value_type;
+    if (collection == nullptr) collection = MakeCollection(keys, type, {});
+    AddElements(type, elements, facts.field_expiries, collection.get());
+    return absl::OkStatus();
+  }
+  absl::Status OnElements(DatabaseId database, std::string_view key, ValueType value_type,
                           std::span<const std::string_view> elements,
                           const RdbKeyFacts& facts) override {
+    absl::Status added = OnPart(database, key, value_type, elements, facts);
     ++values;
-    type = value_type;
-    collection = MakeCollection(keys, type, elements, facts.field_expiries);
-    const size_t texts_each = type == ValueType::kList || type == ValueType::kSet ? 1 : 2;
+    if (!added.ok() || type == ValueType::kList) return added;
+    const size_t texts_each = type == ValueType::kSet ? 1 : 2;
     // A primary of an older release may have taken it.
     const bool distinct =
         call.session.replays() || collection->size() * texts_each == elements.size();

@@ -20,10 +20,15 @@ class Table {
   Table(std::string_view a, std::string_view b)
       : width_(b.size() + 1), cells_((a.size() + 1) * width_) {
     for (size_t i = 1; i <= a.size(); ++i) {
-      for (size_t j = 1; j <= b.size(); ++j) {
-        cells_[i * width_ + j] =
-            a[i - 1] == b[j - 1] ? at(i - 1, j - 1) + 1 : std::max(at(i - 1, j), at(i, j - 1));
-      }
+      uint32_t* const row = &cells_[i * width_];
+      const uint32_t* const above = row - width_;
+      const char letter = a[i - 1];
+      // A match is never worse than the cell above or to the left, so no branch has to tell them
+      // apart. The first loop becomes vector instructions.
+      for (size_t j = 0; j < b.size(); ++j)
+        row[j + 1] = std::max(above[j + 1], above[j] + (letter == b[j] ? 1 : 0));
+      uint32_t longest = 0;
+      for (size_t j = 1; j <= b.size(); ++j) row[j] = longest = std::max(longest, row[j]);
     }
   }
   uint32_t at(size_t i, size_t j) const { return cells_[i * width_ + j]; }

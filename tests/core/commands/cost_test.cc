@@ -3,12 +3,16 @@
 
 #include <algorithm>
 #include <bit>
+#include <charconv>
 #include <memory>
+#include <optional>
 #include <string>
 #include <vector>
 
+#include "core/base/integer_text.h"
 #include "core/commands/util/byte_loops.h"
 #include "core/commands/util/hyperloglog.h"
+#include "core/persistence/rdb_writer.h"
 #include "tests/core/commands/command_rig.h"
 
 namespace gossamer {
@@ -108,6 +112,72 @@ TEST(CostTest, DeletingLargeKeysInARowStaysLazy) {
   r("COPY a b");
   r("UNLINK a b");
   EXPECT_EQ(r.data.keys.unfreed(), 2U);
+}
+
+TEST(CostTest, AListOfFewBlocksIsFreedAtOnce) {
+  CommandRig r;
+  for (int i = 0; i < 5000; ++i) r("RPUSH a element");
+  r("UNLINK a");
+  EXPECT_EQ(r.data.keys.slab().allocated_bytes(), 0U);
+}
+
+TEST(CostTest, AListIsRestoredInPartsOrNotAtAll) {
+  CommandRig r;
+  // The last part is full, or has one element.
+  for (const int count : {2048, 2049, 4096, 5000}) {
+    r("FLUSHALL SYNC");
+    for (int i = 0; i < count; ++i) r.Run({"RPUSH", "a", std::to_string(i) + (i % 3 ? "" : "x")});
+    std::string payload;
+    AppendDumpPayload(*r.data.keys.Find({0}, r.data.keys.KeyOf("a")), &payload);
+    r.Run({"RESTORE", "b", "0", payload});
+    EXPECT_EQ(r("LRANGE b 0 -1"), r("LRANGE a 0 -1"));
+    const size_t bytes = r.data.keys.slab().allocated_bytes();
+    constexpr size_t kFooterBytes = 10;
+    const std::string value = payload.substr(0, payload.size() - kFooterBytes);
+    const std::string with_second_key = value + value[0] + "\x01k" + value.substr(1);
+    for (std::string bad : {value.substr(0, value.size() - 1), with_second_key}) {
+      AppendPayloadFooter(0, &bad);
+      r.Run({"RESTORE", "c", "0", bad});
+      EXPECT_EQ(r("EXISTS c"), "0");
+      EXPECT_EQ(r.data.keys.slab().allocated_bytes(), bytes);
+    }
+  }
+}
+
+TEST(CostTest, TheLengthOfACommonSubsequenceIsThatOfThePlainRecurrence) {
+  Rng rng(1, "lcs");
+  CommandRig r;
+  for (int round = 0; round < 200; ++round) {
+    std::string texts[2];
+    for (std::string& text : texts) {
+      text.resize(rng.Below(80));
+      for (char& byte : text) byte = "ab\xff"[rng.Below(3)];
+    }
+    const auto& [a, b] = texts;
+    std::vector table(a.size() + 1, std::vector<int>(b.size() + 1));
+    for (size_t i = 0; i < a.size(); ++i) {
+      for (size_t j = 0; j < b.size(); ++j) {
+        table[i + 1][j + 1] =
+            a[i] == b[j] ? table[i][j] + 1 : std::max(table[i][j + 1], table[i + 1][j]);
+      }
+    }
+    r.Run({"MSET", "a", a, "b", b});
+    ASSERT_EQ(r("LCS a b LEN"), std::to_string(table.back().back()));
+  }
+}
+
+TEST(CostTest, IntegersAreParsedAsByTheStandardLibrary) {
+  Rng rng(1, "integers");
+  for (int round = 0; round < 100'000; ++round) {
+    std::string text(rng.Below(22), '0');
+    for (char& byte : text) byte = "0123456789-+/: \xb1"[rng.Below(rng.Chance(1, 20) ? 16 : 10)];
+    if (rng.Chance(1, 3)) text.insert(0, 1, '-');
+    int64_t number = 0;
+    std::from_chars(text.data(), text.data() + text.size(), number);
+    ASSERT_EQ(ParseInteger(text),
+              std::to_string(number) == text ? std::optional(number) : std::nullopt)
+        << text;
+  }
 }
 
 TEST(CostTest, AScanWithAHashTagEndsAfterItsSlot) {

@@ -211,6 +211,66 @@ TEST(ElementList, IsASequence) {
   }
 }
 
+TEST(ElementList, AppendingManyIsAppendingEach) {
+  Rng rng(1, "append");
+  CollectionHome home;
+  {
+    ElementList many(&home);
+    ElementList each(&home);
+    for (int round = 0; round < 200; ++round) {
+      std::vector<std::string> texts(rng.Below(rng.Chance(1, 10) ? 1000 : 10));
+      for (std::string& text : texts) {
+        text = rng.Chance(1, 30) ? std::string(2030 + rng.Below(20), 'x') : NameOf(&rng, 1000);
+        each.Insert(each.size(), text);
+      }
+      many.Append(std::vector<std::string_view>(texts.begin(), texts.end()));
+    }
+    const auto blocks = [](const ElementList& list) {
+      std::vector<std::string> all;
+      list.ForEachBlock([&all](std::string_view coded) { all.emplace_back(coded); });
+      return all;
+    };
+    EXPECT_EQ(blocks(many), blocks(each));
+    EXPECT_EQ(many.size(), each.size());
+    EXPECT_EQ(many.memory_bytes(), each.memory_bytes());
+    size_t steps = 0;
+    for (uint64_t position = 0; many.FreeSome(&position, 1000);) ++steps;
+    EXPECT_GT(steps, each.size() / 2000);
+  }
+  EXPECT_EQ(home.slab.allocated_bytes(), 0u);
+}
+
+TEST(ElementList, FullBlocksWasteLittleMemory) {
+  CollectionHome home;
+  ElementList list(&home);
+  for (size_t i = 0; i < 100'000; ++i) list.Insert(i, "seven b");
+  EXPECT_LT(list.memory_bytes(), 820'000u);
+}
+
+TEST(PackedTexts, SkippingManyIsSkippingEach) {
+  Rng rng(1, "skip");
+  Slab slab;
+  for (int round = 0; round < 50; ++round) {
+    PackedTexts texts;
+    std::string text;
+    while (texts.count() < 100) {
+      // The bytes of these texts look like their heads.
+      const size_t size = rng.Below(6);
+      if (rng.Chance(1, 12))
+        text = size == 0 ? NameOf(&rng, 100) : std::string(size, static_cast<char>(size % 3 + 1));
+      const CodedText coded(text);
+      texts.Replace(&slab, texts.end(), texts.end(), 0, std::span(&coded, 1));
+    }
+    std::vector<size_t> places = {texts.begin()};
+    while (places.back() != texts.end()) places.push_back(texts.Next(places.back()));
+    for (size_t from = 0; from < places.size(); ++from) {
+      for (size_t to = from; to < places.size(); ++to)
+        ASSERT_EQ(texts.Skip(places[from], to - from), places[to]);
+    }
+    texts.Free(&slab);
+  }
+}
+
 TEST(FieldTable, ASmallSetIsPackedIntoOneBlock) {
   CollectionHome home;
   home.packed_integers = 0;

@@ -177,5 +177,27 @@ TEST(Index, TakesEntriesInTheOrderOfAScan) {
   }
 }
 
+// Half of the hashes are so close that their entries form a long run, with others and gaps behind.
+TEST(Index, FindsThePlaceOfAnEntryInALongRun) {
+  constexpr auto kHash = [](std::string_view key, uint64_t seed) -> uint64_t {
+    const uint64_t hash = HashText(key, seed);
+    return hash % 2 == 0 ? hash : hash >> 6;
+  };
+  Index index;
+  std::vector<std::array<uint64_t, 2>> memory(700);
+  for (size_t i = 0; i < memory.size(); ++i) {
+    const std::string key = std::to_string(i);
+    ASSERT_EQ(index.Find(key, kHash(key, kSeed)), nullptr);
+    index.Insert(Entry::Make(&memory[i], key, 0, {}), kHash(key, kSeed), kSeed, kHash);
+  }
+  std::vector<uint64_t> tags;
+  index.Scan(0, SIZE_MAX, [&](const Entry* entry) {
+    EXPECT_EQ(index.Find(entry->key(), kHash(entry->key(), kSeed)), entry);
+    tags.push_back(kHash(entry->key(), kSeed) >> 48);
+  });
+  EXPECT_EQ(tags.size(), memory.size());
+  EXPECT_TRUE(std::ranges::is_sorted(tags));
+}
+
 }  // namespace
 }  // namespace gossamer

@@ -2,6 +2,7 @@
 
 #include <gtest/gtest.h>
 
+#include <algorithm>
 #include <cmath>
 #include <functional>
 #include <map>
@@ -94,6 +95,37 @@ TEST(TableBuilderTest, ARaisedLimitKeepsAHashPackedUpToTheCapacity) {
   }
   EXPECT_FALSE(hash->packed());
   EXPECT_EQ(hash->size(), FieldTable::kPackedCapacity + 1);
+}
+
+TEST(TableBuilderTest, ASmallHashIsFilledAsByPuttingEachField) {
+  Rng rng(1, "small");
+  const Keyspace keys({false, 1, 1});
+  const auto listed = [](const FieldTable& table) {
+    std::vector<std::pair<std::string, std::string>> fields;
+    table.ForEach(
+        [&](const Field& one) { fields.emplace_back(one.name.view(), one.value.view()); });
+    return fields;
+  };
+  for (int round = 0; round < 3000; ++round) {
+    std::vector<std::string> texts(2 + 2 * rng.Below(20));
+    for (std::string& text : texts) {
+      text.resize(rng.Below(rng.Chance(1, 4) ? 40 : 5));
+      // The first three have the same low bits.
+      for (char& byte : text) byte = "1q\xb1-07"[rng.Below(6)];
+    }
+    const auto filled = keys.NewFields();
+    TableBuilder::Fill(std::vector<std::string_view>(texts.begin(), texts.end()), {}, filled.get());
+    const auto put = keys.NewFields();
+    for (size_t i = 0; i < texts.size(); i += 2) put->Put(texts[i], texts[i + 1]);
+    auto expected = listed(*put);
+    auto found = listed(*filled);
+    // Duplicates do not keep their order.
+    if (2 * expected.size() != texts.size()) {
+      std::ranges::sort(expected);
+      std::ranges::sort(found);
+    }
+    ASSERT_EQ(found, expected);
+  }
 }
 
 }  // namespace

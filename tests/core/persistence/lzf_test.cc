@@ -58,5 +58,16 @@ TEST(Crc64, HasValkeysCheckValue) {
   }
 }
 
+TEST(Crc64, IsTheSameAtOnceAndByteByByte) {
+  Rng rng(1, "crc");
+  std::string bytes;
+  const uint64_t first = rng.Below(UINT64_MAX);
+  for (uint64_t crc = first; bytes.size() < 1000;) {
+    bytes += static_cast<char>(rng.Below(256));
+    crc = Crc64(crc, std::string_view(bytes).substr(bytes.size() - 1));
+    ASSERT_EQ(Crc64(first, bytes), crc) << bytes.size();
+  }
+}
+
 }  // namespace
 }  // namespace gossamer

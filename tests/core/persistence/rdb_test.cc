@@ -5,10 +5,13 @@
 #include <sstream>
 #include <string>
 #include <utility>
+#include <vector>
 
+#include "core/base/rng.h"
 #include "core/persistence/packed_values.h"
 #include "core/persistence/rdb_reader.h"
 #include "core/persistence/rdb_writer.h"
+#include "core/persistence/value_encoder.h"
 
 namespace gossamer {
 namespace {
@@ -234,6 +237,85 @@ TEST(Rdb, CollectionsAreReadInPiecesOfAnySize) {
     }
     EXPECT_TRUE(reader.done());
     EXPECT_EQ(found.keys, whole.keys);
+  }
+}
+
+// Numbers of each width, and texts whose lengths are on both sides of each limit of both formats.
+std::vector<std::string> RandomTexts(size_t count, Rng* rng) {
+  constexpr size_t kLengths[] = {0, 1, 3, 7, 16, 63, 127, 255, 2040};
+  std::vector<std::string> texts(count);
+  for (std::string& text : texts) {
+    const auto bits = static_cast<int64_t>(rng->Below(UINT64_MAX));
+    if (rng->Chance(1, 4)) {
+      text = std::to_string(bits >> rng->Below(64));
+      continue;
+    }
+    const size_t limit = kLengths[rng->Below(rng->Chance(1, 5) ? std::size(kLengths) : 5)];
+    text.resize(limit + rng->Below(2));
+    for (char& byte : text) byte = "-01x\xc0"[rng->Below(text.size() > 200 ? 2 : 5)];
+  }
+  return texts;
+}
+
+const Entry& PutList(const std::vector<std::string>& texts, Keyspace* keys) {
+  auto list = keys->NewList();
+  for (const std::string& text : texts) list->Insert(list->size(), text);
+  return *keys->PutCollection({0}, keys->KeyOf("l"), nullptr, ValueType::kList, std::move(list),
+                              {});
+}
+
+TEST(Rdb, AListIsWrittenInBlocksAsItIsElementByElement) {
+  Rng rng(1, "write");
+  for (const size_t count : {1, 10, 300, 5000}) {
+    const std::vector<std::string> texts = RandomTexts(count, &rng);
+    std::string plain;
+    AppendRdbLength(count, &plain);
+    for (const std::string& text : texts) AppendRdbString(text, true, &plain);
+    Keyspace keys({false, 1, 1});
+    const Entry& entry = PutList(texts, &keys);
+    RdbWriter writer({true, true});
+    writer.Write({0}, entry);
+    EXPECT_TRUE(writer.Take().ends_with(plain)) << count;
+    if (count < 5000) continue;
+    const auto encoder = writer.WriteLarge({0}, entry, {}, keys.Freeze(entry));
+    std::string frozen;
+    while (encoder->Step(&frozen)) {
+    }
+    EXPECT_EQ(frozen, plain);
+  }
+}
+
+TEST(Rdb, AListOfShortTextsIsDrainedInPieces) {
+  Keyspace keys({false, 1, 1});
+  RdbWriter writer({true, true});
+  size_t pieces = 0;
+  writer.DrainInto([&pieces](const std::string& /*bytes*/) { ++pieces; });
+  writer.Write({0}, PutList(std::vector(100'000, std::string(40, 'x')), &keys));
+  EXPECT_EQ(pieces, 3u);
+}
+
+TEST(Rdb, ElementsOutliveThePieceInWhichTheyCame) {
+  Rng rng(1, "read");
+  for (const size_t max_piece : {1, 20, 700, 100'000}) {
+    const std::vector<std::string> texts = RandomTexts(3000, &rng);
+    std::string expected = "1";
+    for (const std::string& text : texts) expected += " " + text;
+    Keyspace keys({false, 1, 1});
+    RdbWriter writer({true, true});
+    writer.Begin();
+    writer.Write({0}, PutList(texts, &keys));
+    writer.End();
+    const std::string dump = writer.Take();
+    Collected found;
+    RdbReader reader(&found);
+    std::string piece;
+    for (size_t at = 0; at < dump.size(); at += piece.size()) {
+      piece.assign(dump, at, 1 + rng.Below(max_piece));
+      ASSERT_TRUE(reader.Feed(piece).ok());
+      piece.assign(piece.size(), '?');
+    }
+    EXPECT_TRUE(reader.done());
+    EXPECT_EQ(found.keys["0:l"], expected);
   }
 }
 
