@@ -163,18 +163,21 @@ void ElementList::Insert(size_t place, std::string_view element) {
 void ElementList::Append(std::span<const std::string_view> elements) {
   std::array<char, kMaxBytes> buffer;
   while (!elements.empty()) {
-    const size_t used = std::min(block(blocks() - 1).bytes(), kMaxBytes);
-    std::span<char> coded = std::span(buffer).subspan(used);
-    const size_t count = CodeWhileFitting(elements, &coded);
+    const size_t last = blocks() - 1;
+    std::span<char> coded = std::span(buffer).subspan(std::min(block(last).bytes(), kMaxBytes));
+    size_t count = CodeWhileFitting(elements, &coded);
     const auto append = [&](PackedTexts* texts) {
       texts->Append(&home_.slab, {coded.data(), coded.size()}, count);
     };
-    many_ == nullptr ? append(&only_) : Edit(&many_->list.back(), append);
+    if (count != 0) {
+      many_ == nullptr ? append(&only_) : Edit(&many_->list.back(), append);
+    } else if (size_of(last) != 0) {
+      Split({last, size_of(last)});
+    } else {
+      // It is longer than a block.
+      Insert(size(), elements[count++]);
+    }
     elements = elements.subspan(count);
-    if (elements.empty()) return;
-    // This begins the next block.
-    Insert(size(), elements.front());
-    elements = elements.subspan(1);
   }
 }
 

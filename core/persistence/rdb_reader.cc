@@ -138,6 +138,33 @@ std::optional<Form> FormOf(uint8_t type) {
   }
 }
 
+// A table is built much faster in one piece, so its first part is large.
+constexpr size_t kPartTexts = 2048;
+constexpr size_t kFirstPartTexts = size_t{1} << 18;
+constexpr size_t kPartBytes = size_t{4} << 20;
+
+// Only a compressed string is in *room.
+template <class Texts>
+std::string_view TakeString(RdbCursor* at, std::string* room, Texts* texts) {
+  const std::optional<int32_t> number = at->Number();
+  return number ? texts->Digits(*number) : at->String(room);
+}
+
+// Adds up to `most` strings, while they are whole and are numbers or have a length of one byte.
+// Returns how many. Most elements are like that, and need few of the checks for the others.
+template <class Texts>
+size_t AddShortStrings(size_t most, RdbCursor* at, Texts* texts) {
+  size_t added = 0;
+  for (RdbCursor next = *at; added < most && texts->bytes() < kPartBytes; ++added, *at = next) {
+    const std::optional<int32_t> number = next.Number();
+    const uint8_t length = number ? 0 : next.Byte();
+    const std::string_view text = next.Take(length);
+    if (length >= 0x40 || !next.ok()) break;
+    texts->Add(number ? texts->Digits(*number) : text);
+  }
+  return added;
+}
+
 // Says whether an item is a string key, or can precede one.
 bool MayBeOfString(uint8_t opcode) {
   return opcode == rdb::kStringType || opcode == rdb::kExpiryMs || opcode == rdb::kIdle ||
@@ -459,16 +486,20 @@ void RdbReader::ReadElements(uint8_t type, std::string_view key, RdbCursor* at) 
   const uint8_t type = collection_->type;
   const Form form = *FormOf(type);
   const bool takes_parts = sink_.takes_parts_of(form.type);
-  // A table is built much faster in one piece, so its first part is large.
-  constexpr size_t kPartTexts = 2048;
-  constexpr size_t kFirstPartTexts = size_t{1} << 18;
-  constexpr size_t kPartBytes = size_t{4} << 20;
+  const bool only_strings =
+      type == rdb::kListType || type == rdb::kSetType || type == rdb::kHashType;
   std::string room;
   for (; collection_->left > 0; --collection_->left, read = at.at()) {
-    const bool between_elements = form.texts_each == 1 || collection_->left % 2 == 0;
     const bool first = !collection_->has_parts && form.type != ValueType::kList;
-    const bool full =
-        texts_.size() >= (first ? kFirstPartTexts : kPartTexts) || texts_.bytes() >= kPartBytes;
+    const size_t max_texts = first ? kFirstPartTexts : kPartTexts;
+    if (only_strings && texts_.size() < max_texts) {
+      // This leaves a text for the rest of the loop.
+      const size_t most = std::min(collection_->left - 1, max_texts - texts_.size());
+      collection_->left -= AddShortStrings(most, &at, &texts_);
+      read = at.at();
+    }
+    const bool between_elements = form.texts_each == 1 || collection_->left % 2 == 0;
+    const bool full = texts_.size() >= max_texts || texts_.bytes() >= kPartBytes;
     if (full && between_elements && takes_parts) {
       Deliver(read);
       if (!error_.ok()) return 0;
@@ -478,13 +509,8 @@ void RdbReader::ReadElements(uint8_t type, std::string_view key, RdbCursor* at) 
       expiry = TakeRedisFieldExpiry(collection_->soonest_ms, &at);
     }
     const bool plain = type == rdb::kQuicklistType ? at.Length() == kPlainNode : !form.nodes;
-    std::string_view text;
-    if (form.type == ValueType::kSortedSet && !between_elements) {
-      text = TakeScore(type, &at);
-    } else {
-      const std::optional<int32_t> number = at.Number();
-      text = number ? texts_.Digits(*number) : at.String(&room);
-    }
+    const bool score = form.type == ValueType::kSortedSet && !between_elements;
+    const std::string_view text = score ? TakeScore(type, &at) : TakeString(&at, &room, &texts_);
     if (form.nodes && at.ok() && text.empty()) at.Fail("an empty list node");
     if (type == rdb::kExpiringHashType && !between_elements) expiry = TakeValkeyFieldExpiry(&at);
     if (!at.ok()) break;
