@@ -100,6 +100,10 @@ absl::Status AppendOnlyFile::Begin(const StartLoader* loaded) {
                     "Creating the append-only file from " + dump);
   }
   if (absl::Status opened = OpenLastIncrement(); !opened.ok()) return opened;
+  // The last process may have ended during a full sync.
+  for (const std::string& path : {SnapshotPath(), SnapshotPath() + ".tmp"}) {
+    if (storage_.SizeOf(path)) storage_.Remove(path);
+  }
   if (loaded != nullptr && file_bytes_ != 0) checksum_ = loaded->checksum();
   has_unchecked_writes_ = loaded != nullptr && loaded->has_unchecked_writes();
   RemoveObsolete();

@@ -86,7 +86,7 @@ class AppendOnlyFile {
   // All keys are about to go, so a rewrite has to begin anew.
   void BeforeFlush();
   // Returns where to store the snapshot of a full sync for ContinueFrom, or an empty string if it
-  // cannot become the base. No other server uses that name.
+  // cannot become the base. No other server uses that name, or that name with `.tmp`.
   std::string PathForSnapshot();
   // Begins a new set of files whose base is the RDB file at `path`, which has exactly the current
   // data, as after a full sync. If that fails or the options rule it out, a rewrite is scheduled.

@@ -26,4 +26,5 @@ expect:
   - {metric: client-latency.max, max: 100ms}
   - {metric: client-lost-writes, max: 0}
   - {metric: client-unrecovered, max: 0}
+  - {invariant: disk_waits}
   - {invariant: all}

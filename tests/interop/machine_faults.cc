@@ -30,6 +30,7 @@ struct Faults {
   // The errno of the next call.
   std::atomic<int64_t> accept_error;
   std::atomic<int64_t> watch_error;
+  std::atomic<int64_t> all_syncs_stall;  // disk_stalls spares fsync, which saves nodes.conf
 };
 
 Faults& SharedFaults() {
@@ -47,6 +48,11 @@ Faults& SharedFaults() {
 template <class Function>
 Function* Original(const char* name) {
   return reinterpret_cast<Function*>(::dlsym(RTLD_NEXT, name));
+}
+
+void StallWhile(const std::atomic<int64_t>& fault) {
+  if (fault != 0) ++SharedFaults().stalled_syncs;
+  while (fault != 0) ::usleep(1000);
 }
 
 int FailWith(int64_t error) {
@@ -68,12 +74,13 @@ int clock_gettime(clockid_t clock, timespec* time) noexcept {
 }
 
 int fdatasync(int descriptor) {
-  if (SharedFaults().disk_stalls != 0) ++SharedFaults().stalled_syncs;
-  while (SharedFaults().disk_stalls != 0) ::usleep(1000);
+  StallWhile(SharedFaults().disk_stalls);
+  StallWhile(SharedFaults().all_syncs_stall);
   return Original<int(int)>("fdatasync")(descriptor);
 }
 
 int fsync(int descriptor) {
+  StallWhile(SharedFaults().all_syncs_stall);
   struct stat file {};
   if (SharedFaults().directory_syncs_fail != 0 && ::fstat(descriptor, &file) == 0 &&
       S_ISDIR(file.st_mode))

@@ -10,7 +10,8 @@ import case
 
 class _Shared(ctypes.Structure):
     _fields_ = [(name, ctypes.c_int64) for name in ("suspended_s", "disk_stalls", "stalled_syncs", "writeback_fails", "writebacks",
-                                                    "threads_fail", "directory_syncs_fail", "accept_error", "watch_error")]
+                                                    "threads_fail", "directory_syncs_fail", "accept_error", "watch_error",
+                                                    "all_syncs_stall")]
 
 
 def faulty_machine(directory):

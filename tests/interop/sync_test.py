@@ -92,7 +92,7 @@ class FullSyncTest(Standalone):
     def test_a_disk_that_fails_is_reported_and_does_not_stop_the_sync(self):
         primary, replica = self.alone(repl_diskless_sync="no", save="3600 1"), self.alone(save="3600 1")
         fill(primary, 100)
-        for server, name in ((primary, "dump.rdb"), (primary, "sync.rdb"), (replica, "dump.rdb")):
+        for server, name in ((primary, "dump.rdb"), (primary, f"sync.rdb.tmp-{primary.process.pid}"), (replica, "dump.rdb")):
             os.mkdir(os.path.join(server.directory, name))
         self.assertRaises(Reply, primary, "SAVE")
         self.assertRaisesRegex(Reply, "^MISCONF", primary, "PING")
@@ -198,6 +198,19 @@ class LoadFromFileTest(Standalone):
 
 
 class InfoTest(Standalone):
+    def test_the_progress_of_a_sync_and_its_load(self) -> None:
+        primary, replica = self.alone(repl_diskless_sync="no"), self.alone(key_load_delay=STALLED_US)
+        fill(primary, 20_000)
+        replica("SET", "old", 1)
+        replica("REPLICAOF", "127.0.0.1", primary.port)
+        until(lambda: info(replica).get("loading_loaded_bytes", "0") != "0", "the load")
+        fields = info(replica)
+        total, loaded = int(fields["loading_total_bytes"]), int(fields["loading_loaded_bytes"])
+        self.assertEqual([fields[f"master_sync_{name}"] for name in ("total_bytes", "read_bytes", "left_bytes", "perc")],
+                         [str(total), str(total), "0", "100.00"])
+        self.assertEqual((fields["loading"], fields["loading_loaded_perc"]), ("1", f"{100 * loaded / total:.2f}"))
+        self.assertGreater(int(fields["loading_eta_seconds"]), 0)
+
     def test_listeners_expiry_freeing_and_eviction(self) -> None:
         server = self.alone(enable_debug_command="yes")
         self.assertEqual(info(server)["listener0"], f"name=tcp,bind=127.0.0.1,port={server.port}")
@@ -276,7 +289,7 @@ class SnapshotBudgetTest(Standalone):
 
     def test_without_a_disk_a_stalled_replica_raises_the_budget(self) -> None:
         primary = self.full()
-        os.mkdir(os.path.join(primary.directory, f"sync.rdb.spill-{primary.process.pid}"))
+        os.mkdir(os.path.join(primary.directory, f"sync.rdb.tmp-{primary.process.pid}"))
         self.sync_with_a_stall(primary, limit_mib=128)
         self.assertEqual(info(primary)["sync_full"], "1")
 

@@ -202,6 +202,7 @@ bool ReplicaLinks::AwaitsCopy(uint64_t id) const {
 void ReplicaLinks::Cancel() {
   if (dump_ == nullptr) return;
   data_.Mark(RarePath::kFullSyncCancelled);
+  log_.Notice({DataEventType::kSnapshotCancelled, 1}, "The snapshot for replicas was given up");
   const std::unique_ptr<Dump> dump = std::move(dump_);
   if (dump->snapshot != nullptr) data_.snapshot_under_way = false;
   for (const uint64_t id : dump->readers) {

@@ -128,7 +128,8 @@ class ReplicaLinks {
   struct Dump {
     std::unique_ptr<Snapshot> snapshot;
     DumpPace pace;
-    std::unique_ptr<FileWriter> file;  // see NeedsFile and BeginSpill
+    std::unique_ptr<FileWriter> file;   // see NeedsFile and BeginSpill
+    std::unique_ptr<FileWriter> probe;  // see ProbeDisk
     uint64_t file_bytes = 0;
     bool by_file = false;  // replicas get it when the file is complete
     bool may_spill = false;
@@ -155,6 +156,8 @@ class ReplicaLinks {
   // Has the rest of a diskless snapshot go through a file without a name, so that writes need not
   // wait for slow replicas.
   void BeginSpill();
+  // Calls BeginSpill once an empty file has shown that the directory is writable.
+  void ProbeDisk();
   void BeginFile();
   void OnFileWritten(const std::string& error);
   void EndDump();

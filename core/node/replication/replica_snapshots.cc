@@ -11,6 +11,11 @@
 #include "core/replication/replica_session.h"
 
 namespace gossamer::server {
+namespace {
+
+std::string UnnamedPath(const ServerConfig& config) { return StoredPath(config, "sync.rdb"); }
+
+}  // namespace
 
 void ReplicaLinks::ReplyWithoutKeys(Call& call, Feed* feed) {
   Keyspace none({.by_slot = false});
@@ -111,7 +116,7 @@ bool ReplicaLinks::StepDump() {
     return false;
   }
   const bool blocked = slowest > kMaxWaiting;
-  if (blocked && dump_->may_spill && data_.pauses.BySnapshot(data_.now.mono)) BeginSpill();
+  if (blocked && dump_->may_spill && data_.pauses.BySnapshot(data_.now.mono)) ProbeDisk();
   if (dump_->file != nullptr ? dump_->file->full() : blocked) return false;
   bool due = false;
   const bool more = dump_->pace.Step(dump_->snapshot.get(), &data_, &env_.clock, &due);
@@ -135,14 +140,25 @@ bool ReplicaLinks::StepDump() {
 }
 
 void ReplicaLinks::BeginFile() {
-  dump_->file = env_.disk.BeginFile({.path = StoredPath(config_, "sync.rdb"),
+  dump_->file = env_.disk.BeginFile({.path = UnnamedPath(config_),
                                      .incremental_sync = config_.rdb_incremental_sync,
                                      .on_done = std::bind_front(&ReplicaLinks::OnFileWritten, this),
                                      .unnamed = true});
 }
 
-void ReplicaLinks::BeginSpill() {
+void ReplicaLinks::ProbeDisk() {
   dump_->may_spill = false;
+  const auto on_done = [this](const std::string& error) {
+    if (error.empty()) return BeginSpill();
+    log_.Warning({DataEventType::kFullSyncSpillFailed},
+                 "Writes wait for a slow full sync: " + error);
+  };
+  dump_->probe =
+      env_.disk.BeginFile({.path = UnnamedPath(config_), .on_done = on_done, .unnamed = true});
+  dump_->probe->Finish();
+}
+
+void ReplicaLinks::BeginSpill() {
   BeginFile();
   for (const uint64_t id : dump_->readers) {
     feeds_.at(id).file = dump_->file->Open();

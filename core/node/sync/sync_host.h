@@ -44,9 +44,9 @@ class SyncHost final : private sync_replication::Participant::Host, private Prim
   absl::Status Start();
   // The data are loaded. The boot ID and the append-only file's name are filled in here.
   absl::Status OnLoaded(sync_replication::LoadedFiles loaded);
-  // Says whether the node was a member of a synchronous shard when sync.conf was written.
   // Says whether it is handling the record of another shard.
   bool witnessing() const { return witnessing_; }
+  // Says whether the node was a member of a synchronous shard when sync.conf was written.
   bool has_copy() const { return !participant_.store().state().shard.empty(); }
   // Says whether the mode was on when the last process ended, even if sync.conf is lost.
   bool was_on() const { return keeper_.loaded_mode().mode == sync_replication::Mode::kOn; }
