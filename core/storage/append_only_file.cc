@@ -47,10 +47,10 @@ absl::StatusOr<std::vector<StartFile>> AppendOnlyFile::FilesToLoad(bool wanted) 
   return files;
 }
 
-Snapshot::Options AppendOnlyFile::BaseOptions() const {
+Snapshot::Options AppendOnlyFile::BaseOptions(bool as_dump) const {
   Snapshot::Options options = DumpOptions(options_, data_);
   options.facts.emplace_back("aof-base", "1");
-  options.as_commands = !options_.aof_begins_with_dump;
+  options.as_commands = !as_dump;
   if (!data_.log_term.shard.empty()) {
     options.first_line = ShardLine(data_.log_term);
     options.last_line =
@@ -61,7 +61,7 @@ Snapshot::Options AppendOnlyFile::BaseOptions() const {
 }
 
 absl::Status AppendOnlyFile::WriteEmptyBase(AofManifest* manifest) {
-  Snapshot snapshot(&data_.keys, BaseOptions());
+  Snapshot snapshot(&data_.keys, BaseOptions(options_.aof_begins_with_dump));
   while (snapshot.Step(1)) {
   }
   manifest->base = files_.NextBase(options_.aof_begins_with_dump);
@@ -504,7 +504,7 @@ absl::StatusOr<uint64_t> AppendOnlyFile::Checksum() const {
 AofFacts AppendOnlyFile::Facts() const {
   AofFacts facts = facts_;
   facts.rewriting = rewriting();
-  facts.preparing = phase_ == Phase::kPreparing || phase_ == Phase::kPrepared;
+  facts.preparing = rewriting() && phase_ < Phase::kSnapshot;
   facts.syncing = syncing_;
   if (facts.rewriting) facts.current_seconds = (data_.now.mono - rewrite_began_).us / 1'000'000;
   return facts;

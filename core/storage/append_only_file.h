@@ -107,8 +107,16 @@ class AppendOnlyFile {
   std::string CheckInvariants() const;
 
  private:
-  // The steps of a rewrite. The first and the last one write the manifest in the background.
-  enum class Phase : uint8_t { kNone, kPreparing, kPrepared, kSnapshot, kSaved, kCommitting };
+  // The steps of a rewrite. kPreparing and kCommitting write the manifest in the background.
+  enum class Phase : uint8_t {
+    kNone,
+    kQueued,
+    kPreparing,
+    kPrepared,
+    kSnapshot,
+    kSaved,
+    kCommitting
+  };
   struct FileChange;
 
   bool rewriting() const { return phase_ != Phase::kNone; }
@@ -120,7 +128,7 @@ class AppendOnlyFile {
   // The files on disk are not continued, so the next change of the data outdates them.
   void WatchForMissedWrites();
   void MarkIfOutdated();
-  Snapshot::Options BaseOptions() const;
+  Snapshot::Options BaseOptions(bool as_dump) const;
   // Writes a base file for an empty data set and adds it to *manifest.
   absl::Status WriteEmptyBase(AofManifest* manifest);
   void GoOnIn(const AofFile& name, std::shared_ptr<Storage::File> file, uint64_t bytes);
@@ -150,6 +158,7 @@ class AppendOnlyFile {
   void Fail(DataEventType type, const std::string& what, const absl::Status& why);
   // The files cannot be trusted or continued: a rewrite has to make new ones.
   void GiveUpFiles();
+  void QueueRewrite();
   absl::Status PrepareRewrite();
   absl::Status BeginIncrement();
   absl::Status BeginSnapshot();
@@ -195,6 +204,7 @@ class AppendOnlyFile {
   bool damaged_ = false;
 
   Phase phase_ = Phase::kNone;
+  bool rewrites_as_dump_ = true;  // aof-use-rdb-preamble when the rewrite was asked for
   std::unique_ptr<Storage::Dump> rewrite_;
   std::shared_ptr<Storage::File> new_file_;  // of new_increment_, until the snapshot begins
   AofFile new_base_;                         // the base that the rewrite produces

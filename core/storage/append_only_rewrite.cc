@@ -87,8 +87,7 @@ bool AppendOnlyFile::Rewrite(bool at_once) {
 }
 
 absl::Status AppendOnlyFile::PrepareRewrite() {
-  GOSSAMER_CHECK(!rewriting());
-  Write();
+  GOSSAMER_CHECK(phase_ == Phase::kQueued);
   if (absl::Status read = files_.Read(); !read.ok()) return read;
   // What could not be written is missing in the files of now, which nothing may follow.
   if (on_ && behind()) GiveUpFiles();
@@ -116,8 +115,6 @@ absl::Status AppendOnlyFile::PrepareRewrite() {
                 new_file_ = std::move(done->created);
                 phase_ = Phase::kPrepared;
               });
-  storage_.Notice({DataEventType::kAofRewriteStarted},
-                  "Background append only file rewriting started");
   return absl::OkStatus();
 }
 
@@ -141,7 +138,7 @@ absl::Status AppendOnlyFile::BeginSnapshot() {
   }
   if (absl::Status begun = on_ ? BeginIncrement() : absl::OkStatus(); !begun.ok()) return begun;
   // A base of commands has no position, and files without one count as complete after a restart.
-  if (on_ && !options_.aof_begins_with_dump && data_.keys.shape().by_slot &&
+  if (on_ && !rewrites_as_dump_ && data_.keys.shape().by_slot &&
       !data_.Has(Bug::kRewriteDropsPosition)) {
     const bool has_preface = AppendTerm() && (preface_.empty() || Append(preface_));
     if (has_preface) preface_.clear();
@@ -151,11 +148,11 @@ absl::Status AppendOnlyFile::BeginSnapshot() {
   }
   if (!on_) changes_in_files_ = changes();
   const bool base_is_checked =
-      !data_.log_term.shard.empty() || (options_.aof_begins_with_dump && options_.checksum_dumps);
+      !data_.log_term.shard.empty() || (rewrites_as_dump_ && options_.checksum_dumps);
   has_unchecked_writes_ = !base_is_checked;
-  new_base_ = files_.NextBase(options_.aof_begins_with_dump);
+  new_base_ = files_.NextBase(rewrites_as_dump_);
   phase_ = Phase::kSnapshot;
-  rewrite_ = storage_.BeginDump(files_.PathOf(new_base_), BaseOptions(), &data_,
+  rewrite_ = storage_.BeginDump(files_.PathOf(new_base_), BaseOptions(rewrites_as_dump_), &data_,
                                 [this](const absl::Status& saved) {
                                   if (!saved.ok()) return OnRewritten(saved);
                                   rewrite_ = nullptr;
@@ -172,7 +169,7 @@ void AppendOnlyFile::CommitRewrite() {
   change->manifest = files_.Plan(std::move(manifest));
   // From now on the increment counts, and may lack no more than the policy allows. It has the
   // position for a base of commands.
-  const bool has_position = on_ && !options_.aof_begins_with_dump && data_.keys.shape().by_slot;
+  const bool has_position = on_ && !rewrites_as_dump_ && data_.keys.shape().by_slot;
   if (anew_ || has_position) change->to_sync = {file_};
   ChangeFiles(Phase::kCommitting, std::move(change), [this, position = position_](FileChange*) {
     if (std::exchange(anew_, false)) data_.aof.synced = sync_asked_ = position;
@@ -183,19 +180,32 @@ void AppendOnlyFile::CommitRewrite() {
 
 bool AppendOnlyFile::Step() {
   if (phase_ == Phase::kSnapshot) return rewrite_->Step();
-  // Write notices that the data were replaced.
-  if (phase_ == Phase::kPrepared || phase_ == Phase::kSaved) Write();
+  const bool may_snapshot = !data_.snapshot_under_way && data_.savable();
+  const bool due = !rewriting() && facts_.scheduled && data_.now.mono >= rewrite_not_before_;
+  if (!rewriting() && !(due && may_snapshot)) return false;
+  // This notices if the data were replaced, and may start a job.
+  Write();
+  if (due) QueueRewrite();
   if (job_.busy()) return false;
-  if (phase_ == Phase::kSaved) CommitRewrite();
-  if (data_.snapshot_under_way || !data_.savable()) return false;
-  if (phase_ == Phase::kPrepared) {
-    if (const absl::Status begun = BeginSnapshot(); !begun.ok()) OnRewritten(begun);
-    return true;
+  absl::Status status;
+  if (phase_ == Phase::kQueued) {
+    status = PrepareRewrite();
+  } else if (phase_ == Phase::kPrepared && may_snapshot) {
+    status = BeginSnapshot();
+  } else if (phase_ == Phase::kSaved) {
+    CommitRewrite();
   }
-  if (rewriting() || !facts_.scheduled || data_.now.mono < rewrite_not_before_) return false;
+  if (!status.ok()) OnRewritten(status);
+  return phase_ == Phase::kSnapshot;
+}
+
+void AppendOnlyFile::QueueRewrite() {
+  phase_ = Phase::kQueued;
+  facts_.scheduled = false;
   rewrite_began_ = data_.now.mono;
-  if (const absl::Status prepared = PrepareRewrite(); !prepared.ok()) OnRewritten(prepared);
-  return false;
+  rewrites_as_dump_ = options_.aof_begins_with_dump;
+  storage_.Notice({DataEventType::kAofRewriteStarted},
+                  "Background append only file rewriting started");
 }
 
 void AppendOnlyFile::AbortRewrite() {

@@ -109,6 +109,8 @@ std::string FileChecks::Inspect(uint32_t node, Promise promise, const DataState&
   for (uint32_t key = 0; key < keys_; ++key) data[key] = tracker_.values().Read(loaded.keys, key);
   const Expiry time = std::max(tracker_.latest_time(), Expiry{loaded.now.wall.ms()});
   std::string wrong = tracker_.disk(node).Check(tracker_.values(), data, promise, time);
+  // A damaged file stays as it is until the node has replaced it.
+  if (nodes_[node].mixed_data == data) return wrong;
   // Such a file has to hold the data of the replication stream at its position.
   const bool is_of_primary = promise == Promise::kSaved && unloaded_rdb_.contains(node) &&
                              unloaded_rdb_.at(node) == nodes_[node].rdb_version;
@@ -131,7 +133,11 @@ void FileChecks::OnLoaded(uint32_t node, const DataState& data) {
   n.data_sets = data.data_sets;
   n.replacements = machines_.files(node).counts().replacements;
   n.rdb_version = machines_.files(node).VersionOf(DumpPath(machines_.process(node)->config()));
-  if (now() == Instant{} || with_mixed_data_.erase(node) != 0) return;
+  if (with_mixed_data_.erase(node) != 0) {
+    DataSet& mixed = n.mixed_data.emplace(keys_);
+    for (uint32_t key = 0; key < keys_; ++key) mixed[key] = tracker_.values().Read(data.keys, key);
+  }
+  if (now() == Instant{} || n.mixed_data) return;
   const bool from_aof = machines_.process(node)->config().append_only;
   Judge(node,
         absl::StrCat("node ", node, " has loaded ", from_aof ? "an append-only" : "an RDB",

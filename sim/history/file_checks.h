@@ -70,7 +70,8 @@ class FileChecks {
     uint64_t replacements = 0;
     uint64_t rdb_version = 0;
     bool slots_checked = false;
-    bool failed = false;  // a trial load has failed; one report is enough
+    std::optional<DataSet> mixed_data;  // what it has loaded from damaged files
+    bool failed = false;                // a trial load has failed; one report is enough
   };
 
   Instant now() const { return machines_.scheduler().now(); }

@@ -4,7 +4,7 @@
 valkey_suite.txt lists the tests that are known to fail, each with its kind and its reason. The exit code is 1 if another test
 fails, or if a unit does not run to its end.
 
-The suite runs unchanged but for LOG_WORDS and FORK_COMMANDS. Each unit has a copy of it and a network namespace of its own, as tests
+The suite runs unchanged but for what reword() does. Each unit has a copy of it and a network namespace of its own, as tests
 send servers to addresses that they take for unused. It needs tclsh, unshare and ip.
 """
 
@@ -133,6 +133,9 @@ def reword(path):
     text = path.read_bytes()
     for theirs, ours in (LOG_WORDS | FORK_COMMANDS).items():
         text = text.replace(theirs.encode(), ours.encode())
+    if path.stem == "dual-channel-replication":
+        # These tests count on a full sync after a promotion, where a replica of ours goes back to its primary's stream if it can.
+        text = re.sub(rb"(\$replica\d?) replicaof no one", rb"\g<0>; \1 debug change-repl-id", text)
     path.write_bytes(text)
 
 

@@ -402,13 +402,11 @@ std::string ReplicaText(const ConnectedReplica& replica, Instant now) {
   std::string state = replica.waits_for_dump ? "wait_bgsave" : "send_bulk";
   if (replica.channel == kMain) state = "bg_transfer";
   if (replica.online) state = "online";
-  // Scripts expect the line of an ordinary replica to end with its lag.
-  std::string type;
-  if (replica.channel != kOnly)
-    type = replica.channel == kMain ? ",type=main-channel" : ",type=rdb-channel";
+  constexpr std::array<const char*, 3> kTypes = {"replica", "rdb-channel", "main-channel"};
   return "ip=" + replica.address + ",port=" + std::to_string(replica.port) + ",state=" + state +
          ",offset=" + std::to_string(std::max<int64_t>(replica.acknowledged, 0)) +
-         ",lag=" + std::to_string((now - replica.acknowledged_at).us / 1'000'000) + type;
+         ",lag=" + std::to_string((now - replica.acknowledged_at).us / 1'000'000) +
+         ",type=" + kTypes[static_cast<size_t>(replica.channel)];
 }
 
 void AddReplication(const ServerFacts& facts, const ServerConfig& config, const DataState& data,

@@ -378,6 +378,12 @@ void ReplicaLinks::PublishFollowers() {
     replica.sync_copy = feed.sync_copy;
   }
   data_.followers.resize(count);
+  // As in Valkey, a second connection is listed before the first.
+  const auto is_early = [](const ConnectedReplica& one) {
+    return one.channel != ConnectedReplica::Channel::kMain;
+  };
+  if (!std::ranges::is_partitioned(data_.followers, is_early))
+    std::ranges::stable_partition(data_.followers, is_early);
 }
 
 void ReplicaLinks::ForgetOldHistory() {
