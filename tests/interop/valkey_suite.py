@@ -28,14 +28,16 @@ COLUMNS = ("pass", "unlisted", *KINDS)
 UNIT_TIMEOUT_S = 1800
 # With more, bus ports would be among those that the kernel gives to outgoing connections.
 PORTS = 1500
-# These steer Valkey's child process. Outside of a test, their error would end the unit.
-FORK_COMMANDS = {"debug pause-after-fork": "echo", "debug delay-rdb-client-free-seconds": "echo"}
+# These steer Valkey's fork, or wait for it. Outside of a test, their error would end the unit.
+FORK_COMMANDS = {"debug pause-after-fork": "echo", "debug delay-rdb-client-free-seconds": "echo",
+                 "wait_process_paused -1": "list", 'wait_for_log_messages 0 {"*Done loading RDB*"} $replica_loglines': "list"}
 # Tests that look for a line of Valkey's log look for our line about the same event.
 LOG_WORDS = {
     "AOF background was scheduled": "its first rewrite is scheduled",
     "Failover auth denied to* epoch * > reqConfigEpoch": "Vote refused to*a newer owner has one of its slots",
     "Failover election in progress*Resetting the election": "Asking for votes*(manual failover)",
     "Background RDB transfer error": "snapshot for replicas was given up",
+    "Replication buffer limit reached (*), stopping buffering": "buffer of the dual-channel sync is full",
     "Deleting keys in dirty slot 0": " 1 slots that contain keys are now owned by other nodes",
     "Deleting keys in dirty slot": "slots that contain keys are now owned by other nodes",
     "Failover attempt expired": "expired with",

@@ -397,6 +397,13 @@ void PrimaryLink::Hold(std::string_view bytes) {
   constexpr size_t kPieceBytes = size_t{64} << 10;
   if (bytes.empty()) return;
   if (held_.empty() || held_.back().size() >= kPieceBytes) held_.emplace_back();
+  const size_t limit_bytes = MaxHeldBytes();
+  if (buffers_ && holds() && held_bytes_ < limit_bytes &&
+      held_bytes_ + bytes.size() >= limit_bytes) {
+    log_.Notice(
+        {DataEventType::kFullSyncSpilled, 1},
+        "The buffer of the dual-channel sync is full, so further writes wait at the primary");
+  }
   held_.back() += bytes;
   held_bytes_ += bytes.size();
   most_held_bytes_ = std::max(most_held_bytes_, held_bytes_);
