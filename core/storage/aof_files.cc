@@ -148,16 +148,17 @@ std::vector<std::string> AofFiles::ObsoletePaths() const {
 
 absl::Status AofFiles::AdoptBase(const std::string& path, const AofFile& base) {
   if (absl::Status made = MakeDirectory(); !made.ok()) return made;
-  absl::Status copied = storage_.Copy(path, PathOf(base));
+  const absl::Status copied = storage_.Copy(path, PathOf(base));
   if (copied.ok()) return Replace({base, {}, {}});
-  if (copied.message().find("No space left") == std::string::npos) return copied;
+  // The file keeps its name until the manifest has the new one.
   absl::Status moved = storage_.Link(path, PathOf(base));
   if (moved.ok()) moved = Replace({base, {}, {}});
+  if (!moved.ok() && manifest_.base != base) storage_.Remove(PathOf(base));
   if (!moved.ok()) return moved;
   storage_.Remove(path);
-  storage_.Warning(
-      {DataEventType::kAofCreatedFromSnapshot, 1},
-      "There is no room for a copy of " + path + ", so it was moved to " + PathOf(base));
+  storage_.Warning({DataEventType::kAofCreatedFromSnapshot, 1},
+                   path + " was moved to " + PathOf(base) +
+                       ", because it cannot be copied: " + std::string(copied.message()));
   return moved;
 }
 

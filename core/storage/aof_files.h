@@ -54,7 +54,7 @@ class AofFiles {
   void Commit(const Change& change);
   // Returns the obsolete files. The caller must delete them, which can be slow.
   std::vector<std::string> ObsoletePaths() const;
-  // Makes a copy of the file at `path` the base. Without room for that, it moves the file.
+  // Makes a copy of the file at `path` the base. If that fails, it moves the file.
   absl::Status AdoptBase(const std::string& path, const AofFile& base);
 
  private:

@@ -106,6 +106,7 @@ absl::Status AppendOnlyFile::PrepareRewrite() {
     manifest.increments.push_back(new_increment_);
     change->manifest = files_.Plan(std::move(manifest));
     change->to_sync = {previous_, file_};
+    if (data_.Has(Bug::kRewriteWaitsForDisk)) change->synced = file_->Sync();
   }
   facts_.scheduled = false;
   ChangeFiles(Phase::kPreparing, std::move(change),

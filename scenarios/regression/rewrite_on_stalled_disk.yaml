@@ -1,6 +1,8 @@
 # yaml-language-server: $schema=../../tools/schema/scenario.schema.json
 # The disks of the primaries stall while they rewrite their append-only files and give up a save.
 # None of that holds up a client.
+#
+# Fails with: rewrite-waits-for-disk
 version: 1
 name: rewrite_on_stalled_disk
 about: Clients do not wait for a stalled disk during a rewrite or a cancelled save.

@@ -70,7 +70,9 @@ bool IsForeign(const DataState& data, Slot slot) {
 bool MayWaitFor(const std::string& path, const server::ServerConfig& config,
                 const server::DataNode& node) {
   const DataState& data = node.data();
-  if (path == server::SyncConfPath(config) || path.ends_with(".mode")) {
+  // It is written only when synchronous replication is turned on or off.
+  if (path.ends_with(".mode")) return true;
+  if (path == server::SyncConfPath(config)) {
     // After an error, a node has to learn at once whether it can save again.
     if (node.sync().participant().store().failing()) return true;
     const bool synchronous = config.sync.enabled || data.commit.enabled() || node.sync().has_copy();

@@ -145,7 +145,9 @@ std::unique_ptr<server::BlockingLink> NodeDialer::ConnectBlocking(const std::str
 }
 
 void NodeDialer::Dispatch() {
-  for (Link* link : links_) link->Dispatch();
+  // An owner may make another link, which moves the vector.
+  const size_t count = links_.size();
+  for (size_t i = 0; i < count; ++i) links_[i]->Dispatch();
 }
 
 void NodeDialer::DropUnsent() {

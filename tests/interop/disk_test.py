@@ -7,11 +7,12 @@ usage: disk_test.py <gossamer-server> <gossamer-sim> [unittest arguments]
 import fcntl
 import os
 import pathlib
+import resource
 
 import case
 from machine_faults import faulty_machine
-from servers import info, until
-from sync_test import Standalone, fill, until_linked
+from servers import info, request, until
+from sync_test import STALLED_US, Standalone, fill, until_linked
 
 
 def until_rewritten(server, count=1):
@@ -66,6 +67,38 @@ class Ownership(Standalone):
         replica("REPLICAOF", "127.0.0.1", primary.port)
         until_linked(replica)
         self.assert_overwriting_the_dump_is_harmless(replica)
+
+    def test_a_snapshot_becomes_the_rdb_file_if_the_append_only_file_is_turned_off_meanwhile(self):
+        primary, replica = self.alone(rdb_key_save_delay=STALLED_US), self.alone(appendonly="yes")
+        fill(primary, 100)
+        replica("REPLICAOF", "127.0.0.1", primary.port)
+        until(lambda: info(replica)["master_sync_in_progress"] == "1", "the transfer")
+        replica("CONFIG", "SET", "appendonly", "no", "rdb-key-save-delay", STALLED_US)
+        primary("CONFIG", "SET", "rdb-key-save-delay", 0)
+        until_linked(replica)
+        self.assertEqual(self.keys_in_file(replica), 100)
+
+    def test_an_old_rdb_file_beside_the_new_base_is_saved_again(self):
+        primary, replica = self.alone(), self.alone(appendonly="yes")
+        fill(primary, 100)
+        replica("SAVE")
+        replica("REPLICAOF", "127.0.0.1", primary.port)
+        until(lambda: info(replica)["rdb_saves"] == "2", "the save")
+        self.assertEqual(self.keys_in_file(replica), 100)
+
+    def test_an_rdb_file_that_cannot_be_copied_is_moved(self):
+        server = self.alone()
+        fill(server, 100)
+        server("SAVE")
+        server.stop()
+        limit = resource.getrlimit(resource.RLIMIT_FSIZE)
+        resource.setrlimit(resource.RLIMIT_FSIZE, (500, limit[1]))
+        try:
+            server.start(appendonly="yes", logfile="")
+        finally:
+            resource.setrlimit(resource.RLIMIT_FSIZE, limit)
+        self.assertNotIn("dump.rdb", os.listdir(server.directory))
+        self.assert_overwriting_the_dump_is_harmless(server)
 
     def adopted_dump(self):
         server = self.alone()
@@ -129,6 +162,21 @@ class StalledDisk(Standalone):
                 self.faults.all_syncs_stall = 0
                 server.start()
                 self.assertEqual((server("DBSIZE"), server("GET", "writes")), (101, str(writes + 1)))
+
+    def test_a_rewrite_while_the_append_only_file_is_off(self):
+        server = self.stalled()
+        server("BGREWRITEAOF")
+        self.faults.all_syncs_stall = 0
+        until_rewritten(server)
+        self.faults.all_syncs_stall = 1
+        # The write has the files marked as outdated, which the rewrite has to wait for.
+        server.client.send_bytes(request("SET", "later", 1) + request("BGREWRITEAOF"))
+        self.assertEqual([server.client.read(), server.client.read()], ["OK", "Background append only file rewriting started"])
+        self.faults.all_syncs_stall = 0
+        until_rewritten(server, 2)
+        server.kill()
+        server.start(appendonly="yes")
+        self.assertEqual(server("DBSIZE"), 101)
 
     def test_a_snapshot_for_replicas_needs_no_fsync(self):
         primary, replica = self.stalled(repl_diskless_sync="no"), self.alone()

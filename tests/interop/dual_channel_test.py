@@ -97,6 +97,23 @@ class Ours(Case):
             self.assert_in_sync(replica, primary)
             self.assertEqual(info(primary)["sync_partial_ok"], "0")
 
+    def test_a_user_without_the_permission_for_sync_falls_back_to_one_connection(self):
+        primary, replica = self.ours(), self.ours(primaryuser="replica", primaryauth="secret")
+        primary("ACL", "SETUSER", "replica", "on", ">secret", "+psync", "+replconf", "+ping")
+        replica("REPLICAOF", "127.0.0.1", primary.port)
+        self.assert_in_sync(replica, primary)
+
+    def test_the_link_is_up_only_when_the_buffer_is_applied(self):
+        primary, replica = self.stalled_sync()
+        for i in range(1, 21):
+            primary("EVAL", "for i = 1, 10000 do redis.call('INCR', 'counter') end", 0)
+            until(lambda: int(info(replica)["replicas_repl_buffer_size"]) > i * 270_000, "the replica to buffer")
+        primary("CONFIG", "SET", "rdb-key-save-delay", 0)
+        while replica.replication()["master_link_status"] != "up":
+            pass
+        replica("REPLICAOF", "NO", "ONE")
+        self.assertEqual(replica("GET", "counter"), "200000")
+
     def test_an_unknown_second_connection_is_refused(self):
         self.assertRaisesRegex(Reply, "Unrecognized RDB client id 7", self.ours(), "REPLCONF", "set-rdb-client-id", 7)
 

@@ -147,7 +147,7 @@ class RefusedResources(Process):
     def test_a_disk_error_during_the_first_rewrite_causes_no_exit(self):
         pid = int(re.search(r"process_id:(\d+)", self.client("INFO"))[1])
         self.client("CONFIG", "SET", "rdb-key-save-delay", 600_000_000, "appendfsync", "always", "appendonly", "yes")
-        until(lambda: "aof_rewrite_in_progress:1" in self.client("INFO"), "the rewrite to begin")
+        until(lambda: "current_save_keys_total:0" not in self.client("INFO"), "the snapshot of the rewrite to begin")
         resource.prlimit(pid, resource.RLIMIT_FSIZE, (100_000, resource.RLIM_INFINITY))
         self.client("SET", "large", "x" * 200_000)
         self.assertRaisesRegex(Reply, "^MISCONF", self.client, "SET", "other", 1)

@@ -354,6 +354,8 @@ constexpr std::array<BugInfo, kBugs> kTable = {{
      kRelease030},
     {"silence-on-wall-clock", "after its clock has stepped back, a node suspects no silent peer",
      "Redis and Valkey"},
+    {"rewrite-waits-for-disk", "clients wait for an fsync when an AOF rewrite begins",
+     "like a fault of release 0.5.0"},
 }};
 
 // A Switch is a rule that a bug turns into another one.

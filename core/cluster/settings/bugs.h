@@ -214,6 +214,7 @@ enum class Bug : uint8_t {
   kRestartedMemberLeaves,
   kImportsNotSaved,
   kSilenceOnWallClock,
+  kRewriteWaitsForDisk,
   // Aliases: the names in 0.1.0. New bugs go above.
   kR2285 = kFailuresRarelyGossiped,
   kR7395 = kReplicaKeepsFail,
@@ -237,7 +238,7 @@ enum class Bug : uint8_t {
   kV2989 = kSoftResetKeepsShard,
   kV4533 = kPrimaryFailOutlivesFailure,
 };
-inline constexpr size_t kBugs = static_cast<size_t>(Bug::kSilenceOnWallClock) + 1;
+inline constexpr size_t kBugs = static_cast<size_t>(Bug::kRewriteWaitsForDisk) + 1;
 
 struct BugInfo {
   std::string_view name;

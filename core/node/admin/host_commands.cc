@@ -129,9 +129,11 @@ void HostCommands::RunInfo(Call& call) {
     if (session->exports_slots) facts.export_bytes += session->memory_bytes();
   }
   facts.clock = &parts_.clients->cycle_clock();
-  facts.in_sync = parts_.primary->up();
-  facts.clients += facts.in_sync ? 1 : 0;
-  facts.receives_dump = parts_.primary->loading() || call.data.loading_sync;
+  // An operator who promotes a replica once its link is up must not lose the buffered writes.
+  const bool applies_buffer = parts_.primary->applies_buffer();
+  facts.in_sync = parts_.primary->up() && !applies_buffer;
+  facts.clients += parts_.primary->up() ? 1 : 0;
+  facts.receives_dump = parts_.primary->loading() || call.data.loading_sync || applies_buffer;
   facts.held_stream_bytes = static_cast<int64_t>(parts_.primary->held_bytes());
   facts.sync_disk_error = parts_.primary->disk_error();
   facts.most_held_stream_bytes = parts_.primary->most_held_bytes();

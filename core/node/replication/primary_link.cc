@@ -57,7 +57,7 @@ void PrimaryLink::Begin(bool full_sync) {
   // Data of another shard are as good as none: this node must not be elected with them.
   if (full_sync && config_.foreign_data_are_stale) down_since_ = kLongBefore;
   following_ = true;
-  has_synced_ = knows_fork_ = false;
+  has_synced_ = knows_fork_ = channel_refused_ = false;
   pause_after_problem_ = Seconds(1);
   next_try_ = data_.now.mono;
   Tick();
@@ -226,7 +226,7 @@ ReplicaSession::Options PrimaryLink::SessionOptions() const {
   options.hand_over = hand_over_;
   options.sync_copy = claim_.value_or("");
   // A copy needs no commands.
-  options.dual_channel = config_.dual_channel && !copies_;
+  options.dual_channel = config_.dual_channel && !copies_ && !channel_refused_;
   options.sink = &received_;
   // The stream at hand counts if the data belongs to it.
   if (!full_sync_ && data_.complete && data_.log.active()) {
@@ -382,6 +382,8 @@ Instant PrimaryLink::Load(bool all) {
 
 void PrimaryLink::NoteInSync() {
   has_synced_ = true;
+  channel_refused_ = false;
+  buffered_until_ = data_.log.end() + static_cast<int64_t>(held_bytes_);
   log_.Notice({DataEventType::kInSync},
               "PRIMARY <-> REPLICA sync: in sync at offset " + std::to_string(data_.log.end()));
 }

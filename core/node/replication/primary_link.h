@@ -107,6 +107,10 @@ class PrimaryLink final : private OutboundLink::Owner, private SnapshotChannel::
   // The log continues the primary's stream, although the keys may still be loading.
   bool streaming() const { return session_ && session_->streaming(); }
   bool up() const { return streaming() && !data_.loading_sync; }
+  // The link is up, but writes that arrived during the full sync are not applied yet.
+  bool applies_buffer() const {
+    return up() && !held_.empty() && data_.log.end() < buffered_until_;
+  }
   // True from Follow until Stop, whatever the state of the connection.
   bool following() const { return following_; }
   bool awaits_backup() const { return awaited_.has_value(); }
@@ -168,6 +172,7 @@ class PrimaryLink final : private OutboundLink::Owner, private SnapshotChannel::
   void OnOffer(const SnapshotOffer& offer) override { Write(session_->Accept(offer)); }
   bool HasRoomForSnapshot() const override { return !received_.waits_for_disk(); }
   void OnSnapshotBytes(std::string_view bytes) override;
+  void OnChannelRefused(const std::string& why) override;
   void OnChannelLost(const std::string& why) override;
   // Opens or closes the second connection as the session needs it. Returns false after a failure.
   bool FollowSession();
@@ -246,7 +251,9 @@ class PrimaryLink final : private OutboundLink::Owner, private SnapshotChannel::
   size_t held_bytes_ = 0;
   size_t most_held_bytes_ = 0;
   bool buffers_ = false;  // from the start of a dual-channel transfer until held_ is applied
+  bool channel_refused_ = false;  // since the last sync
   int64_t transfer_began_s_ = 0;
+  int64_t buffered_until_ = 0;  // the offset where the buffer ended when the last sync did
   Instant next_try_;
   Instant next_ack_;
   Instant opened_;

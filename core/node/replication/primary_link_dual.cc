@@ -21,6 +21,12 @@ void PrimaryLink::OnSnapshotBytes(std::string_view bytes) {
   Take(bytes);
 }
 
+// The replica's user may lack the permission for SYNC, or the primary may be at maxclients.
+void PrimaryLink::OnChannelRefused(const std::string& why) {
+  channel_refused_ = true;
+  Disconnect(Cause::kRejected, why + ". The next attempt uses one connection");
+}
+
 void PrimaryLink::OnChannelLost(const std::string& why) {
   Disconnect(Cause::kLost, "the connection for the snapshot: " + why);
 }

@@ -43,8 +43,8 @@ absl::Status ReceivedSnapshot::OnDumpBegin(const ReplicationPosition& position) 
   const bool by_disk = config_.sync_load == SyncLoad::kDisabled ||
                        (config_.sync_load == SyncLoad::kOnEmptyDb && data_.keys.size() != 0);
   path_ = by_disk ? append_only_.PathForSnapshot() : "";
-  for_aof_ = !path_.empty();
-  if (!for_aof_) path_ = DumpPath(config_);
+  const bool for_aof = !path_.empty();
+  if (!for_aof) path_ = DumpPath(config_);
   file_bytes_ = 0;
   loads_later_ = by_disk && data_.keys.size() != 0 && (disk_error_.empty() || !HasRoomForTwo()) &&
                  !data_.Has(Bug::kSyncNotSaved);
@@ -53,7 +53,7 @@ absl::Status ReceivedSnapshot::OnDumpBegin(const ReplicationPosition& position) 
         {.path = path_,
          // A save of the old data may be running, with a temporary file of its own.
          .temporary =
-             path_ + (for_aof_ ? ".tmp" : ".sync-" + std::to_string(env_.process.info().id())),
+             path_ + (for_aof ? ".tmp" : ".sync-" + std::to_string(env_.process.info().id())),
          .incremental_sync = config_.rdb_incremental_sync});
   }
   absl::Status begun = sink_->OnDumpBegin(position);
@@ -102,14 +102,17 @@ absl::Status ReceivedSnapshot::BeginLoading() {
 }
 
 void ReceivedSnapshot::AdoptFile(bool save_wanted) {
-  if (!for_aof_) {
+  const std::string dump = DumpPath(config_);
+  // The append-only file may have been turned off during the transfer.
+  if (path_ != dump && !data_.aof.on && env_.disk.Rename(path_, dump).ok()) path_ = dump;
+  if (path_ == dump) {
     saver_.NoteReceived(path_);
     return append_only_.Write();
   }
   append_only_.ContinueFrom(path_);
-  // The RDB file still has the old data, which the next save point replaces.
   data_.stats.changes += std::max<uint64_t>(data_.keys.size(), 1);
-  if (save_wanted) saver_.Schedule();
+  // An RDB file with the old data would be loaded after a restart with appendonly no.
+  if (save_wanted || env_.disk.SizeOf(dump)) saver_.Schedule();
 }
 
 Instant ReceivedSnapshot::Load(bool all) {

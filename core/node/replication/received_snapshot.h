@@ -94,7 +94,6 @@ class ReceivedSnapshot final : public ReplicationSink {
   ReplicationPosition position_;
   std::unique_ptr<SnapshotComparer> comparer_;
   std::string path_;
-  bool for_aof_ = false;  // path_ is not the RDB file
   uint64_t file_bytes_ = 0;
   std::unique_ptr<FileWriter> writer_;
   bool loads_later_ = false;  // the incoming snapshot is only validated, and loaded later

@@ -310,7 +310,7 @@ uint64_t ReplicaLinks::UnsentBytes() const {
     Connection* connection = clients_.Find(id);
     if (connection == nullptr || feed.stage <= Stage::kWaits) continue;
     bytes += connection->session().output_bytes;
-    oldest = std::min(oldest, feed.position);
+    if (!feed.dump_only) oldest = std::min(oldest, feed.position);
   }
   return bytes + static_cast<uint64_t>(data_.log.end() - oldest);
 }

@@ -55,7 +55,7 @@ void SnapshotChannel::OnBytes(std::string_view bytes) {
   if (admitted_) return receiver_.OnSnapshotBytes(bytes);
   const bool was_offered = offered();
   if (const absl::Status taken = session_->Feed(bytes, &out_); !taken.ok())
-    return receiver_.OnChannelLost(std::string(taken.message()));
+    return receiver_.OnChannelRefused(std::string(taken.message()));
   if (!offered()) return OnWritable();
   if (!was_offered) receiver_.OnOffer(SnapshotOffer(*session_->offer()));
 }

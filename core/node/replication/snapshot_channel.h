@@ -28,6 +28,7 @@ class SnapshotChannel final : private OutboundLink::Owner {
     virtual void OnOffer(const SnapshotOffer& offer) = 0;
     virtual bool HasRoomForSnapshot() const = 0;
     virtual void OnSnapshotBytes(std::string_view bytes) = 0;
+    virtual void OnChannelRefused(const std::string& why) = 0;
     virtual void OnChannelLost(const std::string& why) = 0;
 
    protected:

@@ -1,7 +1,7 @@
 version: 1
 name: fuzz_509
-about: 'exclusive_writes: two primaries have answered for slot 11116; the reply to `XAUTOCLAIM {778}:stream g f0 0 0` on node 2 at 3.354 s left at 7.997 s, after `ZADD {778}:sorted 8 v45` on node 5 at 7.589 s'
-seed: 509
+about: 'exclusive_writes: a reply leaves after an fsync that has outlasted the lease'
+seed: 1
 rules: {base: gossamer, bugs: lease-checked-before-fsync}
 cluster:
   shards: 3

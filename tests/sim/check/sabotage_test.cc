@@ -404,9 +404,9 @@ TEST(SabotageTest, EveryCheckerFindsItsRuleBroken) {
   Checkers named = MakeCheckers();
   // The checkers of client histories and the two of synchronous replication are tested in
   // tests/sim/history, and those that run only by name in liveness_test.cc. Scenarios with planted
-  // bugs test needed_eviction, owned_keys, sync_rules and durable_claim. binary_test.py tests
-  // no_crash and no_hang, and judge_test.py the three of OutsideChecker.
-  ASSERT_EQ(std::size(kSabotages) + kHistoryRules + 15, named.all.size());
+  // bugs test needed_eviction, owned_keys, sync_rules, disk_waits and durable_claim. binary_test.py
+  // tests no_crash and no_hang, and judge_test.py the three of OutsideChecker.
+  ASSERT_EQ(std::size(kSabotages) + kHistoryRules + 16, named.all.size());
   for (const Sabotage& sabotage : kSabotages) {
     SCOPED_TRACE(sabotage.checker);
     Checkers checkers = MakeCheckers();

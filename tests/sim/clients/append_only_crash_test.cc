@@ -165,8 +165,7 @@ class CrashingMachine {
     error_percent_ = 0;
     Second(true);
     p_->run.Advance(Seconds(4000));
-    while (p_->aof.Step()) {
-    }
+    while (!storage_.halted() && (p_->aof.Step() || storage_.has_jobs())) storage_.RunJob();
     Second(true);
     if (storage_.halted()) return;
     EXPECT_EQ(p_->run.data.aof.error, "");
@@ -248,6 +247,7 @@ TEST(AppendOnlyFullDiskTest, WithAlwaysAFailedFirstRewriteRefusesWrites) {
   process.aof.Configure();
   for (int attempt = 0; attempt < 10; ++attempt) {
     process.aof.Step();
+    storage.RunJob();
     process.run.data.now.mono = process.run.data.now.mono + Seconds(5);
   }
   EXPECT_NE(process.run.data.aof.error, "");

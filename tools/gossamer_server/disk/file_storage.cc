@@ -98,7 +98,8 @@ absl::StatusOr<uint64_t> FileStorage::Stat(const std::string& path) {
 absl::Status FileStorage::MakeDirectory(const std::string& path) {
   std::error_code error;
   const bool made = std::filesystem::create_directories(path, error);
-  return error ? OkOrText(error.message()) : OkOrErrno(!made || SyncDirectoryOf(path));
+  // Lock may have made it without waiting for the disk.
+  return error ? OkOrText(error.message()) : OkOrErrno(SyncDirectoryOf(path) || !made);
 }
 
 absl::Status FileStorage::WriteAtomically(const std::string& path, std::string_view text) {
@@ -124,13 +125,18 @@ absl::Status FileStorage::Copy(const std::string& from, const std::string& to) {
   const Descriptor source(::open(from.c_str(), O_RDONLY | O_CLOEXEC));
   struct stat file {};
   if (source.get() < 0 || ::fstat(source.get(), &file) != 0) return OkOrErrno(false);
+  // The caller has to be able to write its small files afterwards.
+  constexpr uint64_t kSpareBytes = uint64_t{256} << 10;
+  if (FreeBytes(to).value_or(UINT64_MAX) < static_cast<uint64_t>(file.st_size) + kSpareBytes)
+    return absl::UnavailableError(std::strerror(ENOSPC));
   std::string temporary = TemporaryPath(to);
   const Descriptor copy(OpenTemporary(&temporary, (file.st_mode & 0777) | S_IWUSR));
   if (copy.get() < 0) return OkOrErrno(false);
   absl::Status copied = OkOrErrno(CopyBytes(source.get(), copy.get()) && ::fsync(copy.get()) == 0 &&
                                   std::rename(temporary.c_str(), to.c_str()) == 0);
   if (copied.ok()) return OkOrErrno(SyncDirectoryOf(to));
-  ::unlink(temporary.c_str());
+  // The space has to be free on return.
+  if (::unlink(temporary.c_str()) == 0) OkOrErrno(::ftruncate(copy.get(), 0) == 0).IgnoreError();
   return copied;
 }
 
@@ -200,7 +206,8 @@ bool FileStorage::Lock(const std::string& path) {
   // An operator may have removed the directory while it was not in use.
   const auto held = locks_.find(path);
   if (held != locks_.end() && !IsGoneFrom(*held->second, path)) return true;
-  MakeDirectory(std::filesystem::path(path).parent_path()).IgnoreError();
+  std::error_code ignored;
+  std::filesystem::create_directories(std::filesystem::path(path).parent_path(), ignored);
   const int descriptor = OpenLocked(path);
   if (descriptor >= 0) {
     locks_[path] = std::make_unique<Descriptor>(descriptor);
