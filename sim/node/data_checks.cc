@@ -73,10 +73,9 @@ bool MayWaitFor(const std::string& path, const server::ServerConfig& config,
   // It is written only when synchronous replication is turned on or off.
   if (path.ends_with(".mode")) return true;
   if (path == server::SyncConfPath(config)) {
-    // After an error, a node has to learn at once whether it can save again.
-    if (node.sync().participant().store().failing()) return true;
-    const bool synchronous = config.sync.enabled || data.commit.enabled() || node.sync().has_copy();
-    return synchronous && !node.sync().witnessing();
+    // A node has state of its own only in a synchronous shard. After an error, a witness has to
+    // learn at once whether it can save again.
+    return !node.sync().witnessing() || node.sync().participant().store().failing();
   }
   // As Valkey documents, a replica blocks while it changes over to the snapshot of a full sync. A
   // small snapshot arrives together with the end of the handshake.

@@ -237,7 +237,11 @@ void HandleHeartbeat(Turn& t, LinkId link, const LinkPeer& peer, NodeKey sender,
   ResolveCollision(t, sender, header);
   ApplyGossip(t, sender, heartbeat);
   if (header.Signals(signal_bit::kAlarm)) HandleAlarm(t, sender);
-  ApplyExtensions(t, sender, heartbeat);
+  // A node with these rules always has extensions, but after a restart it omits them until it knows
+  // that its peer reads them. That must not erase its host name, which may never come again.
+  const bool omitted =
+      !heartbeat.extensions && s.rules.leases && header.Signals(signal_bit::kLeases);
+  if (!omitted) ApplyExtensions(t, sender, heartbeat);
 }
 
 }  // namespace gossamer
