@@ -283,7 +283,9 @@ Instant DataNode::Work() {
   const bool evicting = EvictKeys();
   const bool feeding = replica_links_.Step();
   commands_.StepHandover(&data_);
-  const bool saving = saver_.Step() || append_only_.Step();
+  // A scheduled save does not overtake a rewrite that has begun. That of FLUSHALL takes no time.
+  const bool save_waits = !saver_.running() && data_.keys.size() != 0 && append_only_.preparing();
+  const bool saving = (!save_waits && saver_.Step()) || append_only_.Step();
   const bool may_move_keys = !data_.loading && !primary_.loading() && !data_.cron_paused;
   const Instant defrag_due =
       may_move_keys ? defrag_.Step(data_.now.mono, data_.background_credit) : kNever;

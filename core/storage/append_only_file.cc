@@ -504,7 +504,6 @@ absl::StatusOr<uint64_t> AppendOnlyFile::Checksum() const {
 AofFacts AppendOnlyFile::Facts() const {
   AofFacts facts = facts_;
   facts.rewriting = rewriting();
-  facts.preparing = rewriting() && phase_ < Phase::kSnapshot;
   facts.syncing = syncing_;
   if (facts.rewriting) facts.current_seconds = (data_.now.mono - rewrite_began_).us / 1'000'000;
   return facts;

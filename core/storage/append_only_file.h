@@ -43,8 +43,7 @@ struct AofFacts {
   uint64_t bytes = 0;
   uint64_t bytes_at_rewrite = 0;
   uint64_t delayed_syncs = 0;
-  bool preparing = false;  // the rewrite waits for its files, and has not begun its snapshot
-  bool syncing = false;    // in the background
+  bool syncing = false;  // in the background
 };
 
 class AppendOnlyFile {
@@ -83,6 +82,8 @@ class AppendOnlyFile {
   void EverySecond();
   // Begins a rewrite, or has it begin when the save under way has ended. Returns whether it began.
   bool Rewrite(bool at_once);
+  // Says whether a rewrite has begun, but not its snapshot.
+  bool preparing() const { return rewriting() && phase_ < Phase::kSnapshot; }
   // All keys are about to go, so a rewrite has to begin anew.
   void BeforeFlush();
   // Returns where to store the snapshot of a full sync for ContinueFrom, or an empty string if it
@@ -164,7 +165,7 @@ class AppendOnlyFile {
   absl::Status BeginSnapshot();
   void CommitRewrite();
   // Runs the change in the background, and then calls `done` if the rewrite is still in `phase`.
-  void ChangeFiles(Phase phase, std::shared_ptr<FileChange> change,
+  void ChangeFiles(Phase phase, const std::shared_ptr<FileChange>& change,
                    std::function<void(FileChange*)> done);
   void OnRewritten(const absl::Status& status);
   void AbortRewrite();

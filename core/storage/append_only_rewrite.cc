@@ -32,7 +32,6 @@ struct AppendOnlyFile::FileChange {
       if (file != nullptr && synced.ok()) synced = file->Sync();
     }
     if (!synced.ok()) return synced;
-    for (const std::string& path : to_remove) storage->Remove(path);
     const absl::Status made =
         directory.empty() ? absl::OkStatus() : storage->MakeDirectory(directory);
     if (!made.ok()) return Explained(made, "cannot make " + directory);
@@ -43,20 +42,32 @@ struct AppendOnlyFile::FileChange {
     }
     if (!manifest) return absl::OkStatus();
     manifest->Write(storage);
+    if (manifest->status.ok() && removes_obsolete) RemoveObsolete(storage);
     return manifest->status;
+  }
+  // What cannot be removed stays in the manifest, for a later attempt.
+  void RemoveObsolete(Storage* storage) {
+    if (!manifest || manifest->next.obsolete.empty()) return;
+    AofFiles::Change shorter = *manifest;
+    for (const AofFile& file : shorter.next.obsolete)
+      storage->Remove(shorter.directory + file.name);
+    shorter.Write(storage);
+    if (!shorter.in_force) return;
+    manifest->next = shorter.next;
+    manifest->in_force = true;
   }
 
   std::vector<std::shared_ptr<Storage::File>> to_sync;
-  std::vector<std::string> to_remove;
   std::string directory;
   std::string to_create;
   std::optional<AofFiles::Change> manifest;
+  bool removes_obsolete = false;
 
   absl::Status synced;
   std::shared_ptr<Storage::File> created;
 };
 
-void AppendOnlyFile::ChangeFiles(Phase phase, std::shared_ptr<FileChange> change,
+void AppendOnlyFile::ChangeFiles(Phase phase, const std::shared_ptr<FileChange>& change,
                                  std::function<void(FileChange*)> done) {
   phase_ = phase;
   const auto run = [change, storage = &storage_] { return change->Run(storage); };
@@ -109,7 +120,7 @@ absl::Status AppendOnlyFile::PrepareRewrite() {
     if (data_.Has(Bug::kRewriteWaitsForDisk)) change->synced = file_->Sync();
   }
   facts_.scheduled = false;
-  ChangeFiles(Phase::kPreparing, std::move(change),
+  ChangeFiles(Phase::kPreparing, change,
               [this, position = position_, bytes = file_bytes_](FileChange* done) {
                 if (done->manifest) OnSynced(position, absl::OkStatus());
                 synced_bytes_ = std::max(synced_bytes_, bytes);
@@ -168,11 +179,12 @@ void AppendOnlyFile::CommitRewrite() {
   if (on_) manifest.increments = {new_increment_};
   auto change = std::make_shared<FileChange>();
   change->manifest = files_.Plan(std::move(manifest));
+  change->removes_obsolete = !keeps_obsolete_;
   // From now on the increment counts, and may lack no more than the policy allows. It has the
   // position for a base of commands.
   const bool has_position = on_ && !rewrites_as_dump_ && data_.keys.shape().by_slot;
   if (anew_ || has_position) change->to_sync = {file_};
-  ChangeFiles(Phase::kCommitting, std::move(change), [this, position = position_](FileChange*) {
+  ChangeFiles(Phase::kCommitting, change, [this, position = position_](FileChange*) {
     if (std::exchange(anew_, false)) data_.aof.synced = sync_asked_ = position;
     OnRewritten(absl::OkStatus());
     SyncIfAlways();
@@ -225,7 +237,6 @@ void AppendOnlyFile::OnRewritten(const absl::Status& status) {
     if (std::exchange(damaged_, false) && !behind()) data_.aof.error.clear();
     facts_.bytes = storage_.SizeOf(files_.PathOf(new_base_)).value_or(0) + file_bytes_;
     facts_.bytes_at_rewrite = facts_.bytes;
-    RemoveObsolete();
     marker_.clear();
     if (!on_) WatchForMissedWrites();
     return storage_.Notice({DataEventType::kAofRewriteFinished},
@@ -257,14 +268,17 @@ void AppendOnlyFile::RemoveObsolete() {
   if (keeps_obsolete_ || files_.manifest().obsolete.empty()) return;
   job_.Finish();
   auto change = std::make_shared<FileChange>();
-  change->to_remove = files_.ObsoletePaths();
   change->manifest = files_.Plan(files_.manifest());
   facts_.removing = true;
-  job_.Start([change, storage = &storage_] { return change->Run(storage); },
-             [this, change](const absl::Status& /*tried_again_later*/) {
-               if (change->manifest) files_.Commit(*change->manifest);
-               facts_.removing = false;
-             });
+  job_.Start(
+      [change, storage = &storage_] {
+        change->RemoveObsolete(storage);
+        return absl::OkStatus();
+      },
+      [this, change](const absl::Status& /*tried_again_later*/) {
+        if (change->manifest) files_.Commit(*change->manifest);
+        facts_.removing = false;
+      });
 }
 
 }  // namespace gossamer

@@ -239,8 +239,9 @@ void HandleHeartbeat(Turn& t, LinkId link, const LinkPeer& peer, NodeKey sender,
   if (header.Signals(signal_bit::kAlarm)) HandleAlarm(t, sender);
   // A node with these rules always has extensions, but after a restart it omits them until it knows
   // that its peer reads them. That must not erase its host name, which may never come again.
-  const bool omitted =
-      !heartbeat.extensions && s.rules.leases && header.Signals(signal_bit::kLeases);
+  const bool omitted = !heartbeat.extensions && s.rules.leases &&
+                       header.Signals(signal_bit::kLeases) &&
+                       !s.peers.facts(sender).address.hostname.empty();
   if (!omitted) ApplyExtensions(t, sender, heartbeat);
 }
 

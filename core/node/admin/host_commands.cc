@@ -368,7 +368,7 @@ void HostCommands::RunSave(Call& call) {
   if (parts_.saver->running()) {
     return call.reply.Error("ERR Background save already in progress");
   }
-  const bool busy = call.data.snapshot_under_way || parts_.append_only->Facts().preparing;
+  const bool busy = call.data.snapshot_under_way || parts_.append_only->preparing();
   // A snapshot must not hold half of a transaction.
   if ((busy && may_wait) || (background && call.session.in_exec)) {
     parts_.saver->Schedule();

@@ -383,7 +383,7 @@ void ReplicaLinks::PublishFollowers() {
     return one.channel != ConnectedReplica::Channel::kMain;
   };
   if (!std::ranges::is_partitioned(data_.followers, is_early))
-    std::ranges::stable_partition(data_.followers, is_early);
+    std::stable_partition(data_.followers.begin(), data_.followers.end(), is_early);
 }
 
 void ReplicaLinks::ForgetOldHistory() {
