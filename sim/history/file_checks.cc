@@ -22,6 +22,12 @@ bool HasChanged(Promise promise, const SimulatedStorage::Counts& before,
   return promise == Promise::kWritten || after.syncs != before.syncs;
 }
 
+DataSet ReadDataSet(const Keyspace& keys, uint32_t count, DataTracker* tracker) {
+  DataSet data(count);
+  for (uint32_t key = 0; key < count; ++key) data[key] = tracker->values().Read(keys, key);
+  return data;
+}
+
 }  // namespace
 
 FileChecks::FileChecks(uint32_t tags, Machines* machines, DataTracker* tracker, Verdicts* verdicts)
@@ -105,8 +111,7 @@ bool FileChecks::Judge(uint32_t node, const std::string& what, const std::string
 
 std::string FileChecks::Inspect(uint32_t node, Promise promise, const DataState& loaded,
                                 const std::string& id, int64_t offset) {
-  DataSet data(keys_);
-  for (uint32_t key = 0; key < keys_; ++key) data[key] = tracker_.values().Read(loaded.keys, key);
+  const DataSet data = ReadDataSet(loaded.keys, keys_, &tracker_);
   const Expiry time = std::max(tracker_.latest_time(), Expiry{loaded.now.wall.ms()});
   std::string wrong = tracker_.disk(node).Check(tracker_.values(), data, promise, time);
   // A damaged file stays as it is until the node has replaced it.
@@ -133,10 +138,7 @@ void FileChecks::OnLoaded(uint32_t node, const DataState& data) {
   n.data_sets = data.data_sets;
   n.replacements = machines_.files(node).counts().replacements;
   n.rdb_version = machines_.files(node).VersionOf(DumpPath(machines_.process(node)->config()));
-  if (with_mixed_data_.erase(node) != 0) {
-    DataSet& mixed = n.mixed_data.emplace(keys_);
-    for (uint32_t key = 0; key < keys_; ++key) mixed[key] = tracker_.values().Read(data.keys, key);
-  }
+  if (with_mixed_data_.erase(node) != 0) n.mixed_data = ReadDataSet(data.keys, keys_, &tracker_);
   if (now() == Instant{} || n.mixed_data) return;
   const bool from_aof = machines_.process(node)->config().append_only;
   Judge(node,
