@@ -23,6 +23,10 @@ bool ClientSession::DispatchReply() {
   Reply reply;
   const ReplyParser::Result result = parser_.Next(&reply);
   if (result == ReplyParser::Result::kNeedMore) return false;
+  if (result == ReplyParser::Result::kReply && waiting_.empty() && on_message_) {
+    on_message_(&reply);
+    return true;
+  }
   if (result == ReplyParser::Result::kError || waiting_.empty()) {
     error_ = result == ReplyParser::Result::kError ? parser_.error() : "a reply without a command";
     return false;

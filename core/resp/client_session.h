@@ -12,6 +12,7 @@
 #include <span>
 #include <string>
 #include <string_view>
+#include <utility>
 
 #include "core/resp/reply_parser.h"
 
@@ -26,6 +27,8 @@ class ClientSession {
   // `on_reply` may be null.
   void Send(std::span<const std::string_view> arguments, OnReply on_reply);
   void Send(std::span<const std::string> arguments, OnReply on_reply);
+  // For a subscriber: a reply without a command goes there, and is no error.
+  void set_on_message(OnReply on_message) { on_message_ = std::move(on_message); }
 
   // Returns the bytes that have not been written yet.
   std::string_view output() const { return output_; }
@@ -48,6 +51,7 @@ class ClientSession {
   ReplyParser parser_;
   std::deque<OnReply> waiting_;
   std::string error_;
+  OnReply on_message_;
 };
 
 }  // namespace gossamer::resp

@@ -46,6 +46,14 @@ void AddOutsideCheckers(Checkers* made) {
                                                        &OutsideVerdicts::operation_progress));
 }
 
+void AddProgramCheckers(Checkers* made) {
+  made->all.push_back(
+      std::make_unique<OutsideChecker>("valid_replies", &ProgramReport::valid_replies));
+  made->all.push_back(std::make_unique<OutsideChecker>("no_alarm", &ProgramReport::no_alarm));
+  made->all.push_back(
+      std::make_unique<OutsideChecker>("consistent_info", &ProgramReport::consistent_info));
+}
+
 }  // namespace
 
 Checkers MakeCheckers() {
@@ -97,6 +105,9 @@ Checkers MakeCheckers() {
     made.all.push_back(std::make_unique<ProgramFailures>(hangs));
   AddOutsideCheckers(&made);
   made.all.push_back(std::make_unique<DiskWaits>());
+  AddProgramCheckers(&made);
+  made.all.push_back(std::make_unique<OutsideChecker>("operations_finish", Checker::Kind::kLiveness,
+                                                      &OutsideVerdicts::operations_finish));
   return made;
 }
 

@@ -29,6 +29,10 @@ gossamer_layer(sim_clients
     resharder.h
     retry_policy.cc
     routing_table.cc
+    snapshot_reader.cc
+    snapshot_reader.h
+    subscribers.cc
+    subscribers.h
     traffic/command_mix.cc
     traffic/command_mix.h
     traffic/history.cc

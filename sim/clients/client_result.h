@@ -192,6 +192,10 @@ struct OutsideVerdicts {
   HistoryVerdict replica_progress;
   HistoryVerdict operation_progress;
   HistoryVerdict restored_data;  // of binaries
+  // These two judge the replies to the mixed clients, and the final read of their keys.
+  HistoryVerdict linearizable = {};
+  HistoryVerdict complete_scan = {};
+  HistoryVerdict operations_finish = {};
 };
 
 // The acknowledged writes of one shard that one loss has taken.

@@ -16,35 +16,47 @@ constexpr Duration kLongTimeout = Seconds(10);
 // A scan of the whole keyspace takes about so many calls.
 constexpr int64_t kScanCalls = 8;
 
-// Returns an EVAL that calls the command, or nothing if scripts cannot call it.
-Arguments AsScript(const Arguments& command) {
-  constexpr std::string_view kOnlyDirect[] = {"ASKING", "CLIENT",   "EVAL", "EXEC",
-                                              "MULTI",  "READONLY", "SCAN", "WATCH"};
-  if (std::ranges::count(kOnlyDirect, command[0]) > 0) return {};
-  Arguments script = {"EVAL", "return redis.call(unpack(ARGV))", ""};
-  for (const std::string& argument : command) {
-    if (argument.starts_with('{')) script.push_back(argument);
-  }
-  script[2] = std::to_string(script.size() - 3);
-  script.insert(script.end(), command.begin(), command.end());
-  return script;
+// Returns a library whose text differs from that of other versions.
+std::string LibraryText(uint32_t version) {
+  return "#!lua name=mixed\nredis.register_function('call', function(keys, arguments) return "
+         "redis.call(unpack(arguments)) end) -- version " +
+         std::to_string(version);
 }
 
 }  // namespace
 
 MixedClients::MixedClients(const WorkloadSpec& spec, uint64_t seed, ByteStreams* streams,
                            MapSource map_source, History* history, Listener listener)
-    : map_source_(std::move(map_source)),
+    : spec_(*spec.mixed),
+      map_source_(std::move(map_source)),
       streams_(*streams),
       scheduler_(streams_.scheduler()),
       history_(*history),
       listener_(std::move(listener)),
       rng_(seed, "mixed-clients"),
       mix_(spec, seed),
-      mean_pause_(Seconds(spec.mixed->clients) / spec.mixed->rate),
-      scan_count_(1 + spec.keys / static_cast<int64_t>(streams_.servers().size()) / kScanCalls),
-      clients_(static_cast<size_t>(spec.mixed->clients)) {
-  for (Client& client : clients_) Continue(&client);
+      scan_count_(1 + spec.keys / static_cast<int64_t>(streams_.servers().size()) / kScanCalls) {
+  for (int64_t i = 0; i < spec_.clients; ++i) {
+    AddClient(Role::kWorker, Seconds(spec_.clients) / spec_.rate,
+              i % 3 == 1 ? kLongTimeout : kTimeout);
+  }
+}
+
+void MixedClients::AddTrafficForPrograms() {
+  constexpr int64_t kPipelinesPerSnapshot = 6;
+  for_programs_ = true;
+  const Duration pause = Seconds(kPipelinesPerSnapshot) / spec_.rate;
+  AddClient(Role::kAuditor, pause, kTimeout);
+  if (spec_.subscribers > 0) AddClient(Role::kPublisher, pause, kTimeout);
+  for (int64_t i = 0; i < spec_.consumers; ++i) AddClient(Role::kConsumer, pause, kLongTimeout);
+}
+
+void MixedClients::AddClient(Role role, Duration mean_pause, Duration timeout) {
+  Client& client = clients_.emplace_back();
+  client.role = role;
+  client.mean_pause = mean_pause;
+  client.timeout = timeout;
+  Continue(&client);
 }
 
 uint32_t MixedClients::AddressFor(Client* client) {
@@ -74,19 +86,24 @@ uint32_t MixedClients::AddressFor(Client* client) {
 
 MixedClients::Connection* MixedClients::Connect(Client* client, uint32_t address) {
   const bool readonly = client->pipeline.kind == Pipeline::Kind::kReplicaRead;
-  Connection& connection = client->connections[{address, readonly}];
+  const int64_t database = spec_.DatabaseOfTag(client->pipeline.tag);
+  Connection& connection = client->connections[{address, readonly, database}];
   if (connection.resp != nullptr && !connection.resp->closed()) return &connection;
-  connection = {history_.AddConnection(), address,
-                std::make_unique<RespClient>(streams_.Connect(kNoServer, address), &streams_)};
+  SocketPtr socket = streams_.Connect(kNoServer, address);
+  const uint32_t number = history_.AddConnection({database, readonly, socket->WatchEnd()});
+  connection = {number, address, std::make_unique<RespClient>(std::move(socket), &streams_)};
   Send(client, &connection,
        {"CLIENT", "SETNAME", std::string(kNamePrefix) + std::to_string(connection.number)});
   if (readonly) Send(client, &connection, {"READONLY"});
+  if (database != 0) Send(client, &connection, {"SELECT", std::to_string(database)});
+  if (spec_.functions && !readonly && client->role == Role::kWorker)
+    Send(client, &connection, {"FUNCTION", "LOAD", "REPLACE", LibraryText(number)});
   return &connection;
 }
 
 void MixedClients::Begin(Client* client) {
   if (stopped_) return;
-  client->pipeline = mix_.Draw();
+  client->pipeline = mix_.Draw(client->role);
   client->address = AddressFor(client);
   if (client->address == kNoServer) {
     client->failed = true;
@@ -95,6 +112,26 @@ void MixedClients::Begin(Client* client) {
   Connection* const connection = Connect(client, client->address);
   if (client->pipeline.kind == Pipeline::Kind::kScan) SendScan(client, connection, "0");
   for (Arguments& command : client->pipeline.commands) Send(client, connection, std::move(command));
+  if (for_programs_ && rng_.Chance(1, 3)) {
+    Send(client, connection,
+         {"ECHO", std::string(kFencePrefix) + std::to_string(history_.operations().size())});
+  }
+}
+
+Arguments MixedClients::DrawScript(const Arguments& command) {
+  constexpr std::string_view kOnlyDirect[] = {"ASKING", "CLIENT",   "ECHO",  "EVAL",
+                                              "EXEC",   "FUNCTION", "MULTI", "READONLY",
+                                              "SCAN",   "SELECT",   "WATCH"};
+  if (!for_programs_ || !rng_.Chance(1, 4) || std::ranges::count(kOnlyDirect, command[0]) > 0)
+    return {};
+  Arguments script = {"EVAL", "return redis.call(unpack(ARGV))", ""};
+  if (spec_.functions) script = {"FCALL", "call", ""};
+  for (const std::string& argument : command) {
+    if (argument.starts_with('{')) script.push_back(argument);
+  }
+  script[2] = std::to_string(script.size() - 3);
+  script.insert(script.end(), command.begin(), command.end());
+  return script;
 }
 
 void MixedClients::SendScan(Client* client, Connection* connection, const std::string& cursor) {
@@ -106,13 +143,13 @@ void MixedClients::Send(Client* client, Connection* connection, Arguments argume
   operation->sent_at = scheduler_.now();
   if (const uint32_t node = streams_.servers().HolderOf(connection->address); node != kNoServer)
     operation->node = node;
+  operation->sent_wall_ms = streams_.servers().NowOf(operation->node).wall.ms();
   if (client->unanswered++ == 0) {
-    const bool patient = (client - clients_.data()) % 3 == 1;
-    client->deadline = scheduler_.now() + (patient ? kLongTimeout : kTimeout);
+    client->deadline = scheduler_.now() + client->timeout;
     scheduler_.At(client->deadline, [this, client] { OnTimeout(client); });
   }
   const Arguments script =
-      uses_scripts_ && rng_.Chance(1, 4) ? AsScript(operation->arguments) : Arguments();
+      client->role == Role::kWorker ? DrawScript(operation->arguments) : Arguments();
   const ClusterNode* const server = script.empty() || operation->node >= streams_.servers().size()
                                         ? nullptr
                                         : streams_.servers().node(operation->node);
@@ -123,6 +160,7 @@ void MixedClients::Send(Client* client, Connection* connection, Arguments argume
     if (reply != nullptr) {
       operation->reply = *reply;
       operation->answered_at = scheduler_.now();
+      if (for_programs_) operation->node = connection->resp->node();
     }
     OnReply(client, connection, operation);
     // In a task of its own, as a connection must not be replaced from within its callback.
@@ -175,7 +213,7 @@ void MixedClients::Continue(Client* client) {
   auto asked = std::exchange(client->asked, {});
   auto then = std::exchange(client->pipeline.then, {});
   if (client->failed || (asked.empty() && then.empty())) {
-    const Duration pause = Micros(rng_.Between(1, 2 * mean_pause_.us));
+    const Duration pause = Micros(rng_.Between(1, 2 * client->mean_pause.us));
     return scheduler_.At(scheduler_.now() + pause, [this, client] { Begin(client); });
   }
   for (auto& [address, command] : asked) {

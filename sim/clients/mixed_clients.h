@@ -9,9 +9,12 @@
 #define GOSSAMER_SIM_CLIENTS_MIXED_CLIENTS_H_
 
 #include <cstdint>
+#include <deque>
 #include <functional>
 #include <map>
 #include <memory>
+#include <string>
+#include <tuple>
 #include <utility>
 #include <vector>
 
@@ -42,9 +45,10 @@ class MixedClients {
   MixedClients(const MixedClients&) = delete;
   MixedClients& operator=(const MixedClients&) = delete;
 
-  // Has some commands be called from a script. The history has them as if they were sent directly,
-  // although a script does not block and converts replies.
-  void UseScripts() { uses_scripts_ = true; }
+  // Adds what only the checks from outside can follow: scripts, fences, and the other roles. The
+  // history has a command from a script as if it were sent directly, although a script does not
+  // block.
+  void AddTrafficForPrograms();
   void KeepFields(uint32_t tag) { mix_.KeepFields(tag); }
   // No further pipeline begins.
   void Stop() { stopped_ = true; }
@@ -56,9 +60,13 @@ class MixedClients {
     std::unique_ptr<RespClient> resp;
   };
   struct Client {
+    Role role = Role::kWorker;
+    Duration mean_pause;
+    Duration timeout;
     std::shared_ptr<const ClientMap> map;
     std::map<uint32_t, uint32_t> moved;  // by tag: the address from a MOVED
-    std::map<std::pair<uint32_t, bool>, Connection> connections;  // by address and READONLY
+    // By address, READONLY and database.
+    std::map<std::tuple<uint32_t, bool, int64_t>, Connection> connections;
     Pipeline pipeline;
     uint32_t address = 0;                               // where the pipeline was sent
     std::vector<std::pair<uint32_t, Arguments>> asked;  // commands that got ASK, with its address
@@ -67,10 +75,13 @@ class MixedClients {
     bool failed = false;
   };
 
+  void AddClient(Role role, Duration mean_pause, Duration timeout);
   void Begin(Client* client);
   // Returns kNoServer if the client knows of none.
   uint32_t AddressFor(Client* client);
   Connection* Connect(Client* client, uint32_t address);
+  // Returns an EVAL or FCALL that calls the command, or nothing if it is sent as it is.
+  Arguments DrawScript(const Arguments& command);
   void Send(Client* client, Connection* connection, Arguments arguments);
   void SendScan(Client* client, Connection* connection, const std::string& cursor);
   void OnReply(Client* client, Connection* connection, Operation* operation);
@@ -78,6 +89,7 @@ class MixedClients {
   // Goes on when all commands have been answered, or given up.
   void Continue(Client* client);
 
+  const MixedSpec spec_;
   const MapSource map_source_;
   ByteStreams& streams_;
   Scheduler& scheduler_;
@@ -85,11 +97,10 @@ class MixedClients {
   const Listener listener_;
   Rng rng_;
   CommandMix mix_;
-  const Duration mean_pause_;
   const int64_t scan_count_;
-  std::vector<Client> clients_;
+  std::deque<Client> clients_;
   std::map<uint32_t, std::vector<uint32_t>> owners_;  // by tag: every owner a client has seen
-  bool uses_scripts_ = false;
+  bool for_programs_ = false;
   bool stopped_ = false;
 };
 

@@ -25,7 +25,7 @@ void Operators::SendCommand(uint32_t node, const std::vector<std::string>& argum
 void Operators::MigrateSlots(const std::vector<int64_t>& slots, uint32_t from, uint32_t to,
                              OnError on_error, bool keys_only) {
   const Servers& servers = streams_.servers();
-  Resharder::Job job{slots, {}, {}, keys_only, std::move(on_error)};
+  Resharder::Job job{slots, {}, {}, keys_only, std::move(on_error), databases_};
   for (auto [node, end] : {std::pair(to, &job.to), std::pair(from, &job.from)}) {
     if (servers.ReadyAt(node) == kNever) return job.on_error(node, "the node does not answer");
     const State& s = servers.node(node)->state();

@@ -50,12 +50,16 @@ class Operators {
   // For tools that keep their own connections. Those must close before the streams are destroyed,
   // so this object has to own the tool.
   void Own(std::shared_ptr<void> tool) { tools_.push_back(std::move(tool)); }
+  // Key-by-key migrations move the keys of so many databases.
+  void set_databases(int64_t databases) { databases_ = databases; }
+
   ByteStreams& streams() const { return streams_; }
   const Listener& listener() const { return listener_; }
 
  private:
   ByteStreams& streams_;
   const Listener listener_;
+  int64_t databases_ = 1;
   std::deque<Resharder> resharders_;
   std::deque<OperatorClient> clients_;
   std::list<RespClient> monitors_;

@@ -58,20 +58,33 @@ void Resharder::BeginSlot() {
     source_->Close();
     return target_->Close();
   }
-  SetSlot(Side::kTarget, "IMPORTING", job_.from,
-          [this] { SetSlot(Side::kSource, "MIGRATING", job_.to, [this] { MoveSomeKeys(); }); });
+  SetSlot(Side::kTarget, "IMPORTING", job_.from, [this] {
+    SetSlot(Side::kSource, "MIGRATING", job_.to, [this] { Select(0, [this] { MoveSomeKeys(); }); });
+  });
+}
+
+void Resharder::Select(int64_t database, std::function<void()> then) {
+  if (database == database_) return then();
+  Call(Side::kSource, {"SELECT", std::to_string(database)},
+       [this, database, then = std::move(then)](const resp::Reply& /*ok*/) {
+         database_ = database;
+         then();
+       });
 }
 
 void Resharder::MoveSomeKeys() {
   const auto migrate = [this](const resp::Reply& keys) {
+    if (keys.items.empty() && database_ + 1 < job_.databases)
+      return Select(database_ + 1, [this] { MoveSomeKeys(); });
     if (keys.items.empty()) {
       return SetSlot(Side::kTarget, "NODE", job_.to, [this] {
         assigned_ = true;
         SetSlot(Side::kSource, "NODE", job_.to, [this] { EndSlot(); });
       });
     }
-    std::vector<std::string> command = {"MIGRATE", job_.to.ip, std::to_string(job_.to.port),
-                                        "",        "0",        kMigrateTimeoutMs};
+    std::vector<std::string> command = {
+        "MIGRATE",        job_.to.ip, std::to_string(job_.to.port), "", std::to_string(database_),
+        kMigrateTimeoutMs};
     const std::vector<std::string>& login = target_->login();
     if (!login.empty()) command.emplace_back(login.size() == 1 ? "AUTH" : "AUTH2");
     command.insert(command.end(), login.begin(), login.end());

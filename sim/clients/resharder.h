@@ -33,6 +33,7 @@ class Resharder {
     Node to;
     bool keys_only = false;  // no SETSLOT is sent
     std::function<void(uint32_t node, const std::string& error)> on_error;
+    int64_t databases = 1;  // that may have keys
   };
 
   // Begins at once. `streams` outlive it, and it lives until the run ends.
@@ -49,6 +50,8 @@ class Resharder {
   void SetSlot(Side side, const char* what, const Node& other, std::function<void()> then);
   void BeginSlot();
   void MoveSomeKeys();
+  // Calls `then` when the source's connection has that database.
+  void Select(int64_t database, std::function<void()> then);
   void EndSlot();
   void GiveUp(Side side, const std::string& why);
   const Node& NodeOf(Side side) const { return side == Side::kSource ? job_.from : job_.to; }
@@ -60,6 +63,7 @@ class Resharder {
   std::unique_ptr<RespClient> target_;
   size_t at_ = 0;          // in job_.slots
   uint64_t calls_ = 0;     // number of answered calls
+  int64_t database_ = 0;   // of the connection to the source
   bool assigned_ = false;  // the target owns the current slot
 };
 

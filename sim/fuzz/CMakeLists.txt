@@ -10,6 +10,8 @@ gossamer_layer(sim_fuzz
     draw_timeline.cc
     draw_workload.cc
     draw_workload.h
+    long_work.cc
+    long_work.h
     one_of.h
     operations.cc
     operations.h

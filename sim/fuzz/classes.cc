@@ -12,9 +12,10 @@ namespace {
 
 // These stand in the order of Feature.
 constexpr std::array<std::string_view, kFeatures> kFeatureNames = {
-    "options",   "zones",     "mixed-rules",    "costs",      "latency",          "steady-loss",
-    "slow-disk", "writes",    "cold-start",     "meet-start", "mixed-clients",    "hosts",
-    "pods",      "data-size", "lasting-damage", "triggers",   "sync-replication", "procedures"};
+    "options",   "zones",     "mixed-rules",    "costs",       "latency",          "steady-loss",
+    "slow-disk", "writes",    "cold-start",     "meet-start",  "mixed-clients",    "hosts",
+    "pods",      "data-size", "lasting-damage", "triggers",    "sync-replication", "procedures",
+    "users",     "databases", "functions",      "subscribers", "consumers",        "thread-delays"};
 
 bool IsLasting(const TimelineItem& item) {
   return item.is_fault && !item.length && !HasTrait(item, fault_trait::kMomentary) &&
@@ -62,6 +63,13 @@ ClassSet ClassesOf(const Scenario& s) {
   set.set(ClassOf(Feature::kDataSize), s.data.has_value());
   set.set(ClassOf(Feature::kSyncReplication), StartsWithSyncReplication(s));
   set.set(ClassOf(Feature::kProcedures), HasProcedure(s));
+  const MixedSpec clients = s.workload ? s.workload->mixed.value_or(MixedSpec()) : MixedSpec();
+  set.set(ClassOf(Feature::kUsers), s.workload && s.workload->server.contains("primaryuser"));
+  set.set(ClassOf(Feature::kDatabases), clients.databases > 1);
+  set.set(ClassOf(Feature::kFunctions), clients.functions);
+  set.set(ClassOf(Feature::kSubscribers), clients.subscribers > 0);
+  set.set(ClassOf(Feature::kConsumers), clients.consumers > 0);
+  set.set(ClassOf(Feature::kThreadDelays), s.thread_delay.us > 0);
   return set;
 }
 

@@ -35,10 +35,17 @@ enum class Feature : uint8_t {
   kTriggers,
   kSyncReplication,
   kProcedures,
+  // The rest is drawn only for real programs.
+  kUsers,
+  kDatabases,
+  kFunctions,
+  kSubscribers,
+  kConsumers,
+  kThreadDelays,
 };
 
 inline constexpr size_t kActionKinds = static_cast<size_t>(ActionKind::kReconcile) + 1;
-inline constexpr size_t kFeatures = static_cast<size_t>(Feature::kProcedures) + 1;
+inline constexpr size_t kFeatures = static_cast<size_t>(Feature::kThreadDelays) + 1;
 inline constexpr size_t kClasses = kFaultKinds + kActionKinds + kFeatures;
 
 using ClassSet = std::bitset<kClasses>;
@@ -48,6 +55,8 @@ constexpr size_t ClassOf(ActionKind kind) { return kFaultKinds + static_cast<siz
 constexpr size_t ClassOf(Feature feature) {
   return kFaultKinds + kActionKinds + static_cast<size_t>(feature);
 }
+
+constexpr bool IsOfPrograms(size_t index) { return index >= ClassOf(Feature::kUsers); }
 
 // Returns "host-loss", "failover", "mixed-rules". REQUIRES: index < kClasses.
 std::string_view ClassName(size_t index);

@@ -43,7 +43,7 @@ ClassSet DrawClasses(uint64_t seed, const FuzzWishes& wishes) {
     const bool is_error =
         i == ClassOf(FaultKind::kDiskError) || i == ClassOf(FaultKind::kSyscallError);
     if (is_step || is_error || i == ClassOf(FaultKind::kFileDamage) ||
-        i == ClassOf(Feature::kProcedures))
+        i == ClassOf(Feature::kProcedures) || IsOfPrograms(i))
       continue;
     on.set(i, rng.Chance(i < kFaultKinds + kActionKinds ? operations_in_four : 2, 4));
   }
@@ -68,6 +68,10 @@ ClassSet DrawClasses(uint64_t seed, const FuzzWishes& wishes) {
   }
   // Nor do they promise anything about damaged files.
   on.set(ClassOf(FaultKind::kFileDamage), handles_errors && rng.Chance(1, 5));
+  // The model could not give its second opinion on these.
+  for (size_t i = 0; i < kClasses && wishes.for_programs && wishes.against.empty(); ++i) {
+    if (IsOfPrograms(i)) on.set(i, rng.Chance(1, 2));
+  }
   return on;
 }
 
@@ -146,6 +150,7 @@ bool IsExpected(std::string_view invariant, const Scenario& s, const FuzzWishes&
   if (invariant == "all" || invariant == "false_fail" || NeedsPrograms(invariant)) return false;
   const bool models_release = s.rules != "gossamer" && !wishes.for_programs;
   if (models_release && std::ranges::count(kBrokenByReleases, invariant) > 0) return false;
+  if (invariant == "operations_finish") return wishes.has_base && s.workload;
   if (invariant == "no_lost_write") return profile == Profile::kSync;
   if (invariant == "sync_progress") return profile == Profile::kSync && PromisesSyncProgress(s);
   if (invariant == "promptness") return profile == Profile::kProtocol && !FollowsRelease(s);
@@ -247,7 +252,14 @@ Scenario DrawScenario(uint64_t seed, const FuzzWishes& wishes) {
   }
   const ClassSet on = DrawClasses(seed, wishes);
   Scenario s = DrawCluster(seed, on, wishes);
-  TimelineDraw(seed, on, wishes.beyond, &s, wishes.for_programs).Fill();
+  DrawDeployment(on, &s);
+  TimelineDraw timeline(seed, on, wishes.beyond, &s, wishes.for_programs);
+  const bool has_data = wishes.for_programs && wishes.against.empty() && s.workload;
+  if (has_data && s.start == StartKind::kFormed && Rng(seed, "fuzz-long-work").Chance(3, 4)) {
+    timeline.FillAroundWork();
+  } else {
+    timeline.Fill();
+  }
   return Completed(std::move(s), wishes);
 }
 

@@ -39,10 +39,11 @@ struct FuzzWishes {
   std::map<std::string, std::string> fixed_options = {};
   bool atomic_migration = true;
   bool for_application = false;  // see draw_application.h; such runs are never varied
+  bool has_base = false;         // another program shows which operations can finish
 };
 
 // Changes when seeds get other scenarios. Campaigns store it.
-inline constexpr int kGeneratorVersion = 8;
+inline constexpr int kGeneratorVersion = 9;
 
 // In version 1, only seeds from this one on had hosts, pods, a data size or scaling.
 inline constexpr uint64_t kFirstOperationsSeed = 1'000'000'000;

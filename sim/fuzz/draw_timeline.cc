@@ -7,6 +7,7 @@
 #include <vector>
 
 #include "sim/fuzz/draw_damage.h"
+#include "sim/fuzz/long_work.h"
 #include "sim/fuzz/operations.h"
 #include "sim/fuzz/procedures.h"
 #include "sim/fuzz/runbook.h"
@@ -174,6 +175,23 @@ void RestartAtEnd(TimelineBuilder* b) {
 void Finish(Scenario* s) {
   std::ranges::stable_sort(s->timeline, {}, &TimelineItem::at);
   for (TimelineItem& item : s->timeline) item.text = Describe(item);
+}
+
+// Adds what depends on the other items. The cluster was ready for them at `ready`.
+void AddLastItems(const ClassSet& on, Duration ready, TimelineBuilder* b) {
+  Scenario& s = b->scenario();
+  const bool has_keys = b->profile() != Profile::kProtocol;
+  for (const FaultKind kind : {FaultKind::kDiskError, FaultKind::kSyscallError}) {
+    if (!on.test(ClassOf(kind)) || (kind == FaultKind::kSyscallError && !b->for_programs()))
+      continue;
+    for (auto left = b->Pick<int>({1, 1, 2}); left > 0; --left) AddErrors(kind, b);
+  }
+  if (has_keys && on.test(ClassOf(FaultKind::kFileDamage))) AddFileDamage(ready, b);
+  if (b->for_programs() && b->profile() != Profile::kSync && on.test(ClassOf(Feature::kPods)))
+    RenewAddresses(&s);
+  const bool persists = has_keys && s.workload->persistence != WorkloadSpec::Persistence::kNone;
+  if (b->for_programs() && persists && b->Chance(1, 4)) RestartAtEnd(b);
+  Finish(&s);
 }
 
 void ChangeOneItem(const ClassSet& on, TimelineBuilder* b) {
@@ -357,16 +375,20 @@ void TimelineDraw::Fill() {
   }
   if (s_.timeline.empty()) AddEvent(on_, &b);
   if (b.Chance(1, 3)) FreezeSomeFaults(&b);
-  for (const FaultKind kind : {FaultKind::kDiskError, FaultKind::kSyscallError}) {
-    if (!on_.test(ClassOf(kind)) || (kind == FaultKind::kSyscallError && !for_programs_)) continue;
-    for (auto left = b.Pick<int>({1, 1, 2}); left > 0; --left) AddErrors(kind, &b);
+  AddLastItems(on_, ready, &b);
+}
+
+void TimelineDraw::FillAroundWork() {
+  TimelineBuilder b(seed_, beyond_, &s_, for_programs_);
+  const Duration ready = Seconds(2);
+  b.MoveTo(ready + Micros(b.rng().Between(0, Seconds(2).us)));
+  AddLongWork([&] { AddEvent(on_, &b); }, &b);
+  for (auto left = b.Pick<int>({0, 0, 1, 2, 4}); left > 0; --left) {
+    b.Advance();
+    on_.test(ClassOf(Feature::kLastingDamage)) && b.Chance(1, 4) ? AddDamage(&b)
+                                                                 : AddEvent(on_, &b);
   }
-  if (has_keys && on_.test(ClassOf(FaultKind::kFileDamage))) AddFileDamage(ready, &b);
-  if (for_programs_ && b.profile() != Profile::kSync && on_.test(ClassOf(Feature::kPods)))
-    RenewAddresses(&s_);
-  const bool persists = has_keys && s_.workload->persistence != WorkloadSpec::Persistence::kNone;
-  if (for_programs_ && persists && b.Chance(1, 4)) RestartAtEnd(&b);
-  Finish(&s_);
+  AddLastItems(on_, ready, &b);
 }
 
 void TimelineDraw::Vary() {

@@ -30,6 +30,8 @@ class TimelineDraw {
 
   // Draws a timeline.
   void Fill();
+  // Draws one that begins with a long operation (long_work.h). REQUIRES: there is a workload.
+  void FillAroundWork();
   // Mutates the existing timeline in one to three places.
   void Vary();
 

@@ -123,6 +123,28 @@ void DrawWorkload(Profile profile, Scenario* s) {
   if (profile == Profile::kSync) DrawSyncDirectives(&rng, s);
 }
 
+void DrawDeployment(const ClassSet& on, Scenario* s) {
+  Rng rng(s->seed, "fuzz-deployment");
+  const auto has = [&on](Feature feature) { return on.test(ClassOf(feature)); };
+  if (has(Feature::kThreadDelays))
+    s->thread_delay = OneOf<Duration>(&rng, {Micros(500), Millis(4), Millis(20)});
+  if (!s->workload) return;
+  if (has(Feature::kUsers)) {
+    const auto default_user = OneOf<std::string>(
+        &rng, {"default off", "default off", "default on nopass ~* &* +@read +@connection",
+               "default on nopass ~* &* +@all"});
+    s->workload->server["user"] = default_user + "\nreplicator on >secret ~* &* +@all";
+    s->workload->server["primaryuser"] = "replicator";
+    s->workload->server["primaryauth"] = "secret";
+  }
+  if (!s->workload->mixed) return;
+  MixedSpec& mixed = *s->workload->mixed;
+  if (has(Feature::kDatabases)) mixed.databases = OneOf<int64_t>(&rng, {2, 3, 16});
+  if (has(Feature::kSubscribers)) mixed.subscribers = rng.Between(2, 6);
+  if (has(Feature::kConsumers)) mixed.consumers = rng.Between(1, 4);
+  mixed.functions = has(Feature::kFunctions);
+}
+
 std::string DrawConfigSet(Rng* rng) {
   const DirectiveRow row = OneOf(rng, DirectiveRows());
   return "CONFIG SET " + std::string(row.name) + " '" + std::string(OneOf(rng, row.values)) + "'";

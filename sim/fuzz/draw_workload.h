@@ -6,6 +6,7 @@
 #include <string>
 
 #include "core/base/rng.h"
+#include "sim/fuzz/classes.h"
 #include "sim/fuzz/profile.h"
 #include "sim/scenario/types/scenario.h"
 
@@ -20,6 +21,9 @@ std::string DrawConfigSet(Rng* rng);
 // Says whether a synchronous write is committed before its client or the primary gives up, while
 // nothing fails. Otherwise the mode promises no progress (scenarios/sync/slow_*.yaml).
 bool CommitsInTime(const Scenario& scenario);
+
+// Adds the features of real programs that are on, such as users and subscribers.
+void DrawDeployment(const ClassSet& on, Scenario* scenario);
 
 }  // namespace gossamer::sim
 

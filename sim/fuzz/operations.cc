@@ -286,8 +286,8 @@ void Configure(Builder* b) {
 // Slots with keys of the mixed clients, or some at the beginning of a shard.
 std::vector<int64_t> DrawSlots(Builder* b) {
   const Scenario& s = b->scenario();
-  // On a binary, only the keys of the plain clients are read back.
-  if (b->for_programs() && s.workload && b->Chance(2, 3))
+  // On a binary, the keys of the plain clients show every write.
+  if (b->for_programs() && s.workload && b->Chance(1, 2))
     return {KeySlot(KeyText(static_cast<uint32_t>(b->rng().Between(0, s.workload->keys - 1))))};
   if (b->profile() != Profile::kProtocol) {
     return {MixedSpec::SlotOfTag(b->rng().Between(0, s.workload->mixed->tags - 1))};

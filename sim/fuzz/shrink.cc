@@ -259,8 +259,9 @@ class Shrinker {
 
   // Without these a sound cluster loses writes or answers stale reads, or a run takes much longer.
   bool IsEssential(const std::string& setting) const {
-    constexpr std::string_view kNames[] = {"sync-replication", "requirepass", "primaryauth",
-                                           "cluster-node-timeout"};
+    constexpr std::string_view kNames[] = {
+        "sync-replication", "requirepass", "primaryauth",
+        "primaryuser",      "user",        "cluster-node-timeout"};
     const bool skews_clocks = std::ranges::count(s_.timeline, "monotonic", &TimelineItem::mode) > 0;
     return std::ranges::count(kNames, setting) > 0 || (setting == "sync-reads" && skews_clocks);
   }
@@ -290,7 +291,20 @@ class Shrinker {
       AddWorkloadChange(
           [field](WorkloadSpec* w) { return w->*field > 1 && std::exchange(w->*field, 1) > 1; });
     }
+    AddWorkloadChange([](WorkloadSpec* w) {
+      w->server.erase("user");
+      w->server.erase("primaryauth");
+      return w->server.erase("primaryuser") > 0;
+    });
     if (!s_.workload->mixed) return;
+    static const MixedSpec kPlain;
+    for (const auto field :
+         {&MixedSpec::databases, &MixedSpec::subscribers, &MixedSpec::consumers}) {
+      AddWorkloadChange([field](WorkloadSpec* w) {
+        return std::exchange((*w->mixed).*field, kPlain.*field) != kPlain.*field;
+      });
+    }
+    AddWorkloadChange([](WorkloadSpec* w) { return std::exchange(w->mixed->functions, false); });
     FewerFamilies();
     for (const auto field : {&MixedSpec::tags, &MixedSpec::clients, &MixedSpec::rate}) {
       AddWorkloadChange([field](WorkloadSpec* w) { return ((*w->mixed).*field /= 2) > 0; });
@@ -344,6 +358,7 @@ class Shrinker {
     if (s_.app) Add([](Scenario* s) { return std::exchange(s->app->copies, 1) > 1; });
     if (s_.refuses_vanished) Reset(&Scenario::refuses_vanished);
     if (s_.fsync != usual.fsync) Reset(&Scenario::fsync);
+    if (s_.thread_delay.us > 0) Reset(&Scenario::thread_delay);
     if (s_.loss.value > 0) Reset(&Scenario::loss);
     if (s_.between_zones) Reset(&Scenario::between_zones);
     if (s_.start == StartKind::kCold || s_.start == StartKind::kMeet) Reset(&Scenario::start);

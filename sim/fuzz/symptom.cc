@@ -13,7 +13,7 @@ namespace {
 
 bool IsSafety(const Violation& violation) {
   return violation.invariant != "convergence" && !violation.invariant.ends_with("progress") &&
-         violation.invariant != "promptness";
+         violation.invariant != "promptness" && violation.invariant != "operations_finish";
 }
 
 bool CountsAsSymptom(const Scenario& scenario, std::string_view invariant) {

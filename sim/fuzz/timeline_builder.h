@@ -64,6 +64,7 @@ class TimelineBuilder {
   void Focus(int64_t shard) { focus_ = shard; }
   // Between these two, most items hit one node or its shard.
   void ChooseVictim();
+  void SetVictim(int64_t node) { victim_ = node; }
   void ForgetVictim() { victim_ = -1; }
   Target Node();
   std::vector<int64_t> Members(int64_t shard) const { return members_[static_cast<size_t>(shard)]; }

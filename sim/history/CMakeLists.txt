@@ -5,9 +5,14 @@ gossamer_layer(sim_history
     file_checks.cc file_checks.h
     history_checks.cc history_checks.h
     key_order.cc key_order.h
+    order_search.cc order_search.h
+    reply_order.cc reply_order.h
+    scan_check.h
     serverless_host.h
     shard_prospects.cc shard_prospects.h
     specification.cc specification.h
+    step_replay.cc step_replay.h
+    steps.cc steps.h
     trial_load.cc trial_load.h
     verdicts.h
     write_audit.cc write_audit.h

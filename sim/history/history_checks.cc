@@ -4,7 +4,6 @@
 #include <array>
 
 #include "absl/strings/str_cat.h"
-#include "core/base/integer_text.h"
 #include "core/commands/dispatch/eviction.h"
 #include "sim/clients/operator_client.h"
 
@@ -19,31 +18,6 @@ using Promise = DiskHistory::Promise;
 constexpr std::array<std::string_view, 8> kStateErrors = {
     "-OOM",      "-NOSYNCREPLICAS", "-NOREPLICAS", "-MISCONF",
     "-READONLY", "-CLUSTERDOWN",    "-UNBLOCKED",  "non local key"};
-
-std::vector<uint32_t> KeysOf(const std::vector<Arguments>& commands) {
-  std::vector<uint32_t> keys;
-  for (const Arguments& command : commands) {
-    for (const std::string& argument : command) {
-      const std::optional<uint32_t> key = KeyNumber(argument);
-      if (key && std::ranges::count(keys, *key) == 0) keys.push_back(*key);
-    }
-  }
-  return keys;
-}
-
-// Sorts the replies whose order is not specified.
-resp::Reply Normalized(const Operation& operation, resp::Reply reply) {
-  if (operation.name() == "HGETALL") {
-    for (size_t i = 0; i + 1 < reply.items.size(); i += 2) {
-      reply.items[i].text += "=" + std::exchange(reply.items[i + 1].text, {});
-    }
-    std::erase_if(reply.items, [](const resp::Reply& item) { return item.text.empty(); });
-  }
-  if (operation.name() == "HGETALL" || operation.name() == "SMEMBERS") {
-    std::ranges::sort(reply.items, {}, &resp::Reply::text);
-  }
-  return reply;
-}
 
 bool SyncsAlways(const server::ServerConfig& config) {
   return config.append_fsync == AppendFsync::kAlways && !config.no_sync_on_rewrite;
@@ -383,8 +357,9 @@ void HistoryChecks::OnProtocolError(uint32_t node, const std::string& error) {
 void HistoryChecks::JudgeReply(const Operation& operation) {
   const resp::Reply& reply = *operation.reply;
   if (operation.expected) {
-    const resp::Reply expected = Normalized(operation, *operation.expected);
-    if (verdicts_.Judge(HistoryRule::kLinearizable, Normalized(operation, reply) == expected))
+    const resp::Reply expected = Normalized(operation.arguments, *operation.expected);
+    if (verdicts_.Judge(HistoryRule::kLinearizable,
+                        Normalized(operation.arguments, reply) == expected))
       return;
     Report(HistoryRule::kLinearizable, operation, "a client got the wrong reply",
            absl::StrCat("returned ", Shortened(ReplyText(reply)), " instead of ",
@@ -420,24 +395,11 @@ void HistoryChecks::JudgeWait(const Operation& operation, const Position& write)
 
 void HistoryChecks::JudgeScan(const Operation& operation) {
   Scan& scan = peers_[operation.connection].scan;
-  for (const resp::Reply& item : operation.reply->items[1].items) {
-    if (const std::optional<uint32_t> key = KeyNumber(item.text)) scan.returned.insert(*key);
-  }
-  const std::string& cursor = operation.reply->items[0].text;
-  // Many clients keep the cursor in a double.
-  if (ParseInteger(cursor).value_or(INT64_MAX) >= int64_t{1} << 53) {
-    Report(HistoryRule::kCompleteScan, operation, "a cursor does not fit in 53 bits",
-           "returned " + cursor);
-  }
-  if (cursor != "0") return;
+  if (!scan.check.AddReply(operation, &verdicts_)) return;
   if (scan.replaced)
     return verdicts_.Exempt(HistoryRule::kCompleteScan, now(), operation.node,
                             "full sync during the scan");
-  for (const uint32_t key : scan.stayed) {
-    if (verdicts_.Judge(HistoryRule::kCompleteScan, scan.returned.contains(key))) continue;
-    Report(HistoryRule::kCompleteScan, operation, "a scan has missed a key",
-           "ended it without " + KeyName(key) + ", which existed throughout");
-  }
+  for (const uint32_t key : scan.stayed) scan.check.Expect(key, operation, &verdicts_);
 }
 
 std::vector<FinalValue> HistoryChecks::FinalValues() {

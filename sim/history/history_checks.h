@@ -22,6 +22,7 @@
 #include "sim/history/data_tracker.h"
 #include "sim/history/file_checks.h"
 #include "sim/history/key_order.h"
+#include "sim/history/scan_check.h"
 #include "sim/history/specification.h"
 #include "sim/judge/loss_policy.h"
 #include "sim/node/machines.h"
@@ -66,7 +67,7 @@ class HistoryChecks final : public NodeObserver {
   };
   struct Scan {
     std::set<uint32_t> stayed;  // keys that have existed since it began
-    std::set<uint32_t> returned;
+    ScanCheck check;
     size_t step = 0;  // of the node's DiskHistory, at the last call
     uint64_t data_sets = 0;
     bool replaced = false;  // by a full sync

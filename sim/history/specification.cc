@@ -1,8 +1,37 @@
 #include "sim/history/specification.h"
 
+#include <algorithm>
+#include <cstddef>
+#include <optional>
+#include <utility>
+
 #include "core/base/ids.h"
 
 namespace gossamer::sim::traffic {
+
+std::vector<uint32_t> KeysOf(const std::vector<Arguments>& commands) {
+  std::vector<uint32_t> keys;
+  for (const Arguments& command : commands) {
+    for (const std::string& argument : command) {
+      const std::optional<uint32_t> key = KeyNumber(argument);
+      if (key && std::ranges::count(keys, *key) == 0) keys.push_back(*key);
+    }
+  }
+  return keys;
+}
+
+resp::Reply Normalized(const Arguments& command, resp::Reply reply) {
+  if (command[0] == "HGETALL") {
+    for (size_t i = 0; i + 1 < reply.items.size(); i += 2) {
+      reply.items[i].text += "=" + std::exchange(reply.items[i + 1].text, {});
+    }
+    std::erase_if(reply.items, [](const resp::Reply& item) { return item.text.empty(); });
+  }
+  if (command[0] == "HGETALL" || command[0] == "SMEMBERS") {
+    std::ranges::sort(reply.items, {}, &resp::Reply::text);
+  }
+  return reply;
+}
 
 Specification::Specification()
     : data_({.by_slot = false}, {}, std::string(kNameLength, '0'), /*seed=*/0) {

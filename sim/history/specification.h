@@ -15,6 +15,11 @@
 
 namespace gossamer::sim::traffic {
 
+// Returns the keys of the mixed clients that the commands name.
+std::vector<uint32_t> KeysOf(const std::vector<Arguments>& commands);
+// Sorts a reply whose order is not specified.
+resp::Reply Normalized(const Arguments& command, resp::Reply reply);
+
 class Specification {
  public:
   Specification();

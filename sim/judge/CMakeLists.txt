@@ -8,6 +8,7 @@ gossamer_layer(sim_judge
     guarantees.cc guarantees.h
     hazard_log.cc hazard_log.h
     in_sync_copies.cc in_sync_copies.h
+    key_changes.cc key_changes.h
     list_versions.cc list_versions.h
     loss_policy.h
     loss_rules.cc loss_rules.h

@@ -51,7 +51,8 @@ Guarantees::Guarantees(const Scenario& scenario, const SettingsLog& settings)
       may_be_synchronous(UsesSyncReplication(scenario)),
       strict(PromisesDurability(scenario)),
       wait_replicas(scenario.workload->wait_replicas),
-      step((LongestWay(scenario) + scenario.fsync) * 2 + scenario.replication.lag) {
+      step((LongestWay(scenario) + scenario.fsync + scenario.thread_delay) * 2 +
+           scenario.replication.lag) {
   Duration shortest = kEndless;
   const auto add_timeouts = [&](const NodeSettings& one) {
     node_timeout = std::max(node_timeout, one.node_timeout);

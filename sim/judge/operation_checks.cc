@@ -12,6 +12,7 @@ namespace gossamer::sim::judge {
 namespace {
 
 constexpr char kNotCalm[] = "cluster not calm";
+constexpr char kNotPossible[] = "not possible in that state";
 
 struct PlannedOperation {
   ExemptionCause AsCause() const {
@@ -127,7 +128,7 @@ HistoryVerdict JudgeOperations(const RunLog& log, const HazardLog& hazards,
       return &other != &operation && other.began <= deadline &&
              (!other.finished || from <= other.began + other.limit);
     };
-    if (!operation.valid) return {"not possible in that state", operation.AsCause()};
+    if (!operation.valid) return {kNotPossible, operation.AsCause()};
     if (Exemption starved = guarantees.WhyMayStarve(log, kNoNode, kNoNode, from, deadline))
       return starved;
     if (const auto unrest = FindUnrest(log, hazards, from, deadline)) return {kNotCalm, *unrest};
@@ -144,6 +145,19 @@ HistoryVerdict JudgeOperations(const RunLog& log, const HazardLog& hazards,
         absl::StrCat("a ", operation.name, " does not finish in a calm cluster; it began on node ",
                      operation.node, " at ", traffic::InstantText(operation.began), " and had ",
                      operation.limit.ms() / 1000, " s"));
+  }
+  return verdict;
+}
+
+HistoryVerdict JudgeAllOperations(const RunLog& log, const Guarantees& guarantees, int64_t keys) {
+  HistoryVerdict verdict;
+  for (const PlannedOperation& operation : OperationsOf(log, guarantees, keys)) {
+    const bool exempt = !operation.finished && !operation.valid;
+    verdict.CountCase(exempt ? Exemption{kNotPossible, operation.AsCause()} : Exemption());
+    if (operation.finished || exempt) continue;
+    verdict.Report(operation.began, operation.node,
+                   absl::StrCat("a ", operation.name, " has not finished; it began on node ",
+                                operation.node, " at ", traffic::InstantText(operation.began)));
   }
   return verdict;
 }

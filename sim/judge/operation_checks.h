@@ -18,6 +18,8 @@ inline constexpr char kStillRunning[] = "still running";
 // The log reaches until `now`. The cluster has at most `keys` keys.
 HistoryVerdict JudgeOperations(const RunLog& log, const HazardLog& hazards,
                                const Guarantees& guarantees, int64_t keys, Instant now);
+// Judges `operations_finish`, which exempts only what cannot begin.
+HistoryVerdict JudgeAllOperations(const RunLog& log, const Guarantees& guarantees, int64_t keys);
 
 }  // namespace gossamer::sim::judge
 

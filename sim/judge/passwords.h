@@ -30,6 +30,8 @@ class Passwords {
   struct Node {
     std::set<std::string> accepted;  // has the empty string if no password is required
     std::string primaryauth;
+    std::string primaryuser = {};
+    std::string users = {};  // the value of `user`, with one user in each line
   };
 
   std::vector<std::string> known_;

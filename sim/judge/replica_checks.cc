@@ -4,6 +4,7 @@
 #include <map>
 
 #include "absl/strings/str_cat.h"
+#include "core/base/utf8.h"
 #include "sim/judge/guarantees.h"
 
 namespace gossamer::sim::judge {
@@ -26,6 +27,17 @@ bool MayHaveLostAddresses(const RunLog& log) {
 }
 
 }  // namespace
+
+std::string DifferenceText(std::string a, std::string b) {
+  constexpr size_t kContextBytes = 40;
+  constexpr size_t kShownBytes = 160;
+  const auto common = static_cast<size_t>(std::ranges::mismatch(a, b).in1 - a.begin());
+  for (std::string* text : {&a, &b}) {
+    if (common > kShownBytes / 2) text->replace(0, common - kContextBytes, "...");
+    if (text->size() > kShownBytes) text->replace(kShownBytes, std::string::npos, "...");
+  }
+  return EscapeBytes(a + " and " + b);
+}
 
 void ReplicaChecks::Compare(Instant at, std::span<const Sample> samples) {
   std::map<std::string_view, const Sample*> primaries;  // by replication ID
@@ -57,11 +69,14 @@ void ReplicaChecks::Compare(Instant at, std::span<const Sample> samples) {
     const auto key = static_cast<size_t>(
         std::ranges::mismatch(primary.digests, replica.digests).in1 - primary.digests.begin());
     if (key == keys_.size() || !diverged_.insert(replica.node).second) continue;
+    const std::string values = describe_ ? ": " + DifferenceText(describe_(replica.node, key),
+                                                                 describe_(primary.node, key))
+                                         : "";
     data_.Report(
         at, replica.node,
         absl::StrCat("a replica differs from its primary at the same offset; node ", replica.node,
                      " and node ", primary.node, " have different values in ", keys_[key],
-                     " at offset ", replica.offset));
+                     " at offset ", replica.offset, values));
   }
 }
 
@@ -157,6 +172,19 @@ HistoryVerdict ReplicaChecks::JudgeProgress(Instant at, Progress expected,
         absl::StrCat("a replica does not get in sync after all faults have ended; node ", node,
                      log_.status()[node].link_up ? " stays behind node " : " has no link to node ",
                      log_.status()[node].primary));
+  }
+  return verdict;
+}
+
+HistoryVerdict ReplicaChecks::JudgeSyncs(Instant at) const {
+  HistoryVerdict verdict;
+  verdict.judged = synced_.size();
+  for (uint32_t node = 0; node < log_.status().size(); ++node) {
+    if (!Lags(node) || WhyMayLag(node, {}).reason == kPrimaryDown) continue;
+    ++verdict.judged;
+    verdict.Report(at, node,
+                   absl::StrCat("a sync has not finished; node ", node, " is behind node ",
+                                log_.status()[node].primary, " after all faults have ended"));
   }
   return verdict;
 }

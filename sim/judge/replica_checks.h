@@ -22,6 +22,9 @@ namespace gossamer::sim::judge {
 inline constexpr char kAlteredFiles[] = "data files were altered";
 inline constexpr char kUnreplicatedChanges[] = "unreplicated changes by an operator";
 
+// Returns "A and B", and leaves out most of what long values have in common at their beginning.
+std::string DifferenceText(std::string a, std::string b);
+
 // What a scenario's machines let one expect of a replica.
 struct Progress {
   const char* slow_machines = nullptr;  // if set, it need not get in sync; see Guarantees
@@ -36,8 +39,9 @@ class ReplicaChecks {
   static constexpr Duration kLongestAftereffect = Seconds(30);
 
   // `keys` are the names behind Sample::digests. The pointers outlive it.
-  ReplicaChecks(std::vector<std::string> keys, const RunLog* log, const HazardLog* hazards)
-      : keys_(std::move(keys)), log_(*log), hazards_(*hazards) {}
+  ReplicaChecks(std::vector<std::string> keys, const RunLog* log, const HazardLog* hazards,
+                DescribeValue describe = nullptr)
+      : keys_(std::move(keys)), log_(*log), hazards_(*hazards), describe_(std::move(describe)) {}
 
   // The samples are of one instant.
   void Compare(Instant at, std::span<const Sample> samples);
@@ -50,6 +54,8 @@ class ReplicaChecks {
   std::set<uint32_t> LaggingShards(Progress expected) const;
   // `exemption`, if it is one, applies to all replicas that are not in sync.
   HistoryVerdict JudgeProgress(Instant at, Progress expected, const Exemption& exemption) const;
+  // Judges `operations_finish` for the replicas of running primaries.
+  HistoryVerdict JudgeSyncs(Instant at) const;
 
  private:
   void CompareForks(Instant at, const Sample& primary, const Sample& replica);
@@ -61,6 +67,7 @@ class ReplicaChecks {
   const std::vector<std::string> keys_;
   const RunLog& log_;
   const HazardLog& hazards_;
+  const DescribeValue describe_;
   Instant calm_at_;
   Connections connections_;
   HistoryVerdict data_;

@@ -244,6 +244,24 @@ uint32_t RunLog::ShardAt(uint32_t node, Instant at) const {
   return joined->first.first == node ? joined->second : first_[node].shard;
 }
 
+void RunLog::BeginOperatorWrite(Instant at, uint32_t node, std::string command) {
+  operator_writes_.push_back({node, at, kNever, std::move(command)});
+}
+
+void RunLog::EndOperatorWrite(Instant at, uint32_t node) {
+  const auto open = std::ranges::find_if(operator_writes_, [node](const ExemptionCause& one) {
+    return one.node == node && one.until == kNever;
+  });
+  if (open != operator_writes_.end()) open->until = at;
+}
+
+const ExemptionCause* RunLog::FindOperatorWrite(uint32_t node, Instant from, Instant to) const {
+  const auto found = std::ranges::find_if(operator_writes_, [&](const ExemptionCause& one) {
+    return one.node == node && one.from <= to && from <= one.until;
+  });
+  return found == operator_writes_.end() ? nullptr : &*found;
+}
+
 auto RunLog::ChangeFilter(LogEntry::Kinds kinds, uint32_t node, Instant from, Instant to) const {
   const uint32_t shard = node == kNoNode ? 0 : ShardAt(node, from);
   return [=](const LogEntry& entry) {

@@ -168,6 +168,9 @@ class RunLog {
   // The node now owns `slots`, which may complete migrations.
   void AddClaim(Instant at, uint32_t node, const SlotSet& slots);
   void AddStep(ProcedureStep step) { steps_.push_back(std::move(step)); }
+  // An operator sends the node a command that may change any key, or gets the reply to one.
+  void BeginOperatorWrite(Instant at, uint32_t node, std::string command);
+  void EndOperatorWrite(Instant at, uint32_t node);
   SettingsLog& settings() { return settings_; }
 
   const std::vector<NodeStatus>& first_status() const { return first_; }
@@ -189,6 +192,8 @@ class RunLog {
   bool Disturbed(uint32_t a, uint32_t b, Instant from, Instant to, Fault::Kinds kinds = {}) const {
     return FindFault(a, b, from, to, kinds) != nullptr;
   }
+  // Returns such a command that can have run on the node in the period, or null.
+  const ExemptionCause* FindOperatorWrite(uint32_t node, Instant from, Instant to) const;
   // These look at the changes in the period, in the node's shard at that time, or anywhere for
   // kNoNode. The first returns the last of them, or null.
   const LogEntry* FindChange(LogEntry::Kinds kinds, uint32_t node, Instant from, Instant to) const;
@@ -229,6 +234,7 @@ class RunLog {
   std::map<size_t, std::vector<uint32_t>> loaded_;                  // by entry
   std::vector<ProcedureStep> steps_;
   Evictions evictions_;
+  std::vector<ExemptionCause> operator_writes_;
 };
 
 }  // namespace gossamer::sim::judge

@@ -2,7 +2,9 @@
 #ifndef GOSSAMER_SIM_JUDGE_SAMPLE_H_
 #define GOSSAMER_SIM_JUDGE_SAMPLE_H_
 
+#include <cstddef>
 #include <cstdint>
+#include <functional>
 #include <string>
 #include <vector>
 
@@ -35,6 +37,9 @@ struct Sample {
   std::vector<std::string> digests = {};  // of the values of the same keys on every node
   LimitCounts limits = {};
 };
+
+// Returns the value of the key with that index in Sample::digests, for a message.
+using DescribeValue = std::function<std::string(uint32_t node, size_t key)>;
 
 }  // namespace gossamer::sim::judge
 

@@ -301,7 +301,7 @@ RunFacts RunRecorder::Facts(const RunReport& report) const {
   if (result.clients && result.clients->mixed && result.clients->acknowledged == 0 &&
       !report.scenario.workload->initial_keys && !frame_->process_changes.empty())
     facts.unjudged["emptied-shards"] =
-        "only mixed clients have written, and their keys are not read back";
+        "only mixed clients have written, and they also delete their keys";
   if (result.clients && result.clients->unknown > 0) {
     for (const char* name : {"all", "kept_writes", "no_lost_write"})
       facts.unjudged[name] = UnknownWritesText(result.clients->unknown);

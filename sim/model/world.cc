@@ -456,6 +456,11 @@ RunResult World::Run() {
     w.NotifyOfClients(*w.result.clients, /*final_read=*/true);
     if (w.scenario.workload->clients == 0) w.result.clients = nullptr;
   }
+  if (w.guests) {
+    w.result.programs = std::make_shared<const ProgramReport>(
+        w.guests->Finish(w.result.ended_at, w.options.keeps_files));
+    for (Observer* o : w.observers) o->OnProgramReport(*w.result.programs);
+  }
   return w.result;
 }
 

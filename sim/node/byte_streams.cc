@@ -70,6 +70,11 @@ void Socket::WriteAll(std::string_view bytes) {
 
 void Socket::EndOutput() { streams_->Send(peer_, 0, /*fin=*/true, streams_->scheduler_.now()); }
 
+std::shared_ptr<const Instant> Socket::WatchEnd() {
+  if (stream_->closed_at == nullptr) stream_->closed_at = std::make_shared<Instant>(kNever);
+  return stream_->closed_at;
+}
+
 void Socket::Abort() { state_ = State::kFailed; }
 
 bool Socket::on_bus() const { return stream_->on_bus; }
@@ -113,7 +118,10 @@ Stream* ByteStreams::NewStream(uint32_t machine, uint32_t node) {
 }
 
 void ByteStreams::FreeIfDone(Stream* stream) {
-  if (stream->timers != 0 || !stream->ends[0].closed_ || !stream->ends[1].closed_) return;
+  if (!stream->ends[0].closed_ || !stream->ends[1].closed_) return;
+  if (const auto closed_at = std::exchange(stream->closed_at, nullptr))
+    *closed_at = scheduler_.now();
+  if (stream->timers != 0) return;
   *stream = {};
   free_.push_back(stream);
 }

@@ -36,6 +36,7 @@ inline constexpr Duration kTcpRetransmissionLimit = Seconds(924);
 inline constexpr Duration kTcpConnectLimit = Seconds(131);
 
 class ByteStreams;
+class ReplyTap;
 struct Stream;
 
 // Only guests (tools/guest) have more than one port; a simulated node takes any for its client
@@ -97,6 +98,8 @@ class Socket {
   std::optional<Instant> ReceiveEarly(Instant deadline);
   // The same for what this end has written; the peer's owner is notified.
   std::optional<Instant> DeliverEarly(Instant deadline);
+  // Returns when both ends have closed the connection. It is kNever until they have.
+  std::shared_ptr<const Instant> WatchEnd();
 
  private:
   friend class ByteStreams;
@@ -152,6 +155,7 @@ struct Stream {
   bool of_application = false;
   bool internal = false;  // see ConnectInternally
   std::vector<uint32_t> blackholes;
+  std::shared_ptr<Instant> closed_at;  // null unless it is watched
 };
 
 class ByteStreams {
@@ -205,6 +209,10 @@ class ByteStreams {
   void set_connection_observer(std::function<void(uint32_t from, uint32_t to)> observer) {
     connection_observer_ = std::move(observer);
   }
+  // If it is set, each RespClient of the cluster gets a tap from it.
+  using TapSource = std::function<std::unique_ptr<ReplyTap>()>;
+  const TapSource& tap_source() const { return tap_source_; }
+  void set_tap_source(TapSource source) { tap_source_ = std::move(source); }
   // Returns the nodes of those connections that are still open at the connecting end.
   std::set<std::pair<uint32_t, uint32_t>> OpenConnections() const;
 
@@ -251,6 +259,7 @@ class ByteStreams {
   std::deque<Stream> streams_;
   std::vector<Stream*> free_;
   std::function<void(uint32_t, uint32_t)> connection_observer_;
+  TapSource tap_source_;
 };
 
 }  // namespace gossamer::sim

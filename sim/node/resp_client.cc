@@ -11,6 +11,7 @@ RespClient::RespClient(SocketPtr socket, const Scheduler* scheduler)
 
 RespClient::RespClient(SocketPtr socket, const ByteStreams* streams)
     : RespClient(std::move(socket), &streams->scheduler()) {
+  if (streams->tap_source()) tap_ = streams->tap_source()();
   if (!streams->user().empty()) {
     login_ = {streams->user(), "any"};
     Send({"AUTH", login_[0], login_[1]}, nullptr);
@@ -24,6 +25,13 @@ RespClient::RespClient(SocketPtr socket, const ByteStreams* streams)
 }
 
 void RespClient::Send(std::span<const std::string_view> arguments, OnReply on_reply) {
+  if (tap_ != nullptr) {
+    tap_->OnCommand(arguments);
+    on_reply = [this, pass_on = std::move(on_reply)](const resp::Reply* reply) {
+      if (reply != nullptr) tap_->OnReply(node_, *reply);
+      if (pass_on) pass_on(reply);
+    };
+  }
   session_.Send(arguments, std::move(on_reply));
   Write();
 }
@@ -40,10 +48,12 @@ void RespClient::Write() {
 
 void RespClient::Read() {
   const std::string_view bytes = socket_->input();
+  node_ = socket_->peer_machine();
   session_.Feed(bytes);
   socket_->Consume(bytes.size());
   while (!closed() && session_.DispatchReply()) {
   }
+  if (tap_ != nullptr && !session_.error().empty()) tap_->OnProtocolError(node_, session_.error());
 }
 
 void RespClient::OnSocketEvent() {

@@ -4,7 +4,9 @@
 #define GOSSAMER_SIM_NODE_RESP_CLIENT_H_
 
 #include <cstddef>
+#include <cstdint>
 #include <initializer_list>
+#include <memory>
 #include <span>
 #include <string>
 #include <string_view>
@@ -16,6 +18,16 @@
 #include "sim/node/scheduler.h"
 
 namespace gossamer::sim {
+
+// Sees the commands and replies of one connection, in their order.
+class ReplyTap {
+ public:
+  virtual ~ReplyTap() = default;
+  virtual void OnCommand(std::span<const std::string_view> arguments) = 0;
+  virtual void OnReply(uint32_t node, const resp::Reply& reply) = 0;
+  // The node has sent bytes that are no reply to a command. Nothing follows.
+  virtual void OnProtocolError(uint32_t node, const std::string& error) = 0;
+};
 
 class RespClient final : private Socket::Owner {
  public:
@@ -35,10 +47,16 @@ class RespClient final : private Socket::Owner {
   void Send(std::initializer_list<std::string_view> arguments, OnReply on_reply) {
     Send(std::span(arguments.begin(), arguments.size()), std::move(on_reply));
   }
+  // See resp::ClientSession.
+  void set_on_message(OnReply on_message) { session_.set_on_message(std::move(on_message)); }
+  // REQUIRES: nothing has been sent.
+  void set_tap(std::unique_ptr<ReplyTap> tap) { tap_ = std::move(tap); }
   // Closes the connection. The functions of unanswered commands are not called.
   void Close();
 
   bool closed() const { return socket_ == nullptr; }
+  // Returns the node that has last sent something, or kNoServer.
+  uint32_t node() const { return node_; }
   size_t unanswered() const { return session_.unanswered(); }
   // Returns the arguments of the AUTH that the server has accepted, if any.
   const std::vector<std::string>& login() const { return login_; }
@@ -54,6 +72,8 @@ class RespClient final : private Socket::Owner {
   const Scheduler& scheduler_;
   resp::ClientSession session_;
   std::vector<std::string> login_;
+  std::unique_ptr<ReplyTap> tap_;  // may be null
+  uint32_t node_ = kNoServer;
 };
 
 }  // namespace gossamer::sim

@@ -2,6 +2,7 @@ gossamer_layer(sim_scenario
   SOURCES
     types/added_nodes.cc
     types/default_user.h
+    types/program_keys.h
     types/directive_values.cc types/directive_values.h
     types/client_library.cc
     types/decimal.cc

@@ -101,10 +101,14 @@ gossamer_program(gossamer-sim
     fuzz/fuzz_merge.h
     fuzz/fuzz_report.cc
     fuzz/fuzz_report.h
+    fuzz/base_observations.cc
+    fuzz/base_observations.h
     fuzz/base_program.cc
     fuzz/base_program.h
     fuzz/finding_folder.cc
     fuzz/finding_folder.h
+    fuzz/gate_report.cc
+    fuzz/gate_report.h
     fuzz/second_opinion.cc
     fuzz/second_opinion.h
     replay/incident_scenario.cc

@@ -5,7 +5,7 @@ endif()
 
 # The shim runs inside other programs before their libraries are ready, so it gets no sanitizer and no C++ runtime.
 add_library(gossamer_shim MODULE EXCLUDE_FROM_ALL
-  shim/batch.cc shim/batch.h shim/channel.h shim/direct_calls.cc shim/filter.cc shim/shim.cc shim/shim.h shim/spin_check.h
+  shim/batch.cc shim/batch.h shim/breakpoints.h shim/channel.h shim/direct_calls.cc shim/filter.cc shim/shim.cc shim/shim.h shim/spin_check.h
   shim/static_program.cc)
 target_include_directories(gossamer_shim PRIVATE "${PROJECT_SOURCE_DIR}")
 target_compile_features(gossamer_shim PRIVATE cxx_std_20)

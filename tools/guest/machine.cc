@@ -104,6 +104,30 @@ void Machine::SetPaused(bool paused) {
   Wake();
 }
 
+bool Machine::IsLate() const {
+  return std::ranges::any_of(kernel_.threads, [](const Thread& thread) {
+    return thread.is_late && !thread.ended() && thread.process->parent == 0;
+  });
+}
+
+void Machine::WatchInstructions(std::span<const uint64_t> addresses) {
+  GOSSAMER_CHECK(addresses.size() <= kMostBreakpoints && std::ranges::is_sorted(addresses));
+  const std::shared_ptr<Breakpoints> shared = kernel_.processes.front().host->breakpoints();
+  for (const uint64_t address : addresses) shared->all[shared->count++] = {address, 0, false};
+  breakpoints_ = shared;
+  watched_instructions_ = addresses.size();
+}
+
+std::vector<size_t> Machine::TakeExecutedInstructions() {
+  std::vector<size_t> executed;
+  for (size_t i = 0; i < watched_instructions_; ++i) {
+    if (breakpoints_->all[i].hit) executed.push_back(i);
+  }
+  watched_instructions_ = 0;
+  breakpoints_ = nullptr;
+  return executed;
+}
+
 std::optional<Instant> Machine::SleepsUntil() const {
   std::optional<Instant> until;
   for (const Thread& thread : kernel_.threads) {
@@ -184,11 +208,33 @@ void Machine::RunSlice(Thread* thread) {
 
 bool Machine::Run(Thread* thread, int64_t most_calls) {
   for (const int64_t limit = calls_ + most_calls; calls_ < limit;) {
-    if (thread->ended() || (failure_ && !takes_backtrace_) || !Attempt(thread)) return true;
+    if (thread->ended() || (failure_ && !takes_backtrace_) || Delay(thread) || !Attempt(thread))
+      return true;
     HostProcess::Resume(thread->channel);
     Await(thread);
   }
   return thread->ended() || failure_.has_value();
+}
+
+// Each thread has its own rate, so that some are nearly always behind and others never.
+bool Machine::Delay(Thread* thread) {
+  constexpr uint64_t kCallsPerDelay[] = {1, 8, 64, 4096};
+  const Instant now = kernel_.now();
+  if (std::exchange(thread->is_late, false) || kernel_.longest_delay.us == 0 || takes_backtrace_ ||
+      now < thread->on_time_until || thread->channel->turn != Channel::kSimulatorRuns ||
+      thread->channel->number >= kHello || thread->yields())
+    return false;
+  Rng& rng = kernel_.scheduling;
+  if (thread->calls_per_delay == 0)
+    thread->calls_per_delay = kCallsPerDelay[rng.Below(std::size(kCallsPerDelay))];
+  if (!rng.Chance(1, thread->calls_per_delay)) return false;
+  const Duration delay =
+      Micros(rng.Between(1, std::max<int64_t>(kernel_.longest_delay.us >> rng.Below(4), 1)));
+  thread->is_late = true;
+  thread->preempted_until = now + delay;
+  thread->on_time_until = now + delay * 2;
+  kernel_.environment.scheduler().At(now + delay, kernel_.wake);
+  return true;
 }
 
 std::optional<int64_t> Machine::Execute(Thread* thread) {

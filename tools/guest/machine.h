@@ -8,7 +8,9 @@
 #define GOSSAMER_TOOLS_GUEST_MACHINE_H_
 
 #include <chrono>
+#include <cstddef>
 #include <cstdint>
+#include <memory>
 #include <optional>
 #include <span>
 #include <string>
@@ -81,6 +83,16 @@ class Machine {
   bool has_lost_power() const { return kernel_.reboots > 0; }
   // While the program is paused, its sockets go on receiving and its timers expire.
   void SetPaused(bool paused);
+  // Unless it is zero, random system calls begin late by up to this time, and epoll_wait returns
+  // its events in random order. A thread is on time for at least half of the time.
+  void SetLongestDelay(Duration delay) { kernel_.longest_delay = delay; }
+  // Says whether such a delay holds up a thread of the program itself.
+  bool IsLate() const;
+  // The program notes which of these instructions it executes, also in child processes and copies.
+  // REQUIRES: Start has just returned, and they are sorted and at most kMostBreakpoints.
+  void WatchInstructions(std::span<const uint64_t> addresses);
+  // Returns the indexes of those that the last such program has executed, also after it has ended.
+  std::vector<size_t> TakeExecutedInstructions();
 
  private:
   FilePtr NewOutput();
@@ -90,6 +102,8 @@ class Machine {
   void RunSlice(Thread* thread);
   // Runs the thread until it blocks or ends, or has made so many calls. Returns false in that case.
   bool Run(Thread* thread, int64_t most_calls);
+  // Returns whether the thread's next call is held up.
+  bool Delay(Thread* thread);
   // Returns whether the thread's call has a result, which the channel then has.
   bool Attempt(Thread* thread);
   // Returns the result of the call in the thread's channel, or nothing if it has none yet.
@@ -110,6 +124,8 @@ class Machine {
   Now last_clocks_;
   std::optional<Failure> failure_;
   bool takes_backtrace_ = false;
+  std::shared_ptr<const Breakpoints> breakpoints_;  // may be null
+  size_t watched_instructions_ = 0;
   Kernel kernel_;  // comes last, since its files use the rest when they close
 };
 

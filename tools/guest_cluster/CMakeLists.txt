@@ -6,11 +6,16 @@ if(TARGET gossamer_guest)
     binary.cc binary.h
     bus_tap.cc bus_tap.h
     command_fuzzer.cc command_fuzzer.h
+    compared_data.cc compared_data.h
     debugger.cc debugger.h
     guest_clients.cc guest_clients.h
     guest_cluster.cc guest_cluster.h
+    inspector.cc inspector.h
     mirror.cc mirror.h
     node_watch.cc node_watch.h
+    output_checks.cc output_checks.h
+    reply_types.cc reply_types.h
+    self_description.cc self_description.h
     settings.cc settings.h
     slot_probe.cc slot_probe.h
     start_files.cc start_files.h

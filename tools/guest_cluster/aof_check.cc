@@ -4,11 +4,18 @@
 #include <cstddef>
 #include <span>
 #include <string_view>
+#include <utility>
+#include <vector>
 
 #include "absl/strings/str_cat.h"
+#include "core/base/strings.h"
+#include "core/base/utf8.h"
+#include "sim/clients/traffic/history.h"
+#include "sim/judge/replica_checks.h"
 #include "sim/node/info_field.h"
 #include "tools/guest/probe.h"
 #include "tools/guest_cluster/start_files.h"
+#include "tools/real_server/log_line.h"
 
 namespace gossamer::guest {
 namespace {
@@ -75,28 +82,41 @@ std::string GroupsOf(const resp::Reply& reply) {
     for (size_t i = 0; i + 1 < group.items.size(); i += 2) {
       const std::string& field = group.items[i].text;
       if (field == "name" || field == "pending" || field == "last-delivered-id")
-        text += TextOf(group.items[i + 1]);
+        absl::StrAppend(&text, text.empty() ? "" : " ", field, "=",
+                        sim::traffic::ReplyText(group.items[i + 1]));
     }
   }
-  return text;
+  return text.empty() ? "none" : text;
 }
 
-// Reading an expired key deletes it, so the digests come last.
-std::vector<Command> Reads(const std::vector<std::string>& keys) {
-  std::vector<Command> reads;
-  Command digest = {"DEBUG", "DIGEST-VALUE"};
-  for (const std::string& key : keys) {
-    reads.push_back({"PEXPIRETIME", key});
-    reads.push_back({"XINFO", "GROUPS", key});
-    digest.push_back(key);
+bool HasOnlyFewerPending(const resp::Reply& before, resp::Reply after) {
+  for (size_t group = 0; group < std::min(before.items.size(), after.items.size()); ++group) {
+    const std::vector<resp::Reply>& old_fields = before.items[group].items;
+    std::vector<resp::Reply>& fields = after.items[group].items;
+    for (size_t i = 0; i + 1 < std::min(old_fields.size(), fields.size()); i += 2) {
+      if (fields[i].text == "pending")
+        fields[i + 1].integer = std::max(fields[i + 1].integer, old_fields[i + 1].integer);
+    }
   }
-  reads.push_back(std::move(digest));
+  return GroupsOf(before) == GroupsOf(after);
+}
+
+// Returns two replies for each key after a SELECT, and then those for the digests. Reading an
+// expired key deletes it, so the digests come last.
+std::vector<Command> Reads(const ComparedData& data) {
+  std::vector<Command> reads;
+  for (const auto& [key, database] : data.keys())
+    reads.insert(reads.end(),
+                 {{"SELECT", database}, {"PEXPIRETIME", key}, {"XINFO", "GROUPS", key}});
+  for (Command& command : data.DigestCommands()) reads.push_back(std::move(command));
   return reads;
 }
 
 struct Difference {
   std::string what;
-  std::string key;
+  size_t index = 0;                // in ComparedData::Names
+  std::string values = {};         // before and after, unless that takes another probe
+  bool has_fewer_pending = false;  // and the groups are the same otherwise
 };
 
 struct Reload {
@@ -105,23 +125,33 @@ struct Reload {
   Result result = Result::kUnknown;
   std::string info = {};
   std::vector<Difference> differences = {};
+  std::string log = {};  // of the copy
 };
 
 // `before` and `after` are the replies to Reads.
-Reload Compare(const std::vector<std::string>& keys, std::span<const resp::Reply> before,
+Reload Compare(const ComparedData& data, std::span<const resp::Reply> before,
                std::span<const resp::Reply> after, std::string info) {
-  if (before.back().items.size() != keys.size() || after.back().items.size() != keys.size())
-    return {};
+  constexpr size_t kReadsPerKey = 3;
+  const size_t keys = data.keys().size();
+  const std::vector<std::string> old_digests = data.Digests(before.subspan(keys * kReadsPerKey));
+  const std::vector<std::string> new_digests = data.Digests(after.subspan(keys * kReadsPerKey));
+  if (old_digests.empty() || new_digests.empty()) return {};
   Reload reload{Reload::Result::kLoaded, std::move(info)};
-  for (size_t i = 0; i < keys.size(); ++i) {
-    if (before.back().items[i].text != after.back().items[i].text) {
-      reload.differences.push_back({"values", keys[i]});
-    } else if (before[2 * i].kind != after[2 * i].kind) {
+  for (size_t i = 0; i < old_digests.size(); ++i) {
+    const size_t expiry = i * kReadsPerKey + 1;
+    if (old_digests[i] != new_digests[i]) {
+      reload.differences.push_back({"values", i});
+    } else if (i == keys || before[expiry].kind != after[expiry].kind) {
       continue;  // the slot is served only before or after
-    } else if (before[2 * i].integer != after[2 * i].integer) {
-      reload.differences.push_back({"expiry times", keys[i]});
-    } else if (GroupsOf(before[2 * i + 1]) != GroupsOf(after[2 * i + 1])) {
-      reload.differences.push_back({"consumer groups", keys[i]});
+    } else if (before[expiry].integer != after[expiry].integer) {
+      reload.differences.push_back(
+          {"expiry times", i,
+           absl::StrCat(before[expiry].integer, " and ", after[expiry].integer)});
+    } else if (GroupsOf(before[expiry + 1]) != GroupsOf(after[expiry + 1])) {
+      reload.differences.push_back(
+          {"consumer groups", i,
+           sim::judge::DifferenceText(GroupsOf(before[expiry + 1]), GroupsOf(after[expiry + 1])),
+           HasOnlyFewerPending(before[expiry + 1], after[expiry + 1])});
     }
   }
   return reload;
@@ -138,32 +168,67 @@ bool NewServerCrashes(const Server& server) {
   return probe.failure && probe.failure->kind == Failure::Kind::kCrash;
 }
 
-Reload ReloadCopy(const Server& server, const std::vector<std::string>& keys) {
-  const Command info = {"INFO", "persistence", "replication", "commandstats"};
-  const std::vector<Command> reads = Reads(keys);
-  // The copy must not evict or expire keys in between, nor wait for its stopped clock.
-  std::vector<Command> commands = {LoginCommand(),
-                                   {"CONFIG", "SET", "maxmemory", "0", "key-load-delay", "0"},
-                                   {"DEBUG", "SET-ACTIVE-EXPIRE", "0"},
-                                   {"READONLY"},
-                                   info};
-  const size_t first_read = commands.size();
-  commands.insert(commands.end(), reads.begin(), reads.end());
-  commands.push_back({"DEBUG", "LOADAOF"});
-  commands.insert(commands.end(), reads.begin(), reads.end());
-  const ProbeResult probe = Probe(server.machine, server.port, commands, ProbeFiles::kCopied);
+Command InfoCommand() { return {"INFO", "persistence", "replication", "commandstats"}; }
+
+// Sends a copy InfoCommand, some reads, DEBUG LOADAOF, and the reads again.
+struct ReloadProbe {
+  ReloadProbe(const Server& server, const std::vector<Command>& reads) : count(reads.size()) {
+    // The copy must not evict or expire keys in between, nor wait for its stopped clock.
+    std::vector<Command> commands = {LoginCommand(),
+                                     {"CONFIG", "SET", "maxmemory", "0", "key-load-delay", "0"},
+                                     {"DEBUG", "SET-ACTIVE-EXPIRE", "0"},
+                                     {"READONLY"},
+                                     InfoCommand()};
+    commands.insert(commands.end(), reads.begin(), reads.end());
+    commands.push_back({"DEBUG", "LOADAOF"});
+    commands.insert(commands.end(), reads.begin(), reads.end());
+    result = Probe(server.machine, server.port, commands, ProbeFiles::kCopied);
+    complete = result.replies.size() == commands.size();
+  }
+
+  // REQUIRES for these four: it is complete.
+  std::span<const resp::Reply> after() const { return std::span(result.replies).last(count); }
+  const resp::Reply& loaded() const { return after().data()[-1]; }
+  std::span<const resp::Reply> before() const { return {&loaded() - count, count}; }
+  const resp::Reply& info() const { return before().data()[-1]; }
+
+  size_t count;
+  ProbeResult result;
+  bool complete = false;
+};
+
+Reload ReloadCopy(const Server& server, const ComparedData& data) {
+  const ReloadProbe probe(server, Reads(data));
   // Older servers exit if they cannot load a file.
-  if (probe.wait_status && (!probe.failure || NewServerCrashes(server)))
-    return {Reload::Result::kFailed, Ask(server, info)};
-  if (probe.replies.size() < commands.size()) return {};
-  const std::span<const resp::Reply> replies = probe.replies;
-  const std::string& loaded = replies[first_read + reads.size()].text;
-  // A copy without files still shows a write error that this one has overcome.
-  if (loaded.starts_with("ERR Error trying to load"))
-    return {Reload::Result::kFailed, Ask(server, info)};
-  if (loaded != "OK") return {};
-  return Compare(keys, replies.subspan(first_read, reads.size()), replies.last(reads.size()),
-                 replies[first_read - 1].text);
+  const bool exited =
+      probe.result.wait_status && (!probe.result.failure || NewServerCrashes(server));
+  Reload reload;
+  if (exited || (probe.complete && probe.loaded().text.starts_with("ERR Error trying to load"))) {
+    // A copy without files still shows a write error that this one has overcome.
+    reload = {Reload::Result::kFailed, Ask(server, InfoCommand())};
+  } else if (probe.complete && probe.loaded().text == "OK") {
+    reload = Compare(data, probe.before(), probe.after(), probe.info().text);
+  }
+  reload.log = probe.result.output;
+  return reload;
+}
+
+std::string ValuesOf(const Difference& difference, const Server& server, const ComparedData& data) {
+  if (!difference.values.empty()) return difference.values;
+  const ReloadProbe probe(server, data.ValueCommands(difference.index));
+  if (!probe.complete) return "unknown";
+  return sim::judge::DifferenceText(ComparedData::ValueText(probe.before()),
+                                    ComparedData::ValueText(probe.after()));
+}
+
+// Returns the first warning in the log of a copy.
+std::string FirstWarning(const std::string& log) {
+  constexpr size_t kShownBytes = 200;
+  for (const std::string_view line : SplitWords(log, "\n")) {
+    const std::optional<real::LogLine> split = real::SplitLogLine(line);
+    if (split && split->level == '#') return EscapeBytes(split->text.substr(0, kShownBytes));
+  }
+  return "no message";
 }
 
 std::string_view WhyMayDiffer(const Reload& reload, const Server& server) {
@@ -229,6 +294,12 @@ AofCheck::Omission KnownOmission(const Reload& reload, const Server& server) {
   return omission;
 }
 
+// A base file of commands restores pending entries with XCLAIM, which skips a deleted message.
+bool MayDropPending(const Difference& difference, const Server& server) {
+  return difference.what == "consumer groups" && difference.has_fewer_pending &&
+         AnyContains(FilesEndingIn(".aof", server.machine.disk()), "\r\nXSETID\r\n");
+}
+
 }  // namespace
 
 bool AofHasHole(const FileSystem& disk) {
@@ -237,37 +308,47 @@ bool AofHasHole(const FileSystem& disk) {
          AnyContains(files, std::string_view("\0#TS:", 5));
 }
 
-void AofCheck::Check(Instant at, const Server& server) {
+std::optional<std::string> AofCheck::Check(Instant at, const Server& server) {
   const uint32_t node = server.machine.options().node;
   const FileSystem& disk = server.machine.disk();
-  if (failed_.contains(node) || FilesEndingIn(".incr.aof", disk).empty()) return;
-  const Reload reload = ReloadCopy(server, keys_);
+  if (failed_.contains(node) || FilesEndingIn(".incr.aof", disk).empty()) return std::nullopt;
+  const Reload reload = ReloadCopy(server, data_);
   const std::string_view exemption = WhyMayDiffer(reload, server);
   verdict_.Count(at, node, exemption);
-  if (!exemption.empty()) return;
+  if (!exemption.empty()) return std::nullopt;
 
   const char* const role = sim::InfoField(reload.info, "role") == "master" ? "primary" : "replica";
-  const auto report = [&](const std::string& text, std::string_view known_bug) {
-    if (known_bug.empty() && !failed_.insert(node).second) return;
-    verdict_.Report(at, node, absl::StrCat("a ", role, " ", text, " on a copy of node ", node),
+  const auto report = [&](const std::string& text, const std::string& details,
+                          std::string_view known_bug) {
+    if (known_bug.empty()) failed_.insert(node);
+    verdict_.Report(at, node,
+                    absl::StrCat("a ", role, " ", text, " on a copy of node ", node, details),
                     std::string(known_bug));
   };
   const std::string_view corruption = KnownCorruption(reload, server);
-  if (reload.result == Reload::Result::kFailed)
-    return report("cannot load its append-only files; DEBUG LOADAOF fails", corruption);
-
+  if (reload.result == Reload::Result::kFailed) {
+    report("cannot load its append-only files; DEBUG LOADAOF fails",
+           ": " + FirstWarning(reload.log), corruption);
+  }
+  const std::vector<std::string> names = data_.Names();
   Omission& omission = omissions_[node];
   if (Omission latest = KnownOmission(reload, server); latest.events != omission.events) {
     omission = std::move(latest);
     for (const Difference& difference : reload.differences)
-      omission.slots.insert(KeySlot(difference.key));
+      omission.slots.insert(KeySlot(names[difference.index]));
   }
-  for (const auto& [what, key] : reload.differences) {
-    const bool omitted = corruption.empty() && omission.slots.contains(KeySlot(key));
-    report(absl::StrCat("has other ", what, " than its append-only files; DEBUG LOADAOF changes ",
-                        key),
-           omitted ? omission.bug : corruption);
+  for (const Difference& difference : reload.differences) {
+    if (failed_.contains(node)) break;
+    std::string_view bug = corruption;
+    if (bug.empty() && MayDropPending(difference, server)) bug = "rewrite_drops_pending";
+    if (bug.empty() && omission.slots.contains(KeySlot(names[difference.index])))
+      bug = omission.bug;
+    report(absl::StrCat("has other ", difference.what,
+                        " than its append-only files; DEBUG LOADAOF changes ",
+                        names[difference.index]),
+           bug.empty() ? "; before and after: " + ValuesOf(difference, server, data_) : "", bug);
   }
+  return failed_.contains(node) ? std::optional(reload.log) : std::nullopt;
 }
 
 }  // namespace gossamer::guest

@@ -7,17 +7,17 @@
 
 #include <cstdint>
 #include <map>
+#include <optional>
 #include <set>
 #include <string>
 #include <string_view>
-#include <utility>
-#include <vector>
 
 #include "core/base/time.h"
 #include "core/slots/key_slot.h"
 #include "sim/clients/client_result.h"
 #include "tools/guest/machine.h"
 #include "tools/guest_cluster/binary.h"
+#include "tools/guest_cluster/compared_data.h"
 
 namespace gossamer::guest {
 
@@ -40,14 +40,16 @@ class AofCheck {
     std::set<Slot> slots;
   };
 
-  explicit AofCheck(std::vector<std::string> keys) : keys_(std::move(keys)) {}
+  // `data` outlive it.
+  explicit AofCheck(const ComparedData* data) : data_(*data) {}
 
   // Does nothing without append-only files. REQUIRES: the machine can be probed.
-  void Check(Instant at, const Server& server);
+  // Returns the log of the copy if it has found a violation that no known bug explains.
+  std::optional<std::string> Check(Instant at, const Server& server);
   const sim::HistoryVerdict& verdict() const { return verdict_; }
 
  private:
-  const std::vector<std::string> keys_;
+  const ComparedData& data_;
   sim::HistoryVerdict verdict_;
   std::map<uint32_t, Omission> omissions_;  // by node
   std::set<uint32_t> failed_;               // nodes with a violation that no known bug explains

@@ -14,6 +14,8 @@
 #include "core/base/words.h"
 #include "core/config/directives.h"
 #include "sim/scenario/types/releases.h"
+#include "tools/guest/shim/channel.h"
+#include "tools/real_server/changed_lines.h"
 
 namespace gossamer::guest {
 namespace {
@@ -128,6 +130,21 @@ const Binary& BinarySet::ForNode(const sim::NodeInfo& node) const {
 
 bool BinarySet::AllKnow(std::string_view constant) const {
   return std::ranges::all_of(all_, [&](const Binary& one) { return one.Knows(constant); });
+}
+
+absl::Status BinarySet::FindChangedLines(const std::string& diff) {
+  const absl::StatusOr<real::LinesByFile> lines = real::ParseDiff(diff);
+  if (!lines.ok()) return lines.status();
+  for (Binary& binary : all_) {
+    const absl::StatusOr<real::LinesByAddress> found = real::FindInProgram(binary.file, *lines);
+    if (!found.ok()) return found.status();
+    if (found->size() > kMostBreakpoints) {
+      return absl::InvalidArgumentError(absl::StrCat(
+          "its lines have ", found->size(), " statements; the limit is ", kMostBreakpoints));
+    }
+    binary.changed_lines.assign(found->begin(), found->end());
+  }
+  return absl::OkStatus();
 }
 
 }  // namespace gossamer::guest

@@ -3,10 +3,13 @@
 #ifndef GOSSAMER_TOOLS_GUEST_CLUSTER_BINARY_H_
 #define GOSSAMER_TOOLS_GUEST_CLUSTER_BINARY_H_
 
+#include <cstdint>
 #include <map>
 #include <optional>
+#include <set>
 #include <string>
 #include <string_view>
+#include <utility>
 #include <vector>
 
 #include "absl/status/statusor.h"
@@ -29,12 +32,16 @@ struct Binary {
   std::string file;       // of the server itself, behind a script and a loader
   std::string constants;  // its short strings, each with its terminator
   std::string sha256;
+  // The lines of a diff that each address belongs to, sorted. See BinarySet::FindChangedLines.
+  std::vector<std::pair<uint64_t, std::set<std::string>>> changed_lines = {};
 };
 
 class BinarySet {
  public:
   // `argument` is a list as real::FindPrograms takes it, which may also have entries RULES=PROGRAM.
   static absl::StatusOr<BinarySet> Load(const std::string& argument);
+  // `diff` is the text of a unified diff that leads to these programs.
+  absl::Status FindChangedLines(const std::string& diff);
 
   const std::vector<Binary>& all() const { return all_; }
   const std::map<std::string, std::string>& paths_by_rules() const { return paths_by_rules_; }

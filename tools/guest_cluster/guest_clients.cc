@@ -6,6 +6,7 @@
 #include <string_view>
 #include <utility>
 
+#include "absl/strings/str_cat.h"
 #include "core/base/utf8.h"
 #include "core/slots/key_slot.h"
 #include "sim/clients/key_values.h"
@@ -79,15 +80,12 @@ std::shared_ptr<const sim::ClientMap> GuestClients::RecentMap(uint32_t node) {
 }
 
 void GuestClients::StartMixedClients() {
-  sim::traffic::MixedClients::Listener listener;
-  listener.on_reply = [](const sim::traffic::Operation& /*operation*/) {};
-  listener.on_protocol_error = [this](uint32_t node, const std::string& error) {
-    protocol_errors_.Report(streams_.scheduler().now(), node,
-                            "a client got bytes that are no reply; " + EscapeBytes(error));
-  };
+  // Taps see each reply, and the history is judged at the end.
+  const auto ignore = [](const auto&... /*arguments*/) {};
   mixed_.emplace(spec_, world_.run.seed, &streams_, std::bind_front(&GuestClients::RecentMap, this),
-                 &history_.commands, std::move(listener));
-  mixed_->UseScripts();
+                 &history_.commands, sim::traffic::MixedClients::Listener{ignore, ignore});
+  mixed_->AddTrafficForPrograms();
+  subscribers_.emplace(*spec_.mixed, world_.run.seed, &streams_);
   for (uint32_t tag = 0; tag < spec_.mixed->tags; ++tag) {
     if (!FieldsExpire(tag)) mixed_->KeepFields(tag);
   }
@@ -100,17 +98,36 @@ bool GuestClients::FieldsExpire(uint32_t tag) const {
          (tag + world_.run.seed) % 2 == 0;
 }
 
-std::vector<std::string> GuestClients::ComparedKeys() const {
+std::vector<ComparedData::Key> GuestClients::ComparedKeys() const {
   using sim::traffic::kKeysPerTag;
-  std::vector<std::string> keys;
+  std::vector<ComparedData::Key> keys;
   for (uint32_t key = 0; key < std::min<int64_t>(spec_.keys, sim::kComparedKeys); ++key)
-    keys.push_back(sim::KeyText(key));
+    keys.push_back({sim::KeyText(key)});
   if (!spec_.mixed) return keys;
   for (uint32_t key = 0; key < spec_.mixed->tags * kKeysPerTag; ++key) {
     const bool is_hash = key % kKeysPerTag == static_cast<uint32_t>(sim::traffic::KeyKind::kHash);
-    if (!is_hash || !FieldsExpire(key / kKeysPerTag)) keys.push_back(sim::traffic::KeyName(key));
+    const uint32_t tag = sim::traffic::TagOf(key);
+    if (is_hash && FieldsExpire(tag)) continue;
+    keys.push_back({sim::traffic::KeyName(key), std::to_string(spec_.mixed->DatabaseOfTag(tag))});
   }
   return keys;
+}
+
+sim::HistoryVerdict GuestClients::JudgeMessages() const {
+  return subscribers_ ? subscribers_->Judge(history_.commands) : sim::HistoryVerdict();
+}
+
+std::string GuestClients::CommandLog() const {
+  using sim::traffic::Shortened;
+  std::string log;
+  for (const sim::traffic::Operation& one : history_.commands.operations()) {
+    const std::string reply =
+        one.reply ? Shortened(sim::traffic::ReplyText(*one.reply)) : "no reply";
+    log += EscapeBytes(absl::StrCat(sim::traffic::InstantText(one.sent_at), ", connection ",
+                                    one.connection, ": ", one.Text(), " -> ", reply)) +
+           "\n";
+  }
+  return log;
 }
 
 sim::ClientSide GuestClients::client_side() {
@@ -118,7 +135,7 @@ sim::ClientSide GuestClients::client_side() {
           .history = &history_,
           .clients = &clients_,
           .lists = true,
-          .compared_keys = ComparedKeys(),
+          .compared_keys = compared_.Names(),
           .sample = nullptr,
           .stop = [this](const sim::HazardLog& /*hazards*/) { return Stop(); },
           .peek = [](bool /*with_files*/) { return sim::judge::Readings(); }};
@@ -130,9 +147,8 @@ sim::ClientResult GuestClients::Stop() {
   result.outside.slot_maps = maps_.verdict();
   if (!mixed_) return result;
   mixed_->Stop();
+  subscribers_->Stop();
   sim::MixedResult& mixed = result.mixed.emplace();
-  mixed.verdicts[static_cast<size_t>(sim::HistoryRule::kLinearizable)] = protocol_errors_;
-  if (history_.writes.keeps_requests()) result.durability.emplace().linearizable = protocol_errors_;
   for (const sim::traffic::Operation& operation : history_.commands.operations()) {
     ++mixed.commands;
     const sim::Answer answer =

@@ -14,8 +14,10 @@
 #include "sim/clients/map_fetcher.h"
 #include "sim/clients/mixed_clients.h"
 #include "sim/clients/request_pool.h"
+#include "sim/clients/subscribers.h"
 #include "sim/model/common/client_side.h"
 #include "sim/model/host/guests.h"
+#include "tools/guest_cluster/compared_data.h"
 
 namespace gossamer::guest {
 
@@ -31,7 +33,11 @@ class GuestClients {
   // The caller adds ClientSide::sample.
   sim::ClientSide client_side();
   // Returns the keys whose digests do not depend on a node's clock.
-  std::vector<std::string> ComparedKeys() const;
+  const ComparedData& compared() const { return compared_; }
+  // Judges what the subscribers have received.
+  sim::HistoryVerdict JudgeMessages() const;
+  // Returns a line for each command of the mixed clients, with its reply.
+  std::string CommandLog() const;
 
  private:
   class Backend;
@@ -40,6 +46,7 @@ class GuestClients {
   std::shared_ptr<const sim::ClientMap> RecentMap(uint32_t node);
   void StartMixedClients();
   bool FieldsExpire(uint32_t tag) const;
+  std::vector<ComparedData::Key> ComparedKeys() const;
   sim::ClientResult Stop();
 
   const sim::GuestWorld& world_;
@@ -50,7 +57,8 @@ class GuestClients {
   sim::RequestPool requests_;
   sim::Clients clients_;
   std::optional<sim::traffic::MixedClients> mixed_;
-  sim::HistoryVerdict protocol_errors_;
+  std::optional<sim::traffic::Subscribers> subscribers_;  // with mixed_
+  const ComparedData compared_{ComparedKeys(), spec_.mixed&& spec_.mixed->functions};
   bool stopped_ = false;
 };
 

@@ -13,6 +13,7 @@
 #include "sim/model/common/kinds.h"
 #include "sim/model/common/known_crashes.h"
 #include "sim/model/host/hosts.h"
+#include "sim/model/outside/command_effects.h"
 #include "sim/model/timeline/node_actions.h"
 #include "sim/scenario/expect/run_length.h"
 #include "tools/real_server/log_line.h"
@@ -49,8 +50,11 @@ GuestCluster::GuestCluster(const sim::GuestWorld& world, const BinarySet& binari
       streams_(world.run.seed, world.servers, &scheduler_),
       operators_(&streams_, {.on_command = std::bind_front(&GuestCluster::NoteCommand, this)}),
       directives_(DirectivesOfNodes(world)) {
-  if (const auto& workload = world.scenario->workload)
+  if (const auto& workload = world.scenario->workload) {
     streams_.set_buffer_bytes(static_cast<size_t>(workload->socket_buffer_bytes));
+    if (workload->mixed) operators_.set_databases(workload->mixed->databases);
+  }
+  streams_.set_tap_source([this] { return output_checks_.NewTap(); });
   // Clients know only the passwords in a scenario's workload.
   const bool has_users = std::ranges::any_of(directives_, [&world](const Directives& one) {
     return one.contains("user") || (one.contains("requirepass") && !world.scenario->workload);
@@ -136,10 +140,12 @@ void GuestCluster::EnableSync(uint32_t node) {
 
 void GuestCluster::Begin(std::vector<uint32_t> clients_beside) {
   begun_ = true;
+  for (Node& node : nodes_) node.machine.SetLongestDelay(world_.scenario->thread_delay);
   for (auto& news : std::exchange(early_news_, {})) Notify(std::move(news));
   if (world_.scenario->workload) {
     clients_.emplace(world_, &streams_, std::move(clients_beside));
-    aof_check_.emplace(clients_->ComparedKeys());
+    inspector_.emplace(world_.run.seed, &clients_->compared(), &report_);
+    clients_run_ = true;
     for (uint32_t i = 0; i < nodes_.size(); ++i) CheckAofRepeatedly(i, Seconds(4));
   }
   scheduler_.At(now() + kWriteBackInterval, [this] { WriteBack(); });
@@ -161,17 +167,40 @@ void GuestCluster::UpdateMirrors() {
 
 sim::ClientSide GuestCluster::client_side() {
   sim::ClientSide side = clients_->client_side();
-  side.sample = [this, keys = side.compared_keys](uint32_t node) {
-    return nodes_[node].watch->Sample(keys);
+  side.sample = [this](uint32_t node) { return nodes_[node].watch->Sample(clients_->compared()); };
+  side.describe = [this](uint32_t node, size_t key) {
+    const std::optional<Inspector::Subject> subject = SubjectOf(node);
+    return subject ? inspector_->Describe(*subject, key) : "unknown";
   };
   side.stop = [this, stop = side.stop](const sim::HazardLog& hazards) {
     sim::ClientResult result = stop(hazards);
-    for (uint32_t i = 0; i < nodes_.size(); ++i) CheckAof(i);
-    result.outside.restored_data = aof_check_->verdict();
-    aof_check_.reset();
+    clients_run_ = false;
+    for (uint32_t i = 0; i < nodes_.size(); ++i) {
+      CheckAof(i);
+      // The final read needs nodes that can be probed.
+      nodes_[i].machine.SetLongestDelay({});
+    }
+    result.outside.restored_data = inspector_->restored_data();
     return result;
   };
+  side.after_final_read = [this] { CheckAnswers(); };
   return side;
+}
+
+sim::ProgramReport GuestCluster::Finish(Instant end, bool keeps_files) {
+  if (clients_) report_.valid_replies.Add(clients_->JudgeMessages());
+  for (uint32_t i = 0; i < nodes_.size(); ++i) {
+    NoteChangedLines(i);
+    if (keeps_files) KeepFiles(absl::StrCat("node-", i), nodes_[i].machine, &report_);
+  }
+  if (clients_ && keeps_files && world_.scenario->workload->mixed)
+    report_.files["mixed-clients.log"] = clients_->CommandLog();
+  if (!keeps_files) report_.files.clear();
+  // Reports have only the times of the measured run.
+  for (auto* verdict : {&report_.valid_replies, &report_.no_alarm, &report_.consistent_info}) {
+    for (auto& violation : verdict->violations) violation.at = std::clamp(violation.at, {}, end);
+  }
+  return report_;
 }
 
 void GuestCluster::WriteBack() {
@@ -182,33 +211,37 @@ void GuestCluster::WriteBack() {
   scheduler_.At(now() + kWriteBackInterval, [this] { WriteBack(); });
 }
 
+std::optional<Inspector::Subject> GuestCluster::SubjectOf(uint32_t node) const {
+  const Node& n = nodes_[node];
+  if (!world_.hosts->live(node) || !n.watch->CanProbe()) return std::nullopt;
+  return Inspector::Subject{{n.machine, *n.binary, (*world_.nodes)[node].port}, *n.watch};
+}
+
 // The nodes take turns.
 void GuestCluster::FuzzCommands(uint32_t node) {
   scheduler_.At(now() + Seconds(2), [this, node] {
     if (finished_ || now() >= Instant{} + world_.scenario->duration) return;
-    const Node& n = nodes_[node];
-    const auto crash = world_.hosts->live(node) && n.watch->CanProbe()
-                           ? command_fuzzer_.Try(n.machine, (*world_.nodes)[node].port)
-                           : std::nullopt;
     FuzzCommands((node + 1) % static_cast<uint32_t>(nodes_.size()));
-    if (!crash) return;
-    Report({now(),
-            {node},
-            /*hangs=*/false,
-            crash->log.Text(crash->wait_status) + "; only a copy of it, after " + crash->commands,
-            real::WithSourceLines(crash->log.backtrace(), n.machine.MemoryMap())});
+    const std::optional<Inspector::Subject> subject = SubjectOf(node);
+    if (const auto crash = subject ? inspector_->FuzzCommands(now(), *subject) : std::nullopt)
+      Report(*crash);
   });
 }
 
 void GuestCluster::CheckAof(uint32_t node) {
-  const Node& n = nodes_[node];
-  if (world_.hosts->live(node) && n.watch->CanProbe())
-    aof_check_->Check(now(), {n.machine, *n.binary, (*world_.nodes)[node].port});
+  if (const auto subject = SubjectOf(node)) inspector_->CheckAof(now(), *subject);
+}
+
+void GuestCluster::CheckAnswers() {
+  for (uint32_t i = 0; i < nodes_.size(); ++i) {
+    if (const auto subject = SubjectOf(i))
+      inspector_->CheckAnswers(now(), *subject, has_stray_keys_);
+  }
 }
 
 void GuestCluster::CheckAofRepeatedly(uint32_t node, Duration interval) {
   WhileRunning(node, now() + interval, [=, this] {
-    if (!aof_check_) return;
+    if (!clients_run_) return;
     CheckAof(node);
     CheckAofRepeatedly(node, interval * 2);
   });
@@ -239,6 +272,7 @@ void GuestCluster::OnRestart(uint32_t node, bool with_disk) {
   Node& n = nodes_[node];
   sim::Host& h = host(node);
   FileSystem& disk = n.machine.disk();
+  NoteChangedLines(node);
   n.binary = &BinaryOf(node);
   n.found_corrupt_file = with_disk && h.disk.corrupt();
   if (!with_disk) disk.ClearHome({});
@@ -249,6 +283,10 @@ void GuestCluster::OnRestart(uint32_t node, bool with_disk) {
   if (std::exchange(h.saves_no_data, false)) disk.ClearHome({kNodesConfPath, kSyncConfPath});
   const bool has_loaded = n.watch && !n.watch->starting();
   n.has_damaged_files = !h.file_changes.files.empty() || (n.has_damaged_files && !has_loaded);
+  if (n.has_damaged_files) {
+    output_checks_.ExemptAlarms("damaged files");
+    has_stray_keys_ = true;
+  }
   if (has_loaded) n.was_killed = !n.has_exited;
   n.has_exited = false;
   ChangeNodeFiles(std::exchange(h.file_changes, {}), &disk);
@@ -265,10 +303,29 @@ void GuestCluster::OnRestart(uint32_t node, bool with_disk) {
   n.watch.emplace(node, world_, *n.binary, &n.machine);
   const std::string arguments[] = {kConfigPath};
   const absl::Status status = n.machine.Start(n.binary->executable, arguments);
+  if (status.ok()) WatchChangedLines(node);
   // A new node chooses its ID now.
   status.ok() ? n.machine.RunThreads() : EndRun(node, status);
   n.watch->Boot();
-  if (aof_check_) CheckAofRepeatedly(node, Seconds(1));
+  if (clients_run_) CheckAofRepeatedly(node, Seconds(1));
+}
+
+void GuestCluster::WatchChangedLines(uint32_t node) {
+  Node& n = nodes_[node];
+  if (n.binary->changed_lines.empty()) return;
+  const std::optional<uint64_t> base = real::LoadAddressOf(n.binary->file, n.machine.MemoryMap());
+  if (!base) return EndRun(node, absl::UnavailableError("--diff: its program is not in memory"));
+  std::vector<uint64_t> addresses;
+  for (const auto& [address, lines] : n.binary->changed_lines) addresses.push_back(*base + address);
+  n.machine.WatchInstructions(addresses);
+}
+
+void GuestCluster::NoteChangedLines(uint32_t node) {
+  Node& n = nodes_[node];
+  for (const size_t index : n.machine.TakeExecutedInstructions()) {
+    const std::set<std::string>& lines = n.binary->changed_lines[index].second;
+    report_.changed_lines.insert(lines.begin(), lines.end());
+  }
 }
 
 bool GuestCluster::BeginShutdown(uint32_t node) {
@@ -324,6 +381,7 @@ void GuestCluster::Send(uint32_t node, const std::vector<std::string>& arguments
                           [=, this] { Send(node, arguments, refusals, on_reply); });
     }
     console.emplace(std::move(socket), &scheduler_);
+    console->set_tap(output_checks_.NewTap());
     console->Send(LoginCommand(), nullptr);
   }
   const std::vector<std::string_view> views(arguments.begin(), arguments.end());
@@ -341,6 +399,9 @@ void GuestCluster::Send(uint32_t node, const std::vector<std::string>& arguments
 
 void GuestCluster::NoteCommand(uint32_t node, const std::vector<std::string>& arguments) {
   if (nodes_[node].watch) nodes_[node].watch->OnCommand(arguments);
+  if (sim::MayDiverge(arguments))
+    output_checks_.ExemptAlarms("unreplicated changes by an operator");
+  has_stray_keys_ = has_stray_keys_ || sim::MayLeaveStrayKeys(arguments);
   if (begun_) Notify([&](sim::Observer* o) { o->OnCommand(now(), {node}, arguments); });
 }
 
@@ -422,6 +483,8 @@ void GuestCluster::OnLog(uint32_t node, std::string_view line) {
   if (n.crash.has_crashed() && n.memory_map.empty()) n.memory_map = n.machine.MemoryMap();
   n.watch->OnLog(line);
   const real::LogLine split = real::SplitLogLine(line).value_or(real::LogLine{{}, '#', line});
+  // What follows the beginning of a crash is its report.
+  if (!n.crash.has_crashed()) output_checks_.OnLog(node, split.level == '#', split.text);
   Notify([at = now(), node, warning = split.level == '#', text = std::string(split.text)](
              sim::Observer* o) { o->OnServerLog(at, {node}, warning, text); });
   if (const std::optional<DataEvent> event = real::DataEventInLog(split.text))

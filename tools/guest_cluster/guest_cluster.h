@@ -16,11 +16,11 @@
 #include "sim/model/host/guests.h"
 #include "tools/guest/host/core_binding.h"
 #include "tools/guest/machine.h"
-#include "tools/guest_cluster/aof_check.h"
-#include "tools/guest_cluster/command_fuzzer.h"
 #include "tools/guest_cluster/debugger.h"
 #include "tools/guest_cluster/guest_clients.h"
+#include "tools/guest_cluster/inspector.h"
 #include "tools/guest_cluster/node_watch.h"
+#include "tools/guest_cluster/output_checks.h"
 #include "tools/guest_cluster/programs.h"
 #include "tools/guest_cluster/start_files.h"
 #include "tools/real_server/crash_log.h"
@@ -39,6 +39,7 @@ class GuestCluster final : public sim::Guests, private Environment {
   void Handle(const sim::TimedEvent& event) override;
   void UpdateMirrors() override;
   sim::ClientSide client_side() override;
+  sim::ProgramReport Finish(Instant end, bool keeps_files) override;
 
   void ReportRefusalsTo(std::vector<std::string>* refusals) override { refusals_ = refusals; }
   std::string Command(uint32_t node, std::vector<std::string> arguments) override;
@@ -116,8 +117,14 @@ class GuestCluster final : public sim::Guests, private Environment {
   void TrackEmptied(uint32_t node);
   void TrackBlocking(uint32_t node);
   void WriteBack();
+  // Returns nothing if the node cannot be probed now.
+  std::optional<Inspector::Subject> SubjectOf(uint32_t node) const;
   void FuzzCommands(uint32_t node);
   void CheckAof(uint32_t node);
+  void CheckAnswers();
+  // These two follow which changed lines the node's latest process runs.
+  void WatchChangedLines(uint32_t node);
+  void NoteChangedLines(uint32_t node);
   // The interval doubles, so that the total cost is proportional to the final size of the files.
   void CheckAofRepeatedly(uint32_t node, Duration interval);
   void AttachDebugger();
@@ -141,9 +148,9 @@ class GuestCluster final : public sim::Guests, private Environment {
   const std::optional<Breakpoint> breakpoint_;
   CoreBinding core_;
   Debugger debugger_;
-  CommandFuzzer command_fuzzer_{world_.run.seed};
-  std::optional<AofCheck> aof_check_;  // while the clients run
   sim::Scheduler scheduler_;
+  sim::ProgramReport report_;
+  OutputChecks output_checks_{&scheduler_, &report_};
   sim::ByteStreams streams_;
   sim::Operators operators_;
   std::vector<Directives> directives_;  // by node
@@ -151,7 +158,10 @@ class GuestCluster final : public sim::Guests, private Environment {
   std::vector<std::function<void(sim::Observer*)>> early_news_;
   bool begun_ = false;
   bool finished_ = false;
+  bool clients_run_ = false;
+  bool has_stray_keys_ = false;  // a command or a damaged file may have left keys without a slot
   std::optional<GuestClients> clients_;
+  std::optional<Inspector> inspector_;  // with clients_
   std::deque<Node> nodes_;
 };
 

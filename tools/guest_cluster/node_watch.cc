@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <cstddef>
+#include <span>
 #include <utility>
 
 #include "absl/strings/str_cat.h"
@@ -216,7 +217,7 @@ void NodeWatch::SetView(NodesConf view) {
 
 bool NodeWatch::CanProbe() const {
   const std::optional<Instant> wakes = machine_.running() ? machine_.SleepsUntil() : std::nullopt;
-  return wakes && *wakes > now() + kTimerSlack && !probes_hang_;
+  return wakes && *wakes > now() + kTimerSlack && !probes_hang_ && !machine_.IsLate();
 }
 
 ProbeResult NodeWatch::Ask(SlotProbe::Commands commands) const {
@@ -349,17 +350,18 @@ void NodeWatch::ReadStatus(const std::string& info) {
            InfoField(info, "sync_is_in_sync") == "0"};
 }
 
-std::optional<sim::judge::Sample> NodeWatch::Sample(const std::vector<std::string>& keys) const {
+std::optional<sim::judge::Sample> NodeWatch::Sample(const ComparedData& data) const {
   if (!CanProbe()) return std::nullopt;
   const std::vector<std::string_view> status = {"INFO",  "replication", "persistence", "memory",
                                                 "stats", "sync",        "keyspace"};
-  std::vector<std::string_view> digest = {"DEBUG", "DIGEST-VALUE"};
-  digest.insert(digest.end(), keys.begin(), keys.end());
-  ProbeResult probe = Ask({status, digest, status});
+  SlotProbe::Commands commands = data.DigestCommands();
+  commands.insert(commands.begin(), status);
+  commands.push_back(status);
+  ProbeResult probe = Ask(commands);
+  const bool has_digests = probe.replies.size() == commands.size();
   // The copy has no files, so with appendfsync always it exits when it evicts a key.
-  if (probe.replies.size() < 3)
-    probe = Ask({status, {"CONFIG", "SET", "appendfsync", "no"}, status});
-  if (probe.replies.size() < 3) return std::nullopt;
+  if (!has_digests) probe = Ask({status, {"CONFIG", "SET", "appendfsync", "no"}});
+  if (probe.replies.size() < 2) return std::nullopt;
   const std::string& info = probe.replies[0].text;
   const auto is = [&info](const char* name, const char* value) {
     return InfoField(info, name) == value;
@@ -395,8 +397,8 @@ std::optional<sim::judge::Sample> NodeWatch::Sample(const std::vector<std::strin
                  number("sync_full") + number("sync_partial_ok"),
                  static_cast<uint64_t>(number("used_memory")), key_count}};
   // The copy may have expired or evicted keys in between.
-  if (offset != InfoField(probe.replies[2].text, "master_repl_offset")) return sample;
-  for (const resp::Reply& item : probe.replies[1].items) sample.digests.push_back(item.text);
+  if (has_digests && offset == InfoField(probe.replies.back().text, "master_repl_offset"))
+    sample.digests = data.Digests(std::span(probe.replies).subspan(1, commands.size() - 2));
   return sample;
 }
 

@@ -22,6 +22,7 @@
 #include "tools/guest/probe.h"
 #include "tools/guest_cluster/binary.h"
 #include "tools/guest_cluster/bus_tap.h"
+#include "tools/guest_cluster/compared_data.h"
 #include "tools/guest_cluster/slot_probe.h"
 #include "tools/real_server/log_events.h"
 
@@ -75,10 +76,12 @@ class NodeWatch final : private BusTap::Listener {
   std::optional<Failure> Update();
   // Has Update probe as soon as it can.
   void Invalidate() { probe_due_at_ = now(); }
-  // With a timer due, a copy would get ahead of the process.
+  // With a timer due or a thread that is late, a copy would get ahead of the process.
   bool CanProbe() const;
-  // Probes its replication state and these keys. Returns nothing if it would not answer now.
-  std::optional<sim::judge::Sample> Sample(const std::vector<std::string>& keys) const;
+  // Probes its replication state and these data. Returns nothing if it would not answer now.
+  std::optional<sim::judge::Sample> Sample(const ComparedData& data) const;
+  // Sends the commands to a copy, after a login. REQUIRES: CanProbe().
+  ProbeResult Ask(SlotProbe::Commands commands) const;
 
   const sim::Guests::SyncStatus& sync_status() const { return sync_; }
   // Says whether the process is still starting, or loading its data.
@@ -103,8 +106,6 @@ class NodeWatch final : private BusTap::Listener {
   // Says whether the view shows the node as a primary in the epoch of its election.
   bool HasWonElection() const;
 
-  // Logs in first.
-  ProbeResult Ask(SlotProbe::Commands commands) const;
   void SetView(NodesConf view);
   void NoteSuspicion(const NodeName& name);
   bool MaySuspectPeer() const;

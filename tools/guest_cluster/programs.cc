@@ -1,6 +1,7 @@
 #include "tools/guest_cluster/programs.h"
 
 #include <algorithm>
+#include <set>
 #include <string_view>
 #include <utility>
 #include <vector>
@@ -42,7 +43,14 @@ class Programs final : public sim::GuestPrograms {
     return guest::DiscoverSettings(binaries_, options_.config, crashes);
   }
   void ApplyConfig(bool overrides, sim::Scenario* scenario) const override {
-    options_.config.ApplyTo(overrides, scenario);
+    const real::ConfigFile& config = options_.config;
+    const bool has_users = config.acl || config.Sets("user") || config.Sets("requirepass") ||
+                           config.Sets("primaryuser") || config.Sets("primaryauth");
+    if (overrides && has_users && scenario->workload) {
+      for (const char* name : {"user", "primaryuser", "primaryauth"})
+        scenario->workload->server.erase(name);
+    }
+    config.ApplyTo(overrides, scenario);
   }
   std::string NearestRules() const override { return binaries_.all().front().NearestRules(); }
   std::string_view NameOfCall(uint32_t number) const override {
@@ -57,6 +65,14 @@ class Programs final : public sim::GuestPrograms {
     for (const sim::NodeOverride& entry : scenario.overrides) std::erase(unused, entry.rules);
     for (const sim::TimelineItem& item : scenario.timeline) std::erase(unused, item.pod.rules);
     return unused;
+  }
+  std::vector<std::string> ChangedLines() const override {
+    std::set<std::string> all;
+    for (const Binary& binary : binaries_.all()) {
+      for (const auto& [address, lines] : binary.changed_lines)
+        all.insert(lines.begin(), lines.end());
+    }
+    return {all.begin(), all.end()};
   }
   std::unique_ptr<sim::Guests> NewGuests(const sim::GuestWorld& world) const override {
     return std::make_unique<GuestCluster>(world, binaries_, options_);
@@ -74,6 +90,10 @@ absl::StatusOr<std::shared_ptr<const sim::GuestPrograms>> LoadPrograms(
     const std::string& argument, const ProgramOptions& options) {
   absl::StatusOr<BinarySet> binaries = BinarySet::Load(argument);
   if (!binaries.ok()) return binaries.status();
+  if (options.diff) {
+    if (const absl::Status found = binaries->FindChangedLines(*options.diff); !found.ok())
+      return absl::Status(found.code(), "--diff: " + std::string(found.message()));
+  }
   return std::make_shared<const Programs>(argument, *std::move(binaries), options);
 }
 

@@ -26,6 +26,7 @@ struct ProgramOptions {
   // The programs may be older than that file, and leave out the directives that they lack.
   bool is_base = false;
   std::optional<Breakpoint> breakpoint = std::nullopt;
+  std::optional<std::string> diff = std::nullopt;  // the text of --diff
 };
 
 // Runs each program once, with --version. The error says why one cannot be a guest.

@@ -7,6 +7,7 @@
 #include "absl/strings/str_cat.h"
 #include "core/base/integer_text.h"
 #include "core/base/quoted_words.h"
+#include "core/base/strings.h"
 #include "sim/model/host/hosts.h"
 #include "sim/model/start/start.h"
 #include "sim/scenario/types/node_settings.h"
@@ -29,6 +30,11 @@ std::vector<Directives> DirectivesOfNodes(const sim::GuestWorld& world) {
   const sim::Scenario& scenario = *world.scenario;
   Directives common = scenario.config;
   if (scenario.workload) common.merge(sim::DirectivesOf(*scenario.workload));
+  if (scenario.workload && scenario.workload->mixed && scenario.workload->mixed->databases > 1) {
+    std::string& databases = common["cluster-databases"];
+    databases = std::to_string(
+        std::max(ParseInteger(databases).value_or(1), scenario.workload->mixed->databases));
+  }
   std::vector<Directives> all(world.nodes->size(), common);
   for (size_t k = 0; k < scenario.overrides.size(); ++k) {
     const sim::NodeOverride& entry = scenario.overrides[k];
@@ -63,11 +69,15 @@ void InstallConfig(const Binary& binary, const sim::NodeInfo& node, const real::
     if (line[0] != "save" || !directives.contains("save")) text += real::TextOf(line);
   }
   for (const auto& [name, value] : directives) {
-    real::ConfigLine line;
+    // Each line of these two values is a directive of its own.
     const bool has_arguments = name == "loadmodule" || name == "user";
-    if (!has_arguments || !SplitQuotedWords(value, &line)) line = {value};
-    line.insert(line.begin(), binary.NameOf(name).value_or(name));
-    text += real::TextOf(std::move(line));
+    const std::vector<std::string_view> whole = {value};
+    for (const std::string_view part : has_arguments ? SplitWords(value, "\n") : whole) {
+      real::ConfigLine line;
+      if (!has_arguments || !SplitQuotedWords(part, &line)) line = {std::string(part)};
+      line.insert(line.begin(), binary.NameOf(name).value_or(name));
+      text += real::TextOf(std::move(line));
+    }
   }
   // A server takes its users from only one of the two files.
   const std::string user = absl::StrCat("\nuser ", kSimulatorUser, " on nopass ~* &* +@all\n");

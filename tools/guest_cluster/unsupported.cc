@@ -96,6 +96,10 @@ class Remover {
     CheckDirectives(&workload->server, /*is_config=*/false);
     if (RefuseDeletionIf(workload->server.contains("maxmemory-policy")))
       workload->server.erase("maxmemory-policy");
+    const bool selects = workload->mixed && workload->mixed->databases > 1;
+    if (RefuseIf(selects && !binaries_.AllKnow("cluster-databases"), "'databases'",
+                 "the program has no setting cluster-databases"))
+      workload->mixed->databases = 1;
   }
 
   bool RefuseDeletionIf(bool deletes) {

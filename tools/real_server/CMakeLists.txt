@@ -1,6 +1,7 @@
 # What --real and --binary know about Valkey, Redis and gossamer-server as external programs: versions, configuration, files and logs.
 add_library(gossamer_real_server STATIC
   clocks.h
+  changed_lines.cc changed_lines.h
   config_file.cc config_file.h
   crash_log.cc crash_log.h
   directives.cc directives.h

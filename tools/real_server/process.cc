@@ -110,8 +110,8 @@ std::string Process::EndText() const {
   return "ended with " + std::to_string(WEXITSTATUS(*status_));
 }
 
-absl::StatusOr<std::string> OutputOf(const std::string& path,
-                                     const std::vector<std::string>& words) {
+absl::StatusOr<std::string> OutputOf(const std::string& path, const std::vector<std::string>& words,
+                                     size_t most_bytes, Duration timeout) {
   std::string name = "/tmp/gossamer-output-XXXXXX";
   const int file = mkstemp(name.data());
   if (file < 0) return absl::ErrnoToStatus(errno, "cannot write to /tmp");
@@ -119,8 +119,8 @@ absl::StatusOr<std::string> OutputOf(const std::string& path,
   absl::StatusOr<std::string> text = absl::DeadlineExceededError(path + " did not end");
   if (const auto process = Process::Start(path, words, name); !process.ok()) {
     text = process.status();
-  } else if ((*process)->WaitForEnd(Seconds(10))) {
-    text = TailOfFile(name, size_t{64} << 10);
+  } else if ((*process)->WaitForEnd(timeout)) {
+    text = TailOfFile(name, most_bytes);
   }
   unlink(name.c_str());
   return text;

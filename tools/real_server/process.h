@@ -8,6 +8,7 @@
 
 #include <sys/types.h>
 
+#include <cstddef>
 #include <memory>
 #include <optional>
 #include <string>
@@ -46,9 +47,10 @@ class Process {
   std::optional<int> status_;
 };
 
-// Returns what a program that ends soon writes to its standard output, at most 64 KiB.
-absl::StatusOr<std::string> OutputOf(const std::string& path,
-                                     const std::vector<std::string>& words);
+// Returns what a program that ends soon writes to its standard output, or the last so many bytes.
+absl::StatusOr<std::string> OutputOf(const std::string& path, const std::vector<std::string>& words,
+                                     size_t most_bytes = size_t{64} << 10,
+                                     Duration timeout = Seconds(10));
 
 }  // namespace gossamer::real
 

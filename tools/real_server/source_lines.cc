@@ -6,6 +6,7 @@
 #include <cstddef>
 #include <cstdint>
 #include <cstdlib>
+#include <filesystem>
 #include <fstream>
 #include <map>
 #include <optional>
@@ -45,6 +46,14 @@ bool IsPositionIndependent(const std::string& path) {
 }
 
 }  // namespace
+
+std::optional<uint64_t> LoadAddressOf(const std::string& path, const std::string& maps) {
+  for (const auto& [mapped, file] : FilesIn(maps)) {
+    if (std::error_code error; std::filesystem::equivalent(path, mapped, error))
+      return IsPositionIndependent(path) ? file.begin : 0;
+  }
+  return std::nullopt;
+}
 
 std::vector<std::string> WithSourceLines(std::span<const Frame> frames, const std::string& maps) {
   std::vector<std::string> texts;

@@ -19,10 +19,13 @@ std::string_view ClientHistory::rule() const {
 }
 
 void ClientHistory::OnClients(Instant /*at*/, const ClientResult& clients) {
-  // The strict form includes the verdict on the mixed clients.
-  const bool strict = clients.durability && rule_ == HistoryRule::kLinearizable;
-  if (strict) return Adopt(clients.durability->linearizable);
   HistoryVerdict verdict = clients.mixed ? clients.mixed->of(rule_) : HistoryVerdict();
+  if (rule_ == HistoryRule::kLinearizable) {
+    // The strict form includes the verdict on the mixed clients.
+    if (clients.durability) verdict = clients.durability->linearizable;
+    verdict.Add(clients.outside.linearizable);
+  }
+  if (rule_ == HistoryRule::kCompleteScan) verdict.Add(clients.outside.complete_scan);
   if (rule_ == HistoryRule::kConfirmedWrites) verdict.Add(clients.outside.wait_counts);
   if (rule_ == HistoryRule::kReplicaData) verdict.Add(clients.outside.replica_data);
   if (rule_ == HistoryRule::kRestoredData) verdict.Add(clients.outside.restored_data);

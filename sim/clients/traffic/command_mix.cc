@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <array>
+#include <iterator>
 
 #include "core/base/strings.h"
 #include "sim/clients/traffic/values.h"
@@ -14,7 +15,8 @@ namespace {
 enum class Use : uint8_t { kRead, kWrite, kReadAlone, kWriteAlone, kBlocking };
 
 // In a template $text ... $stream are the keys, $v is a unique value, $big a long one, $f one of a
-// few fields, $n a small number, $ms an expiry, and $script and $failing are scripts.
+// few fields, $n a small number, $ms an expiry, and $script and $failing are scripts. $idle is a
+// key that nobody writes.
 struct Row {
   std::string_view family;
   Use use;
@@ -88,6 +90,14 @@ constexpr Row kRows[] = {
     {"blocking", kBlocking, "BZPOPMIN $sorted 0.1"},
 };
 
+constexpr std::string_view kLongWaits[] = {"BLPOP $idle 0",
+                                           "BLPOP $queue 0",
+                                           "BLMOVE $done $queue LEFT RIGHT 5",
+                                           "BZPOPMIN $sorted 0",
+                                           "XREAD BLOCK 0 STREAMS $stream $",
+                                           "XREADGROUP GROUP g $f BLOCK 4000 STREAMS $stream >",
+                                           "WAIT 9 3000"};
+
 constexpr char kScript[] =
     "redis.call('INCR',KEYS[2]) return redis.call('SET',KEYS[1],ARGV[1],'GET')";
 // What a script has written before an error stays, and has to be replicated.
@@ -98,9 +108,27 @@ constexpr char kFailingScript[] =
 constexpr std::array<std::string_view, kKeysPerTag> kKeyPlaceholders = {
     "$text", "$counter", "$queue", "$done", "$hash", "$set", "$sorted", "$stream"};
 
+// Returns "{3560}:".
+std::string TagPrefix(uint32_t tag) {
+  const std::string& key = KeyName(tag * kKeysPerTag);
+  return key.substr(0, key.find(':') + 1);
+}
+
 enum class Shape : uint8_t { kPlain, kTransaction, kBlocking, kWait, kReplicaRead, kScan };
 
 }  // namespace
+
+std::vector<Arguments> SnapshotCommands(uint32_t first_key, uint32_t keys) {
+  std::vector<Arguments> commands = {{"MULTI"}};
+  for (uint32_t key = first_key; key < first_key + keys; ++key) {
+    commands.push_back({"DUMP", KeyName(key)});
+    commands.push_back({"PEXPIRETIME", KeyName(key)});
+  }
+  commands.push_back({"EXEC"});
+  return commands;
+}
+
+std::string ChannelOf(uint32_t tag) { return TagPrefix(tag) + "channel"; }
 
 CommandMix::CommandMix(const WorkloadSpec& spec, uint64_t seed)
     : rng_(seed, "mixed-commands"),
@@ -141,6 +169,8 @@ std::string CommandMix::Substitute(std::string_view argument, uint32_t tag) {
   if (argument == "$f") return "f" + std::to_string(rng_.Below(5));
   if (argument == "$n") return std::to_string(1 + rng_.Below(9));
   if (argument == "$ms") return std::to_string(1 + rng_.Below(rng_.Chance(1, 2) ? 200 : 5000));
+  if (argument == "$idle") return TagPrefix(tag) + "idle";
+  if (argument == "$channel") return ChannelOf(tag);
   if (argument == "$script") return kScript;
   return std::string(argument == "$failing" ? kFailingScript : argument);
 }
@@ -177,22 +207,42 @@ void CommandMix::DrawWait(Pipeline* pipeline) {
                pipeline->tag));
 }
 
-Pipeline CommandMix::Draw() {
-  Pipeline pipeline;
-  pipeline.tag = static_cast<uint32_t>(rng_.Below(tags_));
+void CommandMix::DrawWork(Pipeline* pipeline) {
   const auto shape = static_cast<Shape>(rng_.Weighted(weights_));
   if (shape == Shape::kScan) {
-    pipeline.kind = Pipeline::Kind::kScan;
+    pipeline->kind = Pipeline::Kind::kScan;
   } else if (shape == Shape::kTransaction || shape == Shape::kWait) {
-    pipeline.kind = Pipeline::Kind::kSequence;
-    shape == Shape::kWait ? DrawWait(&pipeline) : DrawTransaction(&pipeline);
+    pipeline->kind = Pipeline::Kind::kSequence;
+    shape == Shape::kWait ? DrawWait(pipeline) : DrawTransaction(pipeline);
   } else {
     const bool reads = shape == Shape::kReplicaRead;
-    if (reads) pipeline.kind = Pipeline::Kind::kReplicaRead;
-    if (shape == Shape::kBlocking) pipeline.commands.push_back(DrawFrom(blocking_, pipeline.tag));
+    if (reads) pipeline->kind = Pipeline::Kind::kReplicaRead;
+    if (shape == Shape::kBlocking) pipeline->commands.push_back(DrawFrom(blocking_, pipeline->tag));
     for (uint64_t left = 1 + rng_.Below(4); left > 0; --left) {
-      pipeline.commands.push_back(DrawFrom(reads ? reads_ : all_, pipeline.tag));
+      pipeline->commands.push_back(DrawFrom(reads ? reads_ : all_, pipeline->tag));
     }
+  }
+}
+
+Pipeline CommandMix::Draw(Role role) {
+  Pipeline pipeline;
+  const uint32_t tag = pipeline.tag = static_cast<uint32_t>(rng_.Below(tags_));
+  switch (role) {
+    case Role::kWorker:
+      DrawWork(&pipeline);
+      break;
+    case Role::kAuditor:
+      pipeline.kind = Pipeline::Kind::kSequence;
+      pipeline.commands = SnapshotCommands(tag * kKeysPerTag, kKeysPerTag);
+      break;
+    case Role::kConsumer:
+      pipeline.commands = {DrawFrom({std::begin(kLongWaits), std::end(kLongWaits)}, tag)};
+      if (pipeline.commands[0][0] == "XREAD" && rng_.Chance(1, 2))
+        pipeline.kind = Pipeline::Kind::kReplicaRead;
+      break;
+    case Role::kPublisher:
+      pipeline.commands = {DrawFrom({"PUBLISH $channel $v", "SPUBLISH $channel $big"}, tag)};
+      break;
   }
   return pipeline;
 }

@@ -30,12 +30,25 @@ struct Pipeline {
   std::vector<Arguments> then;
 };
 
+// What a mixed client does.
+enum class Role : uint8_t {
+  kWorker,     // sends the commands of the chosen families
+  kAuditor,    // reads all keys of a tag in one transaction
+  kConsumer,   // blocks for long
+  kPublisher,  // sends messages to the channels of the subscribers
+};
+
+// Returns the transaction that reads the values and expiry times of so many keys.
+std::vector<Arguments> SnapshotCommands(uint32_t first_key, uint32_t keys);
+// Returns the name of the tag's channel, which can also be used as a shard channel.
+std::string ChannelOf(uint32_t tag);
+
 class CommandMix {
  public:
   // REQUIRES: spec.mixed is set.
   CommandMix(const WorkloadSpec& spec, uint64_t seed);
 
-  Pipeline Draw();
+  Pipeline Draw(Role role = Role::kWorker);
   // No field of the hash with this tag gets an expiry time.
   void KeepFields(uint32_t tag) { tags_with_kept_fields_.insert(tag); }
 
@@ -44,6 +57,7 @@ class CommandMix {
 
   Arguments DrawFrom(const Templates& templates, uint32_t tag);
   std::string Substitute(std::string_view argument, uint32_t tag);
+  void DrawWork(Pipeline* pipeline);
   void DrawTransaction(Pipeline* pipeline);
   void DrawWait(Pipeline* pipeline);
 

@@ -14,11 +14,12 @@ std::string Operation::Text() const {
   std::string text;
   for (const Operation* queued : transaction) text += absl::StrJoin(queued->arguments, " ") + ", ";
   text = "`" + Shortened(text + absl::StrJoin(arguments, " ")) + "`";
-  return run_at == kNever ? text
-                          : absl::StrCat(text, " on node ", node, " at ", InstantText(run_at));
+  const Instant at = run_at != kNever ? run_at : answered_at;
+  return at == kNever ? text : absl::StrCat(text, " on node ", node, " at ", InstantText(at));
 }
 
-uint32_t History::AddConnection() {
+uint32_t History::AddConnection(ConnectionInfo info) {
+  connections_.push_back(std::move(info));
   not_run_.emplace_back();
   return static_cast<uint32_t>(not_run_.size() - 1);
 }

@@ -6,6 +6,7 @@
 #include <cstddef>
 #include <cstdint>
 #include <deque>
+#include <memory>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -20,6 +21,8 @@ using Arguments = std::vector<std::string>;
 
 // Each connection begins with CLIENT SETNAME: this prefix and its number.
 inline constexpr std::string_view kNamePrefix = "mixed-";
+// ECHO with this prefix and a number ends some pipelines, so that a missing reply shows.
+inline constexpr std::string_view kFencePrefix = "fence-";
 
 struct Operation {
   Arguments arguments;
@@ -40,15 +43,26 @@ struct Operation {
   std::optional<resp::Reply> reply;  // as the client got it
   Instant answered_at = kNever;
   bool in_redis_script = false;  // it was sent to Redis, inside an EVAL
+  int64_t sent_wall_ms = 0;      // by the node's clock
 
   const std::string& name() const { return arguments.front(); }
   // Returns "`LPOP {778}:queue` on node 3 at 12.345 s".
   std::string Text() const;
 };
 
+struct ConnectionInfo {
+  // Returns when its commands can no longer run, or kNever.
+  Instant closed_at() const { return end == nullptr ? kNever : *end; }
+
+  int64_t database = 0;
+  bool readonly = false;                         // it may read from a replica
+  std::shared_ptr<const Instant> end = nullptr;  // see Socket::WatchEnd
+};
+
 class History {
  public:
-  uint32_t AddConnection();
+  uint32_t AddConnection(ConnectionInfo info = {});
+  const ConnectionInfo& connection(uint32_t number) const { return connections_[number]; }
   // The operation stays where it is for as long as the history lives.
   Operation* Add(uint32_t connection, Arguments arguments);
   // Returns the connection with that client name, or nothing for other clients.
@@ -62,6 +76,7 @@ class History {
  private:
   std::deque<Operation> operations_;
   std::deque<std::deque<Operation*>> not_run_;  // by connection
+  std::vector<ConnectionInfo> connections_;
 };
 
 // Returns the first reply in `bytes`; a null reply if there is none.

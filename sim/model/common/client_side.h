@@ -38,6 +38,10 @@ struct ClientSide {
   // Returns the versions of the first keys on a node that has just started. Null for binaries,
   // which have not loaded their files by then.
   std::function<std::vector<uint32_t>(uint32_t node)> loaded = nullptr;
+  // Returns the value of a compared key on a node that has just been sampled. May be null.
+  judge::DescribeValue describe = nullptr;
+  // Is called when the final read has ended, while the nodes still run. May be null.
+  std::function<void()> after_final_read = nullptr;
 };
 
 }  // namespace gossamer::sim

@@ -28,6 +28,7 @@ namespace gossamer::sim {
 
 class World;
 struct LinkFault;
+struct ProgramReport;
 
 // A NodeIndex is a node of the scenario, by its position: shard s's first primary is node s; its
 // replicas follow after all primaries.
@@ -181,6 +182,8 @@ class Observer {
   // If it does, it is left out of runs with real programs.
   virtual bool NeedsModel() const { return false; }
   virtual void OnProgramFailure(const ProgramFailure&) {}
+  // With real programs, this is the last call.
+  virtual void OnProgramReport(const ProgramReport&) {}
   // Reports a step of a node's data plane, in a run with a workload. Of real programs, only the
   // events that triggers can wait for are reported.
   virtual void OnDataEvent(Instant, NodeIndex, const DataEvent&) {}

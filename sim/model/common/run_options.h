@@ -62,6 +62,7 @@ struct RunOptions {
   bool final_read = false;
   // The user's own client program. REQUIRES: the scenario has `app`.
   std::shared_ptr<const Application> application = nullptr;
+  bool keeps_files = false;  // see ProgramReport::files
 };
 
 // RunEnd says why a run ended. A program that interrupts a run because the cluster has settled
@@ -127,7 +128,8 @@ struct RunResult {
   std::shared_ptr<const app::ApplicationLog> application = nullptr;
   // The sorted shards that a restart may have erased, but that had no keys to show it.
   std::vector<int64_t> unverified_shards = {};
-  uint64_t lost_initial_keys = 0;  // see WorkloadSpec::initial_keys
+  uint64_t lost_initial_keys = 0;                           // see WorkloadSpec::initial_keys
+  std::shared_ptr<const ProgramReport> programs = nullptr;  // null without RunOptions::programs
 };
 
 }  // namespace gossamer::sim

@@ -14,6 +14,7 @@
 #include <vector>
 
 #include "sim/model/common/node_info.h"
+#include "sim/model/common/program_report.h"
 #include "sim/model/common/run_options.h"
 #include "sim/model/host/data_plane.h"
 #include "sim/node/servers.h"
@@ -55,6 +56,8 @@ class Guests : public DataPlane {
   virtual void UpdateMirrors() = 0;
   // REQUIRES: the scenario has a workload, and Begin was called.
   virtual ClientSide client_side() = 0;
+  // To be called once, after the final read. The measured run has ended at `end`.
+  virtual ProgramReport Finish(Instant end, bool keeps_files) = 0;
 
   // Errors in later replies to Command and Configure are added there. It may be null.
   virtual void ReportRefusalsTo(std::vector<std::string>* refusals) = 0;

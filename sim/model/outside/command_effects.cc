@@ -7,6 +7,7 @@
 #include "core/base/strings.h"
 #include "core/commands/table/command_table.h"
 #include "sim/clients/key_values.h"
+#include "sim/clients/traffic/values.h"
 #include "sim/scenario/expect/durable_promise.h"
 
 namespace gossamer::sim {
@@ -144,6 +145,22 @@ bool MayDiverge(CommandArguments arguments) {
   return IsCommand(arguments, "debug populate") || IsCommand(arguments, "debug reload nosave") ||
          std::ranges::any_of(DirectivesSetBy(arguments), lets_replica_write) ||
          (has_script && std::ranges::any_of(arguments, skips_replicas));
+}
+
+bool MayChangeMixedKeys(CommandArguments arguments) {
+  const auto names_one = [](const std::string& one) { return traffic::KeyNumber(one).has_value(); };
+  return !OnlyReads(arguments) &&
+         (DeletesAllKeys(arguments) || IsCommand(arguments, "swapdb") ||
+          IsCommand(arguments, "debug loadaof") || IsCommand(arguments, "fcall") ||
+          IsCommand(arguments, "evalsha") || std::ranges::any_of(arguments, names_one) ||
+          (IsCommand(arguments, "eval") && std::ranges::any_of(arguments, IsDeletingScript)));
+}
+
+bool MayLeaveStrayKeys(CommandArguments arguments) {
+  constexpr std::string_view kCommands[] = {"cluster setslot",       "cluster delslots",
+                                            "cluster delslotsrange", "cluster flushslots",
+                                            "cluster forget",        "debug populate"};
+  return IsAnyCommand(arguments, kCommands);
 }
 
 bool DeletesAllKeys(CommandArguments arguments) {

@@ -19,6 +19,9 @@ bool IsHarmless(CommandArguments arguments);
 bool MayLock(CommandArguments arguments);
 // Says whether the node's data may differ from those of its primary or its replicas afterward.
 bool MayDiverge(CommandArguments arguments);
+bool MayChangeMixedKeys(CommandArguments arguments);
+// Says whether a primary may have keys of another node's slots afterwards.
+bool MayLeaveStrayKeys(CommandArguments arguments);
 bool DeletesAllKeys(CommandArguments arguments);
 // Says whether a script with this text may delete the workload's keys, or let them expire.
 bool IsDeletingScript(const std::string& script);

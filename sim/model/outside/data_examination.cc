@@ -6,6 +6,7 @@
 #include <string_view>
 #include <utility>
 
+#include "sim/history/reply_order.h"
 #include "sim/judge/data_judge.h"
 #include "sim/judge/fault_model.h"
 #include "sim/judge/operation_checks.h"
@@ -69,12 +70,16 @@ DataExamination::DataExamination(const Scenario& scenario, const std::vector<Nod
   if (scenario.workload->initial_keys) initial_keys_.emplace(scenario, side_);
 }
 
+judge::Evidence DataExamination::EvidenceOf(const HazardLog& hazards,
+                                            const judge::Readings& readings) const {
+  return {guarantees_, logger_.log(), hazards, readings, side_.history->commands,
+          side_.lists, end_};
+}
+
 judge::DataFindings DataExamination::Judge(const judge::Readings& readings, WriteHistory* history,
                                            ClientResult* result) {
   const HazardLog hazards = judge::ApplyFaultModel(logger_.log(), guarantees_, hazards_);
-  judge::DataFindings findings = judge::JudgeData(
-      {guarantees_, logger_.log(), hazards, readings, side_.history->commands, side_.lists, end_},
-      history, result);
+  judge::DataFindings findings = judge::JudgeData(EvidenceOf(hazards, readings), history, result);
   CountStaleReads(*history, *side_.clients, result);
   result->outside.replica_data = logger_.replicas().data_verdict();
   return findings;
@@ -103,6 +108,7 @@ void DataExamination::Finish(Timeline* timeline, FinalRead::RunUntil run_until, 
     exemption = {"cluster has not recovered", {.from = end_, .event = "keys stayed unreadable"}};
   verdicts.replica_progress =
       logger_.replicas().JudgeProgress(end_, read.ExpectedProgress(), exemption);
+  const HistoryVerdict syncs = logger_.replicas().JudgeSyncs(end_);
   verdicts.slot_maps.Add(read.CompareMaps());
   read.Await(read.RecoveryLimit(), [&] {
     verdicts.operation_progress =
@@ -110,6 +116,13 @@ void DataExamination::Finish(Timeline* timeline, FinalRead::RunUntil run_until, 
                                side_.streams->scheduler().now());
     return !verdicts.operation_progress.exemptions.contains(judge::kStillRunning);
   });
+  verdicts.operations_finish =
+      judge::JudgeAllOperations(logger_.log(), guarantees_, scenario_.workload->keys);
+  verdicts.operations_finish.Add(syncs);
+  for (size_t left = scenario_.workload->mixed ? read.ReadMixedKeys() : 0; left > 0; --left)
+    verdicts.linearizable.Count(end_, ExemptionCause::kAllNodes,
+                                "key not served in the final read");
+  if (side_.after_final_read) side_.after_final_read();
   Conclude(readings, result);
 }
 
@@ -128,10 +141,15 @@ void DataExamination::Conclude(const judge::Readings& readings, RunResult* resul
   }
   result->unverified_shards.assign(unverified.begin(), unverified.end());
   result->lost_initial_keys = findings.lost_initial_keys;
-  // Reports end with the measured run.
   OutsideVerdicts& verdicts = measured_.outside;
-  for (HistoryVerdict* verdict : {&verdicts.wait_counts, &verdicts.replica_data,
-                                  &verdicts.slot_maps, &verdicts.restored_data}) {
+  if (scenario_.workload->mixed) {
+    const HazardLog hazards = judge::ApplyFaultModel(logger_.log(), guarantees_, hazards_);
+    traffic::JudgeReplies(scenario_, EvidenceOf(hazards, readings), &verdicts);
+  }
+  // Reports end with the measured run.
+  for (HistoryVerdict* verdict :
+       {&verdicts.wait_counts, &verdicts.replica_data, &verdicts.slot_maps, &verdicts.restored_data,
+        &verdicts.linearizable, &verdicts.complete_scan}) {
     for (HistoryVerdict::Violation& violation : verdict->violations)
       violation.at = std::min(violation.at, end_);
   }

@@ -37,6 +37,7 @@ class DataExamination {
   }
 
  private:
+  judge::Evidence EvidenceOf(const HazardLog& hazards, const judge::Readings& readings) const;
   judge::DataFindings Judge(const judge::Readings& readings, WriteHistory* history,
                             ClientResult* result);
   void Conclude(const judge::Readings& readings, RunResult* result);

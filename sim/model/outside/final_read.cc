@@ -1,12 +1,15 @@
 #include "sim/model/outside/final_read.h"
 
 #include <algorithm>
+#include <set>
 #include <tuple>
 #include <utility>
 
 #include "core/slots/key_slot.h"
 #include "sim/clients/key_values.h"
 #include "sim/clients/map_fetcher.h"
+#include "sim/clients/snapshot_reader.h"
+#include "sim/clients/traffic/values.h"
 
 namespace gossamer::sim {
 namespace {
@@ -191,6 +194,25 @@ judge::Readings FinalRead::ReadKeys() {
   if (logger_.log().settings().Ever(&NodeSettings::evicts_any_key)) logger_.SampleAll(now());
   readings_.conclusive = !aborted_;
   return readings_;
+}
+
+size_t FinalRead::ReadMixedKeys() {
+  const MixedSpec& spec = *scenario_.workload->mixed;
+  const size_t count = static_cast<size_t>(spec.tags) * traffic::kKeysPerTag;
+  std::set<uint32_t> served;
+  const auto read = [&] {
+    traffic::SnapshotReader reader(spec, side_.streams, &side_.history->commands);
+    const std::vector<uint32_t> owners = SlotClaimants(side_.streams->servers());
+    for (uint32_t key = 0; key < count; ++key) {
+      if (!served.contains(key)) reader.Read(key, owners[traffic::SlotOfTag(traffic::TagOf(key))]);
+    }
+    Await(ReplyLimit(), [&] { return reader.idle(); });
+    served.insert(reader.served().begin(), reader.served().end());
+    return served.size() == count;
+  };
+  // The cluster has had its time to recover.
+  Await(complete() ? ReplyLimit() : Duration{}, read);
+  return count - served.size();
 }
 
 HistoryVerdict FinalRead::CompareMaps() {

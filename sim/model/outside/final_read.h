@@ -4,6 +4,7 @@
 #ifndef GOSSAMER_SIM_MODEL_OUTSIDE_FINAL_READ_H_
 #define GOSSAMER_SIM_MODEL_OUTSIDE_FINAL_READ_H_
 
+#include <cstddef>
 #include <cstdint>
 #include <functional>
 #include <map>
@@ -35,6 +36,8 @@ class FinalRead {
   // Also gives the replicas time to get in sync. To be called once, and first.
   judge::Readings ReadKeys();
   bool complete() const { return readings_.healed.size() == keys_.size(); }
+  // Adds a read of each key of the mixed clients to their history. Returns how many no node serves.
+  size_t ReadMixedKeys();
   // Asks some nodes for their slot maps.
   HistoryVerdict CompareMaps();
   judge::Progress ExpectedProgress() const;

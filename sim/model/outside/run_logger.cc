@@ -119,7 +119,7 @@ RunLogger::RunLogger(const Scenario& scenario, const std::vector<NodeInfo>& node
       hosts_(hosts),
       side_(side),
       log_(FirstStatus(hosts), FirstDirectives(scenario, nodes, hosts)),
-      replicas_(side.compared_keys, &log_, &hazards),
+      replicas_(side.compared_keys, &log_, &hazards, side.describe),
       passwords_(side.streams->servers().passwords()),
       nodes_(hosts.size()) {
   for (uint32_t i = 0; i < hosts.size(); ++i) {
@@ -459,6 +459,7 @@ void RunLogger::OnCommandSent(Instant at, const Incident& incident) {
   const std::string& text = incident.item->command;
   for (const NodeIndex node : incident.victims) {
     if (MayDiverge(arguments)) AddNodeFault(LoggedFault::kDiverging, node.value, at, kNever, text);
+    if (MayChangeMixedKeys(arguments)) log_.BeginOperatorWrite(at, node.value, text);
     if (side_.lists) nodes_[node.value].unanswered = &incident;
     if (IsCommand(arguments, "debug sleep") && arguments.size() > 2) {
       AddNodeFault(LoggedFault::kLocked, node.value, at,
@@ -480,6 +481,7 @@ void RunLogger::OnCommand(Instant at, NodeIndex node, std::span<const std::strin
   if (IsHarmless(arguments)) return;
   const Incident* const sent = std::exchange(nodes_[node.value].unanswered, nullptr);
   const std::string text = absl::StrJoin(arguments, " ");
+  if (MayChangeMixedKeys(arguments)) log_.EndOperatorWrite(at, node.value);
   // On simulated nodes, the history says exactly what was deleted.
   if (side_.lists || std::ranges::any_of(arguments, IsExpiringScript))
     NoteDeletions(at, node.value, arguments);

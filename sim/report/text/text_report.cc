@@ -296,9 +296,14 @@ std::string ExpectationsText(const RunReport& report, const Paint& paint) {
 
 }  // namespace
 
-std::string BacktraceText(const RunReport& report) {
+std::string BacktraceText(const RunReport& report) { return BacktraceText(report, std::nullopt); }
+
+std::string BacktraceText(const RunReport& report, std::optional<std::string_view> violation) {
   for (const ProgramFailure& failure : report.result.program_failures) {
     if (failure.backtrace.empty() || !failure.exemption.empty()) continue;
+    if (violation && violation->find(absl::StrCat("node ", failure.node.value, " ",
+                                                  failure.text)) == std::string_view::npos)
+      continue;
     std::string out = absl::StrCat(
         "Backtrace of node ", failure.node.value,
         failure.at.us < 0 ? " during the warm-up" : absl::StrCat(" at ", failure.at.us, "us"),

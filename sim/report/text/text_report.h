@@ -6,6 +6,7 @@
 #ifndef GOSSAMER_SIM_REPORT_TEXT_TEXT_REPORT_H_
 #define GOSSAMER_SIM_REPORT_TEXT_TEXT_REPORT_H_
 
+#include <optional>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -32,6 +33,8 @@ std::string ExplainCommand(const RunReport& report, NodeIndex node);
 std::string RulesNote(const RunReport& report);
 // Returns the backtrace of the first crash or hang of a real program, or nothing.
 std::string BacktraceText(const RunReport& report);
+// The same for the failure that the text of a violation names, if one is given.
+std::string BacktraceText(const RunReport& report, std::optional<std::string_view> violation);
 
 // These parts serve the summary over several seeds, too. `impact` is that of ImpactText.
 std::string ScenarioText(const RunReport& report, std::string_view impact, const Paint& paint);

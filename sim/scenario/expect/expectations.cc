@@ -12,8 +12,8 @@ namespace gossamer::sim {
 namespace {
 
 // These are counted, and judged by expectations of their own.
-constexpr std::string_view kNotInAll[] = {"fresh_views", "needed_changes", "progress", "promptness",
-                                          "false_fail"};
+constexpr std::string_view kNotInAll[] = {"fresh_views", "needed_changes", "progress",
+                                          "promptness",  "false_fail",     "operations_finish"};
 
 struct Judgement {
   Verdict verdict = Verdict::kInconclusive;
@@ -363,7 +363,9 @@ std::string FormatMetric(std::string_view name, int64_t value) {
 }
 
 bool NeedsPrograms(std::string_view invariant) {
-  return invariant == "no_crash" || invariant == "no_hang";
+  constexpr std::string_view kOfPrograms[] = {"no_crash", "no_hang", "valid_replies", "no_alarm",
+                                              "consistent_info"};
+  return std::ranges::count(kOfPrograms, invariant) > 0;
 }
 
 bool JudgesPrograms(std::string_view invariant) {
@@ -387,6 +389,8 @@ bool JudgesPrograms(std::string_view invariant) {
                                                "slot_maps",
                                                "replica_progress",
                                                "operation_progress",
+                                               "operations_finish",
+                                               "complete_scan",
                                                "shard_settles",
                                                "one_primary",
                                                "convergence",
@@ -401,8 +405,8 @@ namespace {
 
 constexpr NameInfo kInvariants[] = {
     {"all",
-     "every invariant below except fresh_views, needed_changes, progress, promptness and "
-     "false_fail"},
+     "every invariant below except fresh_views, needed_changes, progress, promptness, false_fail "
+     "and operations_finish"},
     {"vote_once", "a voter grants one vote per epoch, across restarts"},
     {"quorum_win", "an election is won with votes of a quorum in its own epoch"},
     {"epoch_owner", "an epoch won by election belongs to one node"},
@@ -467,6 +471,14 @@ constexpr NameInfo kInvariants[] = {
      "with a workload, planned failovers and slot migrations finish in a calm cluster"},
     {"disk_waits",
      "clients wait for an fsync only if the configuration or a command such as SAVE asks for it"},
+    {"valid_replies",
+     "with --binary, every command gets exactly one reply, of its documented type"},
+    {"no_alarm", "with --binary, no server logs a critical error or a protocol error"},
+    {"consistent_info",
+     "with --binary, a node's answers about itself agree with each other and with its keys"},
+    {"operations_finish",
+     "with a workload, every planned failover, slot migration and sync that has begun is finished "
+     "at the end, whatever else has happened"},
 };
 
 }  // namespace

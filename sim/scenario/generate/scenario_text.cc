@@ -277,6 +277,7 @@ std::string ClusterText(const Scenario& s) {
   }
   if (!s.hosts.empty()) out += "  hosts: " + HostsText(s) + "\n";
   if (!s.config.empty()) out += "  config: " + ConfigText(s.config) + "\n";
+  if (s.thread_delay.us > 0) out += "  thread_delay: " + FormatDuration(s.thread_delay) + "\n";
   if (!s.overrides.empty()) out += "  nodes:\n";
   for (const NodeOverride& over : s.overrides) {
     Map map;
@@ -368,6 +369,10 @@ std::string MixedText(const MixedSpec& mixed) {
   map.Add("clients", std::to_string(mixed.clients)).Add("rate", std::to_string(mixed.rate));
   map.Add("tags", std::to_string(mixed.tags));
   if (!mixed.commands.empty()) map.Add("commands", Names(mixed.commands));
+  map.AddIf(mixed.databases > 1, "databases", std::to_string(mixed.databases));
+  map.AddIf(mixed.subscribers > 0, "subscribers", std::to_string(mixed.subscribers));
+  map.AddIf(mixed.consumers > 0, "consumers", std::to_string(mixed.consumers));
+  map.AddIf(mixed.functions, "functions", "true");
   return map.Braces();
 }
 

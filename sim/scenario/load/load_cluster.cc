@@ -359,6 +359,7 @@ void LoadCluster(const MapReader& root, LoadContext* context) {
     LoadConfig(*config, false, context->sink, &context->scenario->config, context->settings);
   }
   LoadOverrides(cluster, context);
+  cluster.Read("thread_delay", &context->scenario->thread_delay);
 }
 
 void LoadNetwork(const MapReader& root, LoadContext* context) {

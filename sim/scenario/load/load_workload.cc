@@ -103,6 +103,10 @@ void LoadMixed(const TreeNode& node, const LoadContext& context, MixedSpec* spec
   mixed.Read("clients", &spec->clients);
   mixed.Read("rate", &spec->rate);
   mixed.Read("tags", &spec->tags);
+  mixed.Read("databases", &spec->databases);
+  mixed.Read("subscribers", &spec->subscribers);
+  mixed.Read("consumers", &spec->consumers);
+  mixed.Read("functions", &spec->functions);
   if (mixed.Read("commands", &spec->commands) && spec->commands.empty()) {
     ErrorAt(context.sink, *mixed.Value("commands"), "commands is an empty list",
             "remove it to use all command families");

@@ -193,6 +193,12 @@ constexpr KeyInfo kClusterKeys[] = {
      .type = kSections,
      .about = "other options or rules for some nodes",
      .child = Section::kNodeOverride},
+    {.key = "thread_delay",
+     .type = kDuration,
+     .about = "with --binary: threads and child processes are late by up to this time at random "
+              "system calls, and ready events come in random order",
+     .default_text = "0s",
+     .max = kSecond / 10},
 };
 
 constexpr KeyInfo kStartKeys[] = {

@@ -62,6 +62,27 @@ inline constexpr KeyInfo kMixedKeys[] = {
      .type = ValueType::kNames,
      .about = "command families that the mixed clients use; all by default",
      .words = CommandFamilyWords},
+    {.key = "databases",
+     .type = ValueType::kInteger,
+     .about = "with --binary: the keys of tag i are in database i + 1 modulo this number",
+     .default_text = "1",
+     .min = 1,
+     .max = 16},
+    {.key = "subscribers",
+     .type = ValueType::kInteger,
+     .about = "with --binary: connections that subscribe to a channel, a pattern or a shard "
+              "channel, to which one more client publishes",
+     .default_text = "0",
+     .max = 100},
+    {.key = "consumers",
+     .type = ValueType::kInteger,
+     .about = "with --binary: further clients that block for seconds, or without a timeout",
+     .default_text = "0",
+     .max = 20},
+    {.key = "functions",
+     .type = ValueType::kBoolean,
+     .about = "with --binary: the clients load a function library, and call it instead of scripts",
+     .default_text = "false"},
 };
 
 inline constexpr KeyInfo kWorkloadKeys[] = {

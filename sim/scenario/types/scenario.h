@@ -401,6 +401,13 @@ struct MixedSpec {
   int64_t rate = 100;                 // pipelines a second, of all clients together
   int64_t tags = 3;                   // hash tags, each with one or two keys of every data type
   std::vector<std::string> commands;  // of CommandFamilyWords(); empty: all
+  // The rest needs real programs.
+  int64_t databases = 1;
+  int64_t subscribers = 0;
+  int64_t consumers = 0;   // further clients, which block for long
+  bool functions = false;  // the clients load a library, and call it instead of scripts
+
+  int64_t DatabaseOfTag(int64_t tag) const { return (tag + 1) % databases; }
 
   friend bool operator==(const MixedSpec&, const MixedSpec&) = default;
 };
@@ -493,6 +500,7 @@ struct Scenario {
 
   std::optional<AppSpec> app = std::nullopt;  // only beside a workload, which may have no clients
   int64_t version = 1;                        // of the language
+  Duration thread_delay = {};                 // the longest; only for real programs
 
   // Counts the nodes of the start; added_nodes.h has the others.
   int64_t node_count() const {

@@ -12,6 +12,7 @@
 #include "core/base/words.h"
 #include "sim/scenario/types/units.h"
 #include "tools/gossamer_sim/cli/command_line.h"
+#include "tools/gossamer_sim/run/scenario_file.h"
 #include "tools/guest_cluster/programs.h"
 
 namespace gossamer::tool {
@@ -68,11 +69,20 @@ real::ConfigFile ReadConfig(const Arguments& arguments) {
   return *std::move(config);
 }
 
+std::optional<std::string> ReadDiff(const BinaryArguments& binary) {
+  constexpr size_t kMostBytes = size_t{64} << 20;
+  if (binary.diff_path.empty()) return std::nullopt;
+  std::optional<std::string> text = ReadWholeFile(binary.diff_path, kMostBytes);
+  if (!text) throw UsageError("--diff: expected a file with the output of git diff");
+  return text;
+}
+
 std::shared_ptr<const sim::GuestPrograms> LoadOrThrow(const std::string& option,
                                                       const std::string& text,
                                                       const guest::ProgramOptions& options) {
   auto programs = guest::LoadPrograms(text, options);
-  if (!programs.ok()) throw UsageError(option + ": " + std::string(programs.status().message()));
+  if (const std::string error(programs.status().message()); !programs.ok())
+    throw UsageError(error.starts_with("--") ? error : option + ": " + error);
   return *std::move(programs);
 }
 
@@ -101,6 +111,12 @@ void AddBinaryOptions(CLI::App* app, BinaryArguments* out) {
                    "With --binary: attach gdb to a node at a virtual time, such as 2@8.2s")
       ->needs("--binary")
       ->group("What runs");
+  app->get_subcommand("fuzz")
+      ->add_option("--diff", out->diff_path,
+                   "With --binary: the output of git diff; says which of its lines ran, and "
+                   "prefers the schedules that reach them")
+      ->needs("--binary")
+      ->group("What runs");
   app->get_subcommand("compare")
       ->add_option("--binary", out->texts,
                    "The server programs of A and of B; 'model' simulates the other side's version")
@@ -122,7 +138,8 @@ void ReadBinaries(Arguments* arguments) {
   for (size_t i = 0; i < binary.texts.size(); ++i) {
     if (binary.texts[i] == "model" && binary.texts.front() != binary.texts.back()) continue;
     binary.loaded.at(i) =
-        LoadOrThrow("--binary", binary.texts[i], {.config = config, .breakpoint = breakpoint});
+        LoadOrThrow("--binary", binary.texts[i],
+                    {.config = config, .breakpoint = breakpoint, .diff = ReadDiff(binary)});
   }
   if (!binary.base_text.empty())
     binary.base = LoadOrThrow("--against", binary.base_text, {.config = config, .is_base = true});

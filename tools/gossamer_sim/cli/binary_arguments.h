@@ -22,6 +22,7 @@ struct BinaryArguments {
   std::vector<std::string> texts;  // of --binary; `compare` has one for each side
   std::string config_path;
   std::string base_text;  // of --against, if that names programs
+  std::string diff_path;
   std::string gdb;
   std::optional<Duration> gdb_at;
   // For each text. Null stands for the model.

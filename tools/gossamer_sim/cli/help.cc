@@ -119,6 +119,7 @@ constexpr std::pair<std::string_view, std::string_view> kValueNames[] = {
     {"--threads", "N"},
     {"--rules", "RULES"},
     {"--against", "BASE"},
+    {"--diff", "FILE"},
     {"--server-version", "VERSION"},
     {"--bugs", "BUG,..."},
     {"--cpu", "PRESET"},

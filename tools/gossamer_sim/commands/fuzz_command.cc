@@ -91,6 +91,7 @@ FuzzPlan PlanOf(const Arguments& arguments) {
     plan.programs = programs->Text();
     plan.binary = programs->Argument();
     plan.config_path = programs->ConfigPath();
+    plan.diff_path = arguments.binary.diff_path;
     plan.wishes.atomic_migration = programs->HaveCommand("migrateslots");
     sim::Scenario configured;
     programs->ApplyConfig(/*overrides=*/true, &configured);
@@ -101,6 +102,7 @@ FuzzPlan PlanOf(const Arguments& arguments) {
     plan.application = sim::ApplicationOptionsText(*application);
   }
   if (const auto& base = arguments.binary.base) {
+    plan.wishes.has_base = true;
     plan.base = base->Text();
     plan.base_binary = base->Argument();
   }
@@ -218,10 +220,15 @@ class Fuzz {
   ExitCode WriteFolders(const FuzzBlock& found) const {
     ExitCode code = ExitCode::kPass;
     if (!arguments_.programs().any() || plan_.wishes.against == kAgainstModel) return code;
-    for (const auto& [kind, finding] : found.findings) {
-      const std::string path = WriteFinding(arguments_.fuzz.findings, finding);
-      if (path.empty()) break;
-      code = Worse(code, WriteFindingFolder(plan_, finding, path, arguments_.programs()));
+    for (const bool is_shared : {false, true}) {
+      const std::string& directory = arguments_.fuzz.findings;
+      for (const auto& [kind, finding] : is_shared ? found.shared_findings : found.findings) {
+        const std::string path =
+            WriteFinding(is_shared ? SharedDirectory(directory) : directory, finding);
+        if (path.empty()) break;
+        code =
+            Worse(code, WriteFindingFolder(plan_, finding, path, arguments_.programs(), is_shared));
+      }
     }
     return code;
   }

@@ -4,19 +4,35 @@
 #include <deque>
 #include <utility>
 
+#include "sim/model/common/program_report.h"
+
 namespace gossamer::tool {
 namespace {
 
 // Hands each outcome to its case, and starts no run for a case that is decided.
 class ReplayListener : public RunListener {
  public:
-  explicit ReplayListener(std::vector<BaseProgram::Case*> cases) : cases_(std::move(cases)) {}
+  // The case of a run, and whether it has the scenario's own seed.
+  using Run = std::pair<BaseProgram::Case*, bool>;
 
-  bool Wanted(size_t index) override { return !failed_ && !cases_[index]->symptoms.empty(); }
+  explicit ReplayListener(std::vector<Run> runs) : runs_(std::move(runs)) {}
+
+  bool Wanted(size_t index) override {
+    const auto& [one, is_own_seed] = runs_[index];
+    return !failed_ && (is_own_seed || !one->symptoms.empty() || !one->observations.empty());
+  }
   void OnDone(size_t index, RunOutcome* outcome) override {
     failed_ = failed_ || outcome->report == nullptr;
     if (outcome->report == nullptr) return;
-    BaseProgram::Case& one = *cases_[index];
+    BaseProgram::Case& one = *runs_[index].first;
+    if (const auto& programs = outcome->report->result.programs) {
+      for (const std::string& shown : programs->observations) one.observations.erase(shown);
+      if (runs_[index].second) one.base_observations = programs->observations;
+    }
+    for (const sim::InvariantCases& checker : outcome->report->invariants) {
+      if (runs_[index].second && checker.cases.judged > 0)
+        one.judging_checkers.push_back(checker.name);
+    }
     for (const sim::Symptom& shown : sim::SymptomsOf(*outcome->report)) {
       const auto same = std::ranges::find(one.symptoms, shown.Kind(), &sim::Symptom::Kind);
       if (same == one.symptoms.end()) continue;
@@ -27,7 +43,7 @@ class ReplayListener : public RunListener {
   }
 
  private:
-  const std::vector<BaseProgram::Case*> cases_;  // by run
+  const std::vector<Run> runs_;
   bool failed_ = false;
 };
 
@@ -62,12 +78,12 @@ sim::Scenario BaseProgram::Adapted(sim::Scenario scenario) const {
 RunOutcome BaseProgram::Replay(std::span<Case* const> cases, uint64_t seeds, size_t jobs) const {
   std::deque<sim::Scenario> scenarios;
   std::vector<RunRequest> requests;
-  std::vector<Case*> owners;
+  std::vector<ReplayListener::Run> owners;
   for (Case* one : cases) {
     const sim::Scenario& scenario = scenarios.emplace_back(Adapted(*one->scenario));
     for (; one->tried_seeds < seeds; ++one->tried_seeds) {
       requests.emplace_back(AllSymptomsRequest(scenario, {base_})).options.seed += one->tried_seeds;
-      owners.push_back(one);
+      owners.emplace_back(one, one->tried_seeds == 0);
     }
   }
   ReplayListener listener(std::move(owners));

@@ -1,5 +1,5 @@
 // A BaseProgram is the build that a branch is compared with, for `--against PROGRAM`. It replays
-// failing scenarios to find out which of their symptoms are new.
+// scenarios to find out which of their symptoms and observations are new.
 //
 // Thread safety: none; it uses threads of its own.
 #ifndef GOSSAMER_TOOLS_GOSSAMER_SIM_FUZZ_BASE_PROGRAM_H_
@@ -9,6 +9,7 @@
 #include <cstdint>
 #include <map>
 #include <memory>
+#include <set>
 #include <span>
 #include <string>
 #include <vector>
@@ -30,6 +31,10 @@ class BaseProgram {
     std::vector<sim::Symptom> symptoms;        // that the base has not shown so far
     std::vector<sim::Symptom> inherited = {};  // that it has
     uint64_t tried_seeds = 0;
+    std::set<std::string> observations = {};  // that the base has not shown so far
+    // Of the base's run with the scenario's own seed.
+    std::set<std::string> base_observations = {};
+    std::vector<std::string> judging_checkers = {};
   };
 
   BaseProgram(std::shared_ptr<const sim::GuestPrograms> base,
@@ -39,8 +44,8 @@ class BaseProgram {
   const std::vector<std::string>& crashes() const { return crashes_; }
 
   // Runs the scenario of each case with its own seed and the following ones, until the base has
-  // shown all its symptoms or `seeds` have been tried. Returns the outcome of a run that could not
-  // be completed, or else one with the code kPass.
+  // shown all its symptoms and observations, or `seeds` have been tried. Returns the outcome of a
+  // run that could not be completed, or else one with the code kPass.
   RunOutcome Replay(std::span<Case* const> cases, uint64_t seeds, size_t jobs) const;
 
  private:

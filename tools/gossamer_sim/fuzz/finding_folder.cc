@@ -13,6 +13,7 @@
 #include "absl/strings/str_cat.h"
 #include "core/base/strings.h"
 #include "sim/export/node_log.h"
+#include "sim/model/common/program_report.h"
 #include "sim/report/common/application_text.h"
 #include "sim/report/common/run_command.h"
 #include "sim/report/common/story.h"
@@ -51,19 +52,44 @@ std::string StoryUpTo(const sim::RunReport& report, const sim::Symptom& symptom)
   return text;
 }
 
+// The files of the nodes help only with a finding about their data.
+bool IsAboutData(const sim::Symptom& symptom) {
+  constexpr std::string_view kRules[] = {
+      "complete_scan", "confirmed_writes", "consistent_info", "kept_writes",   "linearizable",
+      "no_alarm",      "no_lost_write",    "replica_data",    "restored_data", "valid_replies"};
+  return std::ranges::count(kRules, symptom.rule) > 0 ||
+         symptom.text.find("has exited") != std::string::npos;
+}
+
+std::string FilesText(const sim::ProgramReport* programs) {
+  if (programs == nullptr || programs->files.empty()) return {};
+  std::string text =
+      "\nBeside this page, `node-N/` has the files of each node at the end of the run.";
+  for (const auto& [name, bytes] : programs->files) {
+    if (!name.ends_with("-reloaded.log")) continue;
+    absl::StrAppend(&text, "\n`", name.substr(0, name.rfind('.')),
+                    "/` has the files that a copy of the node reloaded, and `", name, "` its log.");
+  }
+  if (programs->files.contains("mixed-clients.log"))
+    text += "\n`mixed-clients.log` has the commands of the mixed clients, with their replies.";
+  return text + "\n";
+}
+
+// `base` says what the base program does.
 std::string FindingPage(const FuzzPlan& plan, const Finding& finding, const std::string& path,
-                        const RunRequest& request, const sim::RunReport& report) {
-  const std::string base = plan.base.empty() ? "" : "\nNot on the base, " + plan.base;
+                        const std::string& base, const RunRequest& request,
+                        const sim::RunReport& report) {
   std::string page = absl::StrCat(
       "## ", finding.symptom.rule, ", seed ", finding.seed, "\n\n",
       CodeBlock(sim::Wrap(finding.symptom.text, 0) + "On " + sim::RulesText(report) + base),
       "\nWhat happened:\n\n", CodeBlock(StoryUpTo(report, finding.symptom)));
   if (report.app)
     absl::StrAppend(&page, "\n", CodeBlock(sim::ApplicationSection(report, sim::Paint(false))));
-  if (const std::string stacks = sim::BacktraceText(report); !stacks.empty())
+  if (const std::string stacks = sim::BacktraceText(report, finding.symptom.text); !stacks.empty())
     absl::StrAppend(&page, "\nStacks:\n\n", CodeBlock(stacks));
   return absl::StrCat(
-      page, "\nTo replay it with the same programs, and to make it smaller:\n\n",
+      page, FilesText(report.result.programs.get()),
+      "\nTo replay it with the same programs, and to make it smaller:\n\n",
       CodeBlock(sim::RunCommand("run", path, "", request.options) + "\n" +
                 ShrinkCommandFor(plan, path)),
       "\nAfter a fix, the run can still fail with a violation that names a known bug.\n"
@@ -74,7 +100,7 @@ std::string FindingPage(const FuzzPlan& plan, const Finding& finding, const std:
 }  // namespace
 
 ExitCode WriteFindingFolder(const FuzzPlan& plan, const Finding& finding, const std::string& path,
-                            const Programs& programs) {
+                            const Programs& programs, bool is_shared) {
   std::vector<sim::Diagnostic> diagnostics;
   const auto scenario = ParseScenario(finding.scenario, path, &diagnostics, "", programs);
   if (!scenario) return Fail(ExitCode::kInternal, sim::Render(diagnostics, /*color=*/false));
@@ -90,14 +116,23 @@ ExitCode WriteFindingFolder(const FuzzPlan& plan, const Finding& finding, const 
   RunRequest request = SearchRequest(*scenario, programs);
   request.early_end = EarlyEnd::kNever;
   request.extras = {&logs};
+  request.options.keeps_files = IsAboutData(finding.symptom);
   const RunOutcome outcome = std::move(RunAll({request}, 1, nullptr).front());
   if (outcome.code == ExitCode::kInterrupted) return ExitCode::kPass;
   if (outcome.report == nullptr) return Fail(outcome.code, path + ": " + outcome.error);
-  files["README.md"] = FindingPage(plan, finding, path, request, *outcome.report);
+  // What the base shares has to be shrunk without it.
+  FuzzPlan replay = plan;
+  if (is_shared) replay.base.clear();
+  const std::string base =
+      plan.base.empty() ? ""
+                        : (is_shared ? "\nAlso on the base, " : "\nNot on the base, ") + plan.base;
+  files["README.md"] = FindingPage(replay, finding, path, base, request, *outcome.report);
+  if (const auto& report = outcome.report->result.programs)
+    files.insert(report->files.begin(), report->files.end());
   const std::filesystem::path folder = std::filesystem::path(path).replace_extension();
-  std::error_code ignored;
-  std::filesystem::create_directories(folder, ignored);
   for (const auto& [name, text] : files) {
+    std::error_code ignored;
+    std::filesystem::create_directories((folder / name).parent_path(), ignored);
     std::ofstream out(folder / name, std::ios::binary);
     if (!(out << text).flush())
       return Fail(ExitCode::kEnvironment, "cannot write " + (folder / name).string());

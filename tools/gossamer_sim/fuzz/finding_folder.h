@@ -13,8 +13,9 @@ namespace gossamer::tool {
 
 // Replays the finding that is in the file `path`, twice, and writes the folder of the same name
 // without the extension. For any result but kPass there is a line on stderr.
+// `is_shared`: the base program has the finding too.
 ExitCode WriteFindingFolder(const FuzzPlan& plan, const Finding& finding, const std::string& path,
-                            const Programs& programs);
+                            const Programs& programs, bool is_shared);
 
 }  // namespace gossamer::tool
 

@@ -3,16 +3,13 @@
 #include <algorithm>
 
 namespace gossamer::tool {
+namespace {
 
-sim::Damage RankOf(const Finding& finding) {
-  sim::Damage damage;
-  if (finding.damage) damage[*finding.damage] = 1;
-  return damage;
-}
-
-void FuzzBlock::Add(const FuzzBlock& next) {
-  for (const auto& [kind, found] : next.findings) {
-    const auto [known, is_new] = findings.try_emplace(kind, found);
+// `next` follows so many runs.
+void AddFindings(const std::map<std::string, Finding>& next, uint64_t runs,
+                 std::map<std::string, Finding>* findings) {
+  for (const auto& [kind, found] : next) {
+    const auto [known, is_new] = findings->try_emplace(kind, found);
     Finding& finding = known->second;
     if (is_new) {
       finding.runs_before += runs;
@@ -26,6 +23,22 @@ void FuzzBlock::Add(const FuzzBlock& next) {
     finding.runs_before = before;
     finding.damage = damage;
   }
+}
+
+}  // namespace
+
+sim::Damage RankOf(const Finding& finding) {
+  sim::Damage damage;
+  if (finding.damage) damage[*finding.damage] = 1;
+  return damage;
+}
+
+void FuzzBlock::Add(const FuzzBlock& next) {
+  AddFindings(next.findings, runs, &findings);
+  AddFindings(next.shared_findings, runs, &shared_findings);
+  for (const auto& [checker, count] : next.judged_on_base) judged_on_base[checker] += count;
+  new_observations.insert(next.new_observations.begin(), next.new_observations.end());
+  for (const auto& [line, count] : next.changed_lines) changed_lines[line] += count;
   runs += next.runs;
   virtual_us += next.virtual_us;
   for (size_t i = 0; i < sim::kClasses; ++i) class_runs[i] += next.class_runs[i];

@@ -66,6 +66,14 @@ struct FuzzBlock {
     uint64_t may_lose = 0;
     uint64_t outside = 0;
   } fault_model;
+  // The rest concerns real programs. These are the findings that the base program has too.
+  std::map<std::string, Finding> shared_findings;
+  // The runs in which each checker judged the base with the branch's seed.
+  std::map<std::string, uint64_t> judged_on_base;
+  // The sim::ProgramReport::observations that the base has never shown, each with a seed.
+  std::map<std::string, uint64_t> new_observations;
+  // The runs that reached each line of --diff, including those that none has reached.
+  std::map<std::string, uint64_t> changed_lines;
 
   // Adds the block that follows.
   void Add(const FuzzBlock& next);
@@ -87,6 +95,7 @@ struct FuzzPlan {
   std::string base_binary;
   std::string application;        // see sim::ApplicationOptionsText
   std::string application_files;  // the hash of those that it reads at its start
+  std::string diff_path;
 
   bool HasEnd() const { return last_seed != UINT64_MAX; }
   uint64_t blocks() const { return (last_seed - first_seed) / block_seeds + 1; }

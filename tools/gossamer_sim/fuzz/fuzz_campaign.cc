@@ -10,6 +10,7 @@
 #include "sim/fuzz/classes.h"
 #include "sim/fuzz/shrink.h"
 #include "sim/fuzz/symptom.h"
+#include "sim/model/common/program_report.h"
 #include "sim/scenario/generate/scenario_text.h"
 #include "sim/scenario/types/added_nodes.h"
 #include "tools/gossamer_sim/cli/fuzz_arguments.h"
@@ -34,6 +35,20 @@ std::string FileOf(const sim::Symptom& symptom, const sim::RunReport& report, Du
 std::optional<sim::DamageKind> SevereDamageOf(const sim::RunReport& report) {
   const std::optional<sim::DamageKind> kind = sim::DamageOf(sim::OutcomeOf(report)).Headline();
   return kind && sim::IsSevere(*kind) ? kind : std::nullopt;
+}
+
+// An operation may fail by chance or by right, and that is no violation unless the base finishes
+// it.
+bool NeedsBase(const sim::Symptom& symptom) { return symptom.rule == "operations_finish"; }
+
+Finding FindingOf(const sim::Symptom& symptom, const sim::RunReport& report, Duration duration) {
+  return {symptom,
+          1,
+          0,
+          report.scenario.seed,
+          report.scenario.timeline.size(),
+          ProgramsComment(report) + FileOf(symptom, report, duration),
+          SevereDamageOf(report)};
 }
 
 size_t CorpusOf(sim::Profile profile, bool procedures) {
@@ -83,6 +98,8 @@ class FuzzCampaign::Generation : public RunSeries {
                                 " was stopped after the budget, and has no result");
     if (run.report != nullptr && run.code != ExitCode::kInterrupted)
       run.failure.symptoms = sim::SymptomsOf(*run.report);
+    if (run.report != nullptr && run.report->result.programs != nullptr)
+      run.failure.observations = run.report->result.programs->observations;
     // Those of known bugs come last.
     for (auto& all = run.failure.symptoms; !all.empty() && !all.back().known_bug.empty();
          all.pop_back())
@@ -112,18 +129,30 @@ class FuzzCampaign::Generation : public RunSeries {
   size_t end_ = SIZE_MAX;  // what comes later is of no use any more
 };
 
+FuzzCampaign::FuzzCampaign(sim::FuzzWishes wishes, bool fail_fast, Programs programs,
+                           const BaseProgram* base)
+    : wishes_(std::move(wishes)),
+      fail_fast_(fail_fast),
+      programs_(std::move(programs)),
+      base_(base) {
+  if (programs_.servers == nullptr) return;
+  for (const std::string& line : programs_.servers->ChangedLines()) found_.changed_lines[line] = 0;
+}
+
 bool FuzzCampaign::Run(uint64_t first_seed, uint64_t count, size_t jobs, const OnRun& on_run) {
   Generation generation(*this, first_seed, count, on_run);
   if (!RunAll(&generation, jobs, nullptr)) {
     error_code_ = ExitCode::kEnvironment;
     error_ = OutOfMemoryText();
   }
-  std::vector<BaseProgram::Case*> failures;
+  std::vector<BaseProgram::Case*> cases;
   for (const auto& run : generation.runs()) {
-    if (run != nullptr && !run->failure.symptoms.empty()) failures.push_back(&run->failure);
+    if (run != nullptr && run->report != nullptr && run->code != ExitCode::kInterrupted)
+      cases.push_back(&run->failure);
   }
-  // The first seed decides most of them, and these runs can go in parallel.
-  if (base_ != nullptr && !ReplayOnBase(failures, 1, jobs)) return false;
+  // The first seed decides most symptoms, and these runs can go in parallel.
+  const auto replay = [&](auto some, uint64_t seeds) { return ReplayOnBase(some, seeds, jobs); };
+  if (base_ != nullptr && !base_observations_.Compare(cases, replay, &found_)) return false;
   for (const auto& run : generation.runs()) {
     if (run == nullptr) continue;
     if (error_.empty() && !run->error.empty()) {
@@ -139,11 +168,44 @@ bool FuzzCampaign::Run(uint64_t first_seed, uint64_t count, size_t jobs, const O
 }
 
 sim::Scenario FuzzCampaign::Invent(uint64_t seed) const {
+  if (seed % 2 == 0) return sim::DrawScenario(seed, wishes_);
+  Rng rng(seed, "fuzz-parent");
+  if (!change_corpus_.empty()) {
+    // Each changed line has the same weight, which the schedules that have reached it share.
+    constexpr uint64_t kWeightOfLine = 4096;
+    std::vector<uint32_t> weights;
+    for (const auto& [scenario, lines] : change_corpus_) {
+      uint64_t weight = 1;
+      for (const std::string& line : lines) {
+        const uint64_t runs = found_.changed_lines.at(line);
+        // A line that most runs reach needs no help.
+        if (runs * 2 <= found_.runs) weight += kWeightOfLine / runs;
+      }
+      weights.push_back(static_cast<uint32_t>(weight));
+    }
+    return sim::VaryScenario(change_corpus_[rng.Weighted(weights)].first, seed, wishes_);
+  }
   const auto& parents =
       corpus_[CorpusOf(sim::DrawProfile(seed, wishes_), sim::DrawsProcedures(seed, wishes_))];
-  if (parents.empty() || seed % 2 == 0) return sim::DrawScenario(seed, wishes_);
-  Rng rng(seed, "fuzz-parent");
+  if (parents.empty()) return sim::DrawScenario(seed, wishes_);
   return sim::VaryScenario(parents[rng.Below(parents.size())], seed, wishes_);
+}
+
+// With any chance of failure that both programs have, fewer than one such run in 10,000 fails with
+// all these seeds on the branch, and with none of BaseProgram::kSeeds on the base.
+bool FuzzCampaign::Repeats(const Trial& trial, const sim::Symptom& symptom, size_t jobs) const {
+  constexpr uint64_t kFurtherSeeds = 4;
+  for (uint64_t done = 0; done < kFurtherSeeds;) {
+    std::vector<RunRequest> requests;
+    while (requests.size() < jobs && done < kFurtherSeeds)
+      requests.emplace_back(AllSymptomsRequest(trial.scenario, programs_)).options.seed += ++done;
+    for (const RunOutcome& outcome : RunAll(requests, jobs, nullptr)) {
+      if (outcome.report == nullptr || std::ranges::count(sim::SymptomsOf(*outcome.report),
+                                                          symptom.Kind(), &sim::Symptom::Kind) == 0)
+        return false;
+    }
+  }
+  return true;
 }
 
 bool FuzzCampaign::ReplayOnBase(std::span<BaseProgram::Case* const> cases, uint64_t seeds,
@@ -166,6 +228,9 @@ std::optional<sim::Symptom> FuzzCampaign::Judge(Trial* trial, size_t jobs, FuzzB
     block->both_failed = comparison && comparison->both_failed ? 1 : 0;
     return comparison ? comparison->difference : std::nullopt;
   }
+  std::erase_if(symptoms, [&](const sim::Symptom& one) {
+    return NeedsBase(one) && (found_.findings.contains(one.Kind()) || !Repeats(*trial, one, jobs));
+  });
   // A campaign of real programs has too few runs to let a frequent finding hide a rare one.
   std::stable_partition(symptoms.begin(), symptoms.end(), [this](const sim::Symptom& one) {
     return !programs_.any() || !found_.findings.contains(one.Kind());
@@ -177,7 +242,12 @@ std::optional<sim::Symptom> FuzzCampaign::Judge(Trial* trial, size_t jobs, FuzzB
         known == found_.findings.end() || trial->scenario.timeline.size() * 2 < known->second.items;
     if (reported && !ReplayOnBase({&failure, 1}, BaseProgram::kSeeds, jobs)) return std::nullopt;
   }
-  for (const sim::Symptom& symptom : failure->inherited) block->inherited[symptom.rule] = 1;
+  for (const sim::Symptom& symptom : failure->inherited) {
+    if (NeedsBase(symptom)) continue;
+    block->inherited[symptom.rule] = 1;
+    block->shared_findings[symptom.Kind()] =
+        FindingOf(symptom, *trial->report, trial->drawn.duration);
+  }
   if (symptoms.empty()) return std::nullopt;
   if (against.empty() || OtherRulesPass(trial->report->scenario, symptoms.front(), against, jobs))
     return symptoms.front();
@@ -213,15 +283,12 @@ void FuzzCampaign::Take(Trial* trial, size_t jobs) {
     one.kept = 1;
     corpus_[CorpusOf(sim::ProfileOf(drawn), sim::HasProcedure(drawn))].push_back(drawn);
   }
+  if (const auto& programs = report.result.programs; programs && !programs->changed_lines.empty()) {
+    for (const std::string& line : programs->changed_lines) one.changed_lines[line] = 1;
+    if (!wishes_.for_application) change_corpus_.emplace_back(drawn, programs->changed_lines);
+  }
   if (const std::optional<sim::Symptom> symptom = Judge(trial, jobs, &one)) {
-    one.findings[symptom->Kind()] = {
-        *symptom,
-        1,
-        0,
-        scenario.seed,
-        scenario.timeline.size(),
-        ProgramsComment(report) + FileOf(*symptom, report, drawn.duration),
-        SevereDamageOf(report)};
+    one.findings[symptom->Kind()] = FindingOf(*symptom, report, drawn.duration);
     if (base_ == nullptr || trial->failure.tried_seeds == BaseProgram::kSeeds) {
       new_findings_.push_back(one.findings.begin()->second);
     } else {

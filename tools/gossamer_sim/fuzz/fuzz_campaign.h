@@ -14,6 +14,7 @@
 #include <functional>
 #include <memory>
 #include <optional>
+#include <set>
 #include <span>
 #include <string>
 #include <utility>
@@ -23,6 +24,7 @@
 #include "sim/fuzz/draw_scenario.h"
 #include "sim/fuzz/profile.h"
 #include "sim/scenario/types/scenario.h"
+#include "tools/gossamer_sim/fuzz/base_observations.h"
 #include "tools/gossamer_sim/fuzz/base_program.h"
 #include "tools/gossamer_sim/fuzz/fuzz_block.h"
 #include "tools/gossamer_sim/run/exit_code.h"
@@ -34,11 +36,7 @@ class FuzzCampaign {
  public:
   // With `fail_fast` a generation ends with the first of its seeds that shows something.
   // `base` may be null, and outlives the campaign.
-  FuzzCampaign(sim::FuzzWishes wishes, bool fail_fast, Programs programs, const BaseProgram* base)
-      : wishes_(std::move(wishes)),
-        fail_fast_(fail_fast),
-        programs_(std::move(programs)),
-        base_(base) {}
+  FuzzCampaign(sim::FuzzWishes wishes, bool fail_fast, Programs programs, const BaseProgram* base);
 
   // Returns the number of seeds in a generation. A run of real programs takes seconds.
   uint64_t generation() const { return programs_.any() ? 32 : 256; }
@@ -72,6 +70,8 @@ class FuzzCampaign {
   bool ReplayOnBase(std::span<BaseProgram::Case* const> cases, uint64_t seeds, size_t jobs);
   // Returns the symptom that makes the run a finding, if any, and counts the others in *block.
   std::optional<sim::Symptom> Judge(Trial* trial, size_t jobs, FuzzBlock* block);
+  // Says whether the branch shows the symptom with other seeds too.
+  bool Repeats(const Trial& trial, const sim::Symptom& symptom, size_t jobs) const;
   void Take(Trial* trial, size_t jobs);
 
   sim::FuzzWishes wishes_;
@@ -85,6 +85,9 @@ class FuzzCampaign {
   ExitCode error_code_ = ExitCode::kPass;
   // Schedules that reached something new. Each profile keeps its share of the runs.
   std::array<std::vector<sim::Scenario>, 2 * sim::kProfiles> corpus_;
+  // Schedules that reached lines of --diff, with those lines.
+  std::vector<std::pair<sim::Scenario, std::set<std::string>>> change_corpus_;
+  BaseObservations base_observations_;
 };
 
 }  // namespace gossamer::tool

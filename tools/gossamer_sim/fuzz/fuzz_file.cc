@@ -40,6 +40,7 @@ Json PlanJson(const FuzzPlan& plan) {
   if (!plan.wishes.against.empty()) json["against"] = plan.wishes.against;
   if (!plan.programs.empty()) json.update({{"programs", plan.programs}, {"binary", plan.binary}});
   if (!plan.config_path.empty()) json["config"] = plan.config_path;
+  if (!plan.diff_path.empty()) json["diff"] = plan.diff_path;
   if (!plan.base.empty()) json.update({{"base", plan.base}, {"base_binary", plan.base_binary}});
   if (!plan.application.empty())
     json.update({{"app", EscapeBytes(plan.application)}, {"app_files", plan.application_files}});
@@ -67,6 +68,7 @@ bool ReadPlan(const Json& json, FuzzPlan* plan) {
   ReadField(json, "programs", &plan->programs);
   ReadField(json, "binary", &plan->binary);
   ReadField(json, "config", &plan->config_path);
+  ReadField(json, "diff", &plan->diff_path);
   ReadField(json, "base", &plan->base);
   ReadField(json, "base_binary", &plan->base_binary);
   ReadField(json, "app", &plan->application);
@@ -111,6 +113,13 @@ constexpr std::pair<const char*, uint64_t FuzzBlock::Coverage::*> kCoverageField
     {"may_lose", &FuzzBlock::Coverage::may_lose},
     {"outside", &FuzzBlock::Coverage::outside}};
 
+constexpr std::pair<const char*, std::map<std::string, uint64_t> FuzzBlock::*> kCountFields[] = {
+    {"known_bugs", &FuzzBlock::known_bugs},
+    {"inherited", &FuzzBlock::inherited},
+    {"judged_on_base", &FuzzBlock::judged_on_base},
+    {"new_observations", &FuzzBlock::new_observations},
+    {"changed_lines", &FuzzBlock::changed_lines}};
+
 Json ClassesJson(const FuzzBlock& block) {
   Json json = Json::object();
   for (size_t i = 0; i < sim::kClasses; ++i) {
@@ -137,9 +146,9 @@ void ReadRarePaths(const Json& json, FuzzBlock* block) {
   }
 }
 
-Json FindingsJson(const FuzzBlock& block) {
+Json FindingsJson(const std::map<std::string, Finding>& findings) {
   Json json = Json::array();
-  for (const auto& [kind, finding] : block.findings) {
+  for (const auto& [kind, finding] : findings) {
     json.push_back({{"rule", finding.symptom.rule},
                     {"text", finding.symptom.text},
                     {"runs", finding.runs},
@@ -152,7 +161,7 @@ Json FindingsJson(const FuzzBlock& block) {
   return json;
 }
 
-bool ReadFindings(const Json& json, FuzzBlock* block) {
+bool ReadFindings(const Json& json, std::map<std::string, Finding>* findings) {
   if (!json.is_array()) return false;
   for (const Json& one : json) {
     Finding finding;
@@ -169,7 +178,7 @@ bool ReadFindings(const Json& json, FuzzBlock* block) {
       const auto kind = static_cast<sim::DamageKind>(i);
       if (damage == sim::WordsOf(kind).key) finding.damage = kind;
     }
-    block->findings[finding.symptom.Kind()] = std::move(finding);
+    (*findings)[finding.symptom.Kind()] = std::move(finding);
   }
   return true;
 }
@@ -193,15 +202,15 @@ bool ReadBlock(const Json& json, FuzzBlock* block) {
   ReadRarePaths(json, block);
   ReadField(json, "counted_runs", &block->counted_runs);
   ReadCounts(json, "judged", &block->judged);
-  ReadCounts(json, "known_bugs", &block->known_bugs);
-  ReadCounts(json, "inherited", &block->inherited);
+  for (const auto& [key, field] : kCountFields) ReadCounts(json, key, &(block->*field));
   std::map<std::string, uint64_t> coverage;
   ReadCounts(json, "fault_model", &coverage);
   for (const auto& [key, field] : kCoverageFields) block->fault_model.*field = coverage[key];
   return ReadField(json, "runs", &block->runs) &&
          ReadField(json, "virtual_us", &block->virtual_us) &&
          ReadField(json, "kept", &block->kept) && ReadField(json, "points", &points) &&
-         ReadPoints(points, &block->points) && ReadFindings(*findings, block);
+         ReadPoints(points, &block->points) && ReadFindings(*findings, &block->findings) &&
+         ReadFindings(json.value("shared_findings", Json::array()), &block->shared_findings);
 }
 
 std::optional<FuzzLine> ReadFuzzLine(std::string_view text) {
@@ -240,12 +249,15 @@ std::string WriteFuzzLine(const FuzzLine& line) {
                {"virtual_us", line.block.virtual_us},
                {"kept", line.block.kept},
                {"class_runs", ClassesJson(line.block)},
-               {"findings", FindingsJson(line.block)},
+               {"findings", FindingsJson(line.block.findings)},
                {"points", PointsText(line.block.points)}});
   if (!line.plan.wishes.against.empty()) json["both_failed"] = line.block.both_failed;
   if (line.block.rare_paths.any()) json["rare_paths"] = RarePathsJson(line.block);
-  if (!line.block.known_bugs.empty()) json["known_bugs"] = line.block.known_bugs;
-  if (!line.block.inherited.empty()) json["inherited"] = line.block.inherited;
+  for (const auto& [key, field] : kCountFields) {
+    if (!(line.block.*field).empty()) json[key] = line.block.*field;
+  }
+  if (!line.block.shared_findings.empty())
+    json["shared_findings"] = FindingsJson(line.block.shared_findings);
   if (line.block.counted_runs > 0) {
     json["judged"] = line.block.judged;
     json["counted_runs"] = line.block.counted_runs;
@@ -283,9 +295,10 @@ absl::StatusOr<FuzzFile> ReadFuzzText(std::string_view text, const std::string& 
 std::string Difference(const FuzzPlan& plan, const FuzzPlan& expected) {
   const Json ours = PlanJson(plan);
   const Json theirs = PlanJson(expected);
-  for (const char* key : {"programs", "app", "app_files", "base", "rules", "bugs", "beyond", "data",
-                          "sync", "protocol", "procedures", "errors", "against", "fail_fast",
-                          "min_nodes", "max_nodes", "block_seeds", "first_seed", "last_seed"}) {
+  for (const char* key :
+       {"programs",  "app",       "app_files", "base",        "diff",       "rules",    "bugs",
+        "beyond",    "data",      "sync",      "protocol",    "procedures", "errors",   "against",
+        "fail_fast", "min_nodes", "max_nodes", "block_seeds", "first_seed", "last_seed"}) {
     Json absent = std::string_view(key) == "last_seed" ? "open" : "none";
     if (ours.value(key, theirs.value(key, absent)).is_boolean()) absent = false;
     const Json a = ours.value(key, absent);

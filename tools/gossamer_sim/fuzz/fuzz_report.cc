@@ -16,19 +16,21 @@
 #include "sim/text/text_format.h"
 #include "tools/gossamer_sim/cli/command_files.h"
 #include "tools/gossamer_sim/cli/fuzz_arguments.h"
+#include "tools/gossamer_sim/fuzz/gate_report.h"
 
 namespace gossamer::tool {
 namespace {
 
-void PrintShares(const FuzzBlock& found) {
+void PrintShares(const FuzzPlan& plan, const FuzzBlock& found) {
   std::printf("\nShare of the runs that had each kind of thing:\n");
   const size_t columns = sim::ReportWidth() / 28;
-  for (size_t i = 0; i < sim::kClasses; ++i) {
+  const size_t count = plan.programs.empty() ? sim::ClassOf(sim::Feature::kUsers) : sim::kClasses;
+  for (size_t i = 0; i < count; ++i) {
     const double share = 100.0 * static_cast<double>(found.class_runs[i]) /
                          static_cast<double>(std::max<uint64_t>(found.runs, 1));
     std::printf("%s%-18s %4.1f %%", i % columns == 0 ? "  " : "   ",
                 std::string(sim::ClassName(i)).c_str(), share);
-    if (i % columns == columns - 1 || i + 1 == sim::kClasses) std::printf("\n");
+    if (i % columns == columns - 1 || i + 1 == count) std::printf("\n");
   }
 }
 
@@ -59,6 +61,7 @@ void PrintIdleCheckers(const FuzzPlan& plan, const FuzzBlock& found) {
     // false_fail only counts events, and has no cases.
     if (name == "all" || name == "false_fail" || found.judged.contains(name)) continue;
     if (!binary && sim::NeedsPrograms(name)) continue;
+    if (name == "operations_finish" && plan.base.empty()) continue;
     (binary && !sim::JudgesPrograms(name) ? unable : idle).push_back(name);
   }
   const std::string head =
@@ -100,6 +103,30 @@ void PrintRunCounts(const char* head, const std::map<std::string, uint64_t>& cou
     std::printf("  %s, in %s\n", name.c_str(), sim::Plural(runs, "run").c_str());
 }
 
+ExitCode PrintFindings(const FuzzPlan& plan, const FuzzBlock& found, const std::string& directory) {
+  std::vector<const Finding*> findings;
+  for (const auto& [kind, finding] : found.findings) findings.push_back(&finding);
+  std::stable_sort(findings.begin(), findings.end(), [](const Finding* a, const Finding* b) {
+    return std::pair(RankOf(*a), a->runs) > std::pair(RankOf(*b), b->runs);
+  });
+  ExitCode code = ExitCode::kPass;
+  for (const Finding* finding : findings) {
+    const std::string path = WriteFinding(directory, *finding);
+    code = Worse(code, path.empty() ? ExitCode::kEnvironment : ExitCode::kFinding);
+    std::printf("\n%s  in %s, the first after %llu without it; the shortest is seed %llu\n",
+                sim::Wrap(finding->symptom.rule + ": " + finding->symptom.text, 0, 4).c_str(),
+                sim::Plural(finding->runs, "run").c_str(),
+                static_cast<unsigned long long>(finding->runs_before),
+                static_cast<unsigned long long>(finding->seed));
+    if (finding->damage) std::printf("  at worst, %s\n", sim::WordsOf(finding->damage).clause);
+    const auto page = std::filesystem::path(path).replace_extension() / "README.md";
+    if (std::error_code error; !path.empty() && std::filesystem::exists(page, error))
+      std::printf("  its story, stacks and logs: %s\n", page.c_str());
+    if (!path.empty()) std::printf("  %s\n", ShrinkCommandFor(plan, path).c_str());
+  }
+  return code;
+}
+
 }  // namespace
 
 std::string WriteFinding(const std::string& directory, const Finding& finding) {
@@ -132,7 +159,7 @@ ExitCode PrintFuzzReport(const FuzzPlan& plan, const FuzzBlock& found, const std
   std::printf("%s of %.0f virtual seconds; %zu points reached, %s kept\n",
               sim::Plural(found.runs, "run").c_str(), static_cast<double>(found.virtual_us) / 1e6,
               found.points.count(), sim::Plural(found.kept, "schedule").c_str());
-  if (!brief && plan.application.empty()) PrintShares(found);
+  if (!brief && plan.application.empty()) PrintShares(plan, found);
   if (!brief && plan.programs.empty() && plan.application.empty())
     PrintUnreachedPaths(found, verbose);
   PrintFaultModel(found.fault_model);
@@ -141,29 +168,17 @@ ExitCode PrintFuzzReport(const FuzzPlan& plan, const FuzzBlock& found, const std
                  found.known_bugs);
   PrintRunCounts("Violated by the base too (without --against, these are findings):",
                  found.inherited);
-  std::vector<const Finding*> findings;
-  for (const auto& [kind, finding] : found.findings) findings.push_back(&finding);
-  std::stable_sort(findings.begin(), findings.end(), [](const Finding* a, const Finding* b) {
-    return std::pair(RankOf(*a), a->runs) > std::pair(RankOf(*b), b->runs);
-  });
-  ExitCode code = ExitCode::kPass;
-  for (const Finding* finding : findings) {
-    const std::string path = WriteFinding(directory, *finding);
-    code = Worse(code, path.empty() ? ExitCode::kEnvironment : ExitCode::kFinding);
-    std::printf("\n%s  in %s, the first after %llu without it; the shortest is seed %llu\n",
-                sim::Wrap(finding->symptom.rule + ": " + finding->symptom.text, 0, 4).c_str(),
-                sim::Plural(finding->runs, "run").c_str(),
-                static_cast<unsigned long long>(finding->runs_before),
-                static_cast<unsigned long long>(finding->seed));
-    if (finding->damage) std::printf("  at worst, %s\n", sim::WordsOf(finding->damage).clause);
-    const auto page = std::filesystem::path(path).replace_extension() / "README.md";
-    if (std::error_code error; !path.empty() && std::filesystem::exists(page, error))
-      std::printf("  its story, stacks and logs: %s\n", page.c_str());
-    if (!path.empty()) std::printf("  %s\n", ShrinkCommandFor(plan, path).c_str());
-  }
+  for (const auto& [kind, finding] : found.shared_findings)
+    std::printf("  %s\n", WriteFinding(SharedDirectory(directory), finding).c_str());
+  std::fputs(NewObservationsText(found, verbose).c_str(), stdout);
+  std::fputs(ChangedLinesText(plan, found, verbose).c_str(), stdout);
+  const std::string blind_checkers = BlindCheckersText(found);
+  std::fputs(blind_checkers.c_str(), stdout);
+  const ExitCode code = Worse(PrintFindings(plan, found, directory),
+                              blind_checkers.empty() ? ExitCode::kPass : ExitCode::kFinding);
   const std::string& against = plan.wishes.against;
   uint64_t differing = 0;
-  for (const Finding* finding : findings) differing += finding->runs;
+  for (const auto& [kind, finding] : found.findings) differing += finding.runs;
   if (against == kAgainstModel) {
     std::printf("\nThe binary and its model differ in %s; %llu passed and %llu failed on both.\n",
                 sim::Plural(differing, "run").c_str(),
@@ -173,9 +188,10 @@ ExitCode PrintFuzzReport(const FuzzPlan& plan, const FuzzBlock& found, const std
     std::printf("\nOf the runs that failed, %llu passed under %s, and %llu failed there too.\n",
                 static_cast<unsigned long long>(differing), against.c_str(),
                 static_cast<unsigned long long>(found.both_failed));
-  } else if (findings.empty() && complete) {
+  } else if (code == ExitCode::kPass && complete) {
     const bool clean = found.known_bugs.empty() && found.inherited.empty();
-    std::printf("\n%s\n", clean ? "Nothing broke." : "Nothing new broke.");
+    std::printf("\n%s%s.\n", clean ? "Nothing broke" : "Nothing new broke",
+                MissesChange(found) ? ", but the change was never executed" : "");
   }
   if (!complete) std::printf("\nThe campaign is incomplete.\n");
   return code;

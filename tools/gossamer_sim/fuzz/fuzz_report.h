@@ -16,6 +16,9 @@ std::string WriteFinding(const std::string& directory, const Finding& finding);
 // Returns the command line that shrinks the finding at `path`, or compares a binary with its model.
 std::string ShrinkCommandFor(const FuzzPlan& plan, const std::string& path);
 
+// Returns the directory for the findings that the base program has too.
+inline std::string SharedDirectory(const std::string& directory) { return directory + "/base"; }
+
 // `directory` is for the findings. With `brief` the shares of the classes are left out, and
 // `verbose` names the rare paths that no run reached. Returns
 // kFinding when there is any. `complete` is false after an error or if blocks are missing.

@@ -12,6 +12,7 @@
 #include "sim/scenario/expect/expectations.h"
 #include "sim/scenario/load/loader.h"
 #include "sim/scenario/schema/fault_table.h"
+#include "sim/scenario/types/program_keys.h"
 
 namespace gossamer::tool {
 namespace {
@@ -122,6 +123,11 @@ bool CheckPrograms(const Programs& programs, const ScenarioFile& file, sim::Scen
     for (const auto& part : servers->RemoveUnsupported(&scenario)) {
       sink.Add(sim::Severity::kError, part.place, 1, part.message, part.help);
     }
+  }
+  for (const std::string_view key : sim::KeysForPrograms(scenario)) {
+    if (servers != nullptr) break;
+    sink.Add(sim::Severity::kError, {1, 1}, 1, std::string(key) + " needs --binary",
+             "add --binary gossamer-server, or remove it");
   }
   for (const sim::TimelineItem& item : scenario.timeline) {
     if (servers != nullptr || !item.is_fault ||

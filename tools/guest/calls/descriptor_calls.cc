@@ -188,9 +188,10 @@ Result AwaitEvents(Call& call) {
   const auto poll = call.FileAt<EventPoll>(0);
   if (poll == nullptr || call.Int(2) <= 0) return call.FileAt(0) == nullptr ? -EBADF : -EINVAL;
   call.thread.epoll_fd = call.Int(0);
-  const std::vector<epoll_event> events =
+  std::vector<epoll_event> events =
       poll->TakeEvents(static_cast<size_t>(call.Int(2)), &call.thread.ready_fds);
   if (events.empty()) return call.BlockOnFile(TimeoutOf(call.Int(3)), 0);
+  if (call.kernel.longest_delay.us > 0) call.kernel.scheduling.Shuffle(&events);
   call.Store<epoll_event>(call.Word(1), events);
   return std::ssize(events);
 }

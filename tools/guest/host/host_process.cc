@@ -148,6 +148,10 @@ Channel* HostProcess::NewChannel(Channel* parent) {
 
 Batch& HostProcess::batch() const { return shared_->memory().batch; }
 
+std::shared_ptr<Breakpoints> HostProcess::breakpoints() const {
+  return {shared_, &shared_->memory().breakpoints};
+}
+
 void HostProcess::SharePath(std::string_view path) const {
   auto& to = shared_->memory().path;
   to[path.copy(to, sizeof to - 1)] = '\0';

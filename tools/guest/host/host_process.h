@@ -49,6 +49,8 @@ class HostProcess {
   const std::vector<Channel*>& channels() const { return channels_; }
   Channel* first_channel() const { return channels_.front(); }
   Batch& batch() const;
+  // They stay valid after the process has ended.
+  std::shared_ptr<Breakpoints> breakpoints() const;
   // Sets SharedMemory::path.
   void SharePath(std::string_view path) const;
   // Returns the channel of a new thread, or null if there are too many. `parent` gets its number.

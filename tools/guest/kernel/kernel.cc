@@ -45,6 +45,7 @@ Kernel::Kernel(uint32_t the_node, uint64_t the_seed, Environment* the_environmen
       wake(the_wake),
       entropy(seed, "guest-entropy", node),
       errors(seed, node),
+      scheduling(seed, "guest-scheduling", node),
       tcp{node, &environment, wake} {}
 
 void Kernel::PrepareFor(const Executable& application) {

@@ -89,6 +89,10 @@ struct Thread {
   std::vector<int> ready_fds = {};
   int64_t calls_since_wait = 0;
   std::optional<Instant> preempted_until = {};
+  // See Machine::SetLongestDelay.
+  uint64_t calls_per_delay = 0;  // on average; 0 until it has been drawn
+  bool is_late = false;          // its next call has been delayed
+  Instant on_time_until{kLongAgo};
 };
 
 class Kernel {
@@ -141,6 +145,8 @@ class Kernel {
   const File::Wake wake;
   Rng entropy;
   ErrorSource errors;
+  Duration longest_delay;  // see Machine::SetLongestDelay
+  Rng scheduling;          // draws the delays, and the order of ready events
   FileSystem disk;
   TcpStack tcp;
   bool is_application = false;

@@ -101,6 +101,20 @@ struct Batch {
   char bytes[128 << 10];
 };
 
+// The shim replaces the first byte of these instructions with int3 when the program starts, and
+// restores it when a process first gets there.
+inline constexpr size_t kMostBreakpoints = 1 << 18;
+struct Breakpoints {
+  struct Instruction {
+    uint64_t address;
+    uint8_t first_byte;
+    bool hit;
+  };
+
+  size_t count;
+  Instruction all[kMostBreakpoints];  // sorted
+};
+
 // One thread of a program and its child processes runs at a time, so they share one batch.
 struct SharedMemory {
   uint64_t address_in_guest;
@@ -108,6 +122,7 @@ struct SharedMemory {
   char path[4096];  // at the start, that of the program
   Channel channels[kChannels];
   Batch batch;
+  Breakpoints breakpoints;
 };
 
 }  // namespace gossamer::guest

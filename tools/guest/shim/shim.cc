@@ -26,6 +26,7 @@
 #include <utility>
 
 #include "tools/guest/shim/batch.h"
+#include "tools/guest/shim/breakpoints.h"
 #include "tools/guest/shim/channel.h"
 #include "tools/guest/shim/spin_check.h"
 
@@ -358,6 +359,9 @@ void OnSpinCheckSignal(int /*signal*/, siginfo_t* /*info*/, void* context) {
 }
 
 void OnStep(int signal, siginfo_t* info, void* context) {
+  if (info->si_code == SI_KERNEL &&
+      PassBreakpoint(&shared->breakpoints, static_cast<ucontext_t*>(context)))
+    return;
   if (!SpinCheck::IsStep(*static_cast<ucontext_t*>(context))) return OnCrash(signal, info, context);
   if (State().spin_check.Step(static_cast<ucontext_t*>(context))) Ask({kBusyWait});
 }
@@ -531,6 +535,7 @@ void HideFirstThreadId() {
     HostCall(SYS_exit_group, 1);
   }
   Attach(0);
+  if (!SetBreakpoints(&shared->breakpoints)) HostCall(SYS_exit_group, 1);
   if (shared->is_application) HideFirstThreadId();
 }
 

@@ -1,0 +1,28 @@
+// A ProgramReport is what a run has learned from the replies and logs of real programs, including
+// its final read. Thread safety: values.
+#ifndef GOSSAMER_SIM_MODEL_COMMON_PROGRAM_REPORT_H_
+#define GOSSAMER_SIM_MODEL_COMMON_PROGRAM_REPORT_H_
+
+#include <map>
+#include <set>
+#include <string>
+
+#include "sim/clients/client_result.h"
+
+namespace gossamer::sim {
+
+struct ProgramReport {
+  HistoryVerdict valid_replies;
+  HistoryVerdict no_alarm;
+  HistoryVerdict consistent_info;
+  // The reply types, errors and warnings that the servers have shown, without their numbers.
+  std::set<std::string> observations;
+  // Those of GuestPrograms::ChangedLines that have run.
+  std::set<std::string> changed_lines;
+  // With RunOptions::keeps_files: the nodes' files and other evidence, by relative path.
+  std::map<std::string, std::string> files;
+};
+
+}  // namespace gossamer::sim
+
+#endif  // GOSSAMER_SIM_MODEL_COMMON_PROGRAM_REPORT_H_

@@ -1,0 +1,44 @@
+// OutputChecks judge each reply that a server sends to the simulator's clients (`valid_replies`),
+// and each line of its log (`no_alarm`). They also collect ProgramReport::observations.
+// Thread safety: none.
+#ifndef GOSSAMER_TOOLS_GUEST_CLUSTER_OUTPUT_CHECKS_H_
+#define GOSSAMER_TOOLS_GUEST_CLUSTER_OUTPUT_CHECKS_H_
+
+#include <cstdint>
+#include <memory>
+#include <string>
+#include <string_view>
+
+#include "sim/model/common/program_report.h"
+#include "sim/node/resp_client.h"
+#include "sim/node/scheduler.h"
+
+namespace gossamer::guest {
+
+// Returns the text without the words that differ from run to run, such as numbers, node IDs,
+// addresses and keys.
+std::string WithoutNumbers(std::string_view text);
+
+class OutputChecks {
+ public:
+  // The pointers outlive it, and it outlives the use of its taps.
+  OutputChecks(const sim::Scheduler* scheduler, sim::ProgramReport* report)
+      : scheduler_(*scheduler), report_(*report) {}
+
+  std::unique_ptr<sim::ReplyTap> NewTap();
+  // `text` is the line without its prefix.
+  void OnLog(uint32_t node, bool is_warning, std::string_view text);
+  // Any alarm from now on may have this cause, which is a literal.
+  void ExemptAlarms(const char* reason) { alarm_exemption_ = reason; }
+
+ private:
+  class Tap;
+
+  const sim::Scheduler& scheduler_;
+  sim::ProgramReport& report_;
+  std::string_view alarm_exemption_;
+};
+
+}  // namespace gossamer::guest
+
+#endif  // GOSSAMER_TOOLS_GUEST_CLUSTER_OUTPUT_CHECKS_H_
