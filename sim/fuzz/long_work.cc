@@ -11,6 +11,7 @@
 
 #include "core/slots/key_slot.h"
 #include "sim/clients/key_values.h"
+#include "sim/fuzz/draw_cluster.h"
 #include "sim/fuzz/operations.h"
 #include "sim/model/start/start.h"
 #include "sim/scenario/expect/run_length.h"
@@ -246,16 +247,19 @@ void AddLongWork(absl::FunctionRef<void()> add_event, TimelineBuilder* b) {
       b->MoveTo(b->now() + b->timeout() / 8);
     }
     work.begin(ends, b);
+    const TimelineItem& item = s.timeline.back();
+    const bool key_by_key = work.moves_slots && item.mode != "atomic";
+    if (key_by_key) length += MigrationTime(s, item.slots.size());
     const auto disturbances = b->Pick<int>({0, 1, 1, 1, 2});
     for (int i = 0; i < disturbances; ++i) Disturb(work, ends, length, add_event, b);
     b->MoveTo(b->now() + length + Millis(b->rng().Between(300, 1500)));
     if (!work.moves_slots || rounds == 1) continue;
-    // Only one of the two directions finds the slots.
-    if (disturbances > 0) {
+    if (disturbances == 0) {
+      std::swap(ends.source, ends.target);
+    } else if (!key_by_key) {
+      // This is refused if the slots have not moved.
       work.begin({ends.target, ends.source}, b);
       b->MoveTo(b->now() + usual + Millis(500));
-    } else {
-      std::swap(ends.source, ends.target);
     }
   }
 }

@@ -107,6 +107,7 @@ Exemption CopyTracker::WhyMayLack(uint32_t node, Instant at) {
 void CopyTracker::Apply(const LogEntry& entry) {
   using enum LogEntry::Kind;
   if (entry.kind == kTransfer) return OnTransfer(entry);
+  if (Deletes(entry, write_.key)) DeleteInTransit(entry);
   for (uint32_t node = 0; entry.kind == kReusedAddress && node < nodes_.size(); ++node) {
     if (!nodes_[node].is_primary && copies_[node].duty != Duty::kOtherShard)
       copies_[node] = MayLack(kWrongPrimary, entry);
@@ -186,6 +187,27 @@ void CopyTracker::OnTransfer(const LogEntry& entry) {
       source.duty == Duty::kMayLack ? Like(source) : Copy{Duty::kMustHave, "a slot migration"};
   target.since = entry.at;
   BeginShard(entry.node, target);
+}
+
+// The key can be at either end of a migration, and the log can learn of the claim a little later.
+void CopyTracker::DeleteInTransit(const LogEntry& deletion) {
+  for (const Migration& one : log_.migrations()) {
+    const bool pending = one.pending.test(write_.slot);
+    const bool is_claiming = !pending && deletion.at <= one.claimed_at &&
+                             one.claimed_at <= deletion.at + guarantees_.step;
+    const bool is_open = !one.atomic && (pending || deletion.at <= one.claimed_at);
+    const auto is_end = [&](uint32_t node) {
+      return nodes_[node].shard == nodes_[one.from].shard ||
+             nodes_[node].shard == nodes_[one.to].shard;
+    };
+    if (!one.slots.test(write_.slot) || deletion.at < one.began || !(is_open || is_claiming) ||
+        !is_end(deletion.node))
+      continue;
+    for (uint32_t node = 0; node < nodes_.size(); ++node) {
+      if (is_end(node) && copies_[node].duty != Duty::kOtherShard)
+        copies_[node] = MayLack(WriteHistory::kDeleted, deletion);
+    }
+  }
 }
 
 // ---- Restarts ----

@@ -70,6 +70,7 @@ class CopyTracker {
 
   void OnSample(const LogEntry& entry);
   void OnTransfer(const LogEntry& entry);
+  void DeleteInTransit(const LogEntry& deletion);
   void OnStop(const LogEntry& entry);
   void OnStart(const LogEntry& entry);
   void OnPromotion(const LogEntry& entry);

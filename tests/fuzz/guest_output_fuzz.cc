@@ -1,5 +1,6 @@
 // What a real program writes: its log, and a sequence of views or slot maps that '|' separates.
-// The same bytes also serve as its configuration file and its reply to CONFIG SET.
+// The same bytes also serve as its configuration file and its reply to CONFIG SET, as a diff with
+// its line table, and as its answers about itself.
 #include <cstddef>
 #include <cstdint>
 #include <string>
@@ -12,10 +13,31 @@
 #include "sim/clients/map_replies.h"
 #include "sim/clients/traffic/history.h"
 #include "tools/guest_cluster/mirror.h"
+#include "tools/guest_cluster/self_description.h"
+#include "tools/real_server/changed_lines.h"
 #include "tools/real_server/config_file.h"
 #include "tools/real_server/crash_log.h"
 #include "tools/real_server/directives.h"
 #include "tools/real_server/log_events.h"
+
+namespace {
+
+void AskAboutItself(std::string_view text) {
+  const std::vector<std::string_view> parts = gossamer::SplitWords(text, "|");
+  size_t next = 0;
+  const auto ask = [&](const std::vector<std::vector<std::string>>& pipeline) {
+    std::vector<gossamer::resp::Reply> replies;
+    while (!parts.empty() && replies.size() < pipeline.size()) {
+      const std::string_view part = parts[next++ % parts.size()];
+      replies.push_back(gossamer::sim::traffic::ParseReply(part));
+      if (replies.back().text.empty()) replies.back().text = part;
+    }
+    return replies;
+  };
+  gossamer::guest::CheckSelfDescription(ask, /*keeps_other_keys=*/false);
+}
+
+}  // namespace
 
 extern "C" int LLVMFuzzerTestOneInput(const uint8_t* data, size_t size) {
   namespace guest = gossamer::guest;
@@ -34,6 +56,10 @@ extern "C" int LLVMFuzzerTestOneInput(const uint8_t* data, size_t size) {
     }
   }
   gossamer::real::OtherValues(text.substr(0, text.find(' ')), text);
+
+  if (const auto lines = gossamer::real::ParseDiff(text); lines.ok())
+    gossamer::real::FindInLineTable(text, *lines);
+  AskAboutItself(text);
 
   gossamer::HostTables tables;
   gossamer::ClusterNode node({}, {}, &tables);

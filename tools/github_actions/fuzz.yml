@@ -1,6 +1,6 @@
 # Fuzzes a pull request of Valkey or Redis, and fails only on what its base does not do.
-# Copy this file to .github/workflows, and set two variables of the repository:
-# GOSSAMER_REPOSITORY (owner/name) and GOSSAMER_COMMIT.
+# Copy this file to .github/workflows, and fill in the first two values under `env`. They are not
+# variables of the repository, because a pull request from a fork does not get those.
 name: Cluster fuzzing
 
 # Run it once by hand on the default branch, so that all pull requests share the cached simulator.
@@ -14,6 +14,8 @@ concurrency:
   cancel-in-progress: true
 
 env:
+  GOSSAMER_REPOSITORY: OWNER/NAME
+  GOSSAMER_COMMIT: COMMIT
   SERVER: src/valkey-server
   # Add SANITIZER=address to find memory errors, at the price of fewer runs.
   MAKE_OPTIONS: MALLOC=libc
@@ -31,6 +33,12 @@ jobs:
       run:
         shell: bash
     steps:
+      - name: Check the settings
+        if: env.GOSSAMER_REPOSITORY == 'OWNER/NAME' || env.GOSSAMER_COMMIT == 'COMMIT'
+        run: |
+          echo "::error::Set GOSSAMER_REPOSITORY and GOSSAMER_COMMIT in this workflow's file."
+          exit 1
+
       - name: Install the compiler
         id: packages
         run: |
@@ -51,13 +59,13 @@ jobs:
         id: cache
         with:
           path: bin
-          key: gossamer-sim-${{ vars.GOSSAMER_COMMIT }}
+          key: gossamer-sim-${{ env.GOSSAMER_COMMIT }}
       - uses: actions/checkout@v4
         if: steps.cache.outputs.cache-hit != 'true'
         with:
           path: gossamer
-          repository: ${{ vars.GOSSAMER_REPOSITORY }}
-          ref: ${{ vars.GOSSAMER_COMMIT }}
+          repository: ${{ env.GOSSAMER_REPOSITORY }}
+          ref: ${{ env.GOSSAMER_COMMIT }}
           persist-credentials: false
       - name: Build the simulator
         if: steps.cache.outputs.cache-hit != 'true'
@@ -73,6 +81,7 @@ jobs:
       - name: Build both servers
         run: |
           read -ra options <<<"$MAKE_OPTIONS"
+          diff -ruN --exclude=.git base branch >change.diff || test $? = 1
           make -C branch -j"$(nproc)" "${options[@]}"
           make -C base -j"$(nproc)" "${options[@]}"
 
@@ -80,17 +89,24 @@ jobs:
         id: fuzz
         run: |
           read -ra options <<<"$FUZZ_OPTIONS"
-          bin/gossamer-sim fuzz --binary "branch/$SERVER" --against "base/$SERVER" "${options[@]}" | tee fuzz.txt
+          # Each run and each retry has other seeds.
+          first=$(((GITHUB_RUN_NUMBER * 100 + GITHUB_RUN_ATTEMPT) * 100000))
+          [[ $FUZZ_OPTIONS == *--seeds* ]] || options+=(--seeds "$first..$((first + 99999))")
+          echo "Options: ${options[*]}" | tee fuzz.txt
+          bin/gossamer-sim fuzz --binary "branch/$SERVER" --against "base/$SERVER" --diff change.diff "${options[@]}" | tee -a fuzz.txt
 
       - name: Report the findings
-        if: failure() && steps.fuzz.outcome == 'failure'
+        if: always() && steps.fuzz.outcome != 'skipped'
         run: |
           mkdir -p findings
-          find findings -name README.md -exec cat {} + >>"$GITHUB_STEP_SUMMARY"
+          find findings -maxdepth 2 -name README.md -exec cat {} + >>"$GITHUB_STEP_SUMMARY"
+          sed 's/^/    /' fuzz.txt >>"$GITHUB_STEP_SUMMARY"
+          rmdir findings 2>/dev/null && exit
           # A replay needs the same programs. An artifact would not keep them executable.
           find branch base -name '*.so' | tar czf findings.tar.gz -T - findings fuzz.txt bin "branch/$SERVER" "base/$SERVER"
       - uses: actions/upload-artifact@v4
-        if: failure() && steps.fuzz.outcome == 'failure'
+        if: always() && steps.fuzz.outcome != 'skipped'
         with:
           name: findings
+          if-no-files-found: ignore
           path: findings.tar.gz

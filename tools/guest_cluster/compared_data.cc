@@ -44,19 +44,28 @@ ComparedData::Commands ComparedData::ValueCommands(size_t index) const {
   if (index == keys_.size()) return {{"FUNCTION", "LIST", "LIBRARYNAME", "mixed", "WITHCODE"}};
   const std::string_view key = keys_[index].name;
   return {{"READONLY"},
+          {"CONFIG", "SET", "cluster-allow-reads-when-down", "yes"},
           {"SELECT", keys_[index].database},
           {"GET", key},
           {"LRANGE", key, "0", "-1"},
           {"HGETALL", key},
           {"SMEMBERS", key},
           {"ZRANGE", key, "0", "-1", "WITHSCORES"},
-          {"XRANGE", key, "-", "+"}};
+          {"XRANGE", key, "-", "+"},
+          {"DEBUG", "OBJECT", key}};
 }
 
 std::string ComparedData::ValueText(std::span<const resp::Reply> replies) {
   for (const resp::Reply& reply : replies) {
     if (reply.kind == Kind::kSimple || reply.text.starts_with("WRONGTYPE")) continue;
-    if (reply.kind == Kind::kError) return "unknown (" + reply.text + ")";
+    // The node does not serve the key's slot.
+    if (reply.kind == Kind::kError) {
+      const std::string& object = replies.back().text;
+      if (object.starts_with("ERR no such key")) return "nothing";
+      const size_t encoding = object.find("encoding:");
+      if (encoding == std::string::npos) return "unknown (" + reply.text + ")";
+      return "a value with " + object.substr(encoding, object.find(" lru") - encoding);
+    }
     if (reply.kind == Kind::kNull) return "nothing";
     std::string text = sim::traffic::ReplyText(reply);
     // The clients fill their values up with dots.

@@ -47,13 +47,13 @@ GuestCluster::GuestCluster(const sim::GuestWorld& world, const BinarySet& binari
       config_(options.config),
       breakpoint_(options.breakpoint),
       scheduler_(world.run.queue, sim::workload_kind::kDataTask),
+      migration_bugs_(DatabasesOf(*world.scenario) > 1),
       streams_(world.run.seed, world.servers, &scheduler_),
       operators_(&streams_, {.on_command = std::bind_front(&GuestCluster::NoteCommand, this)}),
       directives_(DirectivesOfNodes(world)) {
-  if (const auto& workload = world.scenario->workload) {
+  if (const auto& workload = world.scenario->workload)
     streams_.set_buffer_bytes(static_cast<size_t>(workload->socket_buffer_bytes));
-    if (workload->mixed) operators_.set_databases(workload->mixed->databases);
-  }
+  operators_.set_databases(DatabasesOf(*world.scenario));
   streams_.set_tap_source([this] { return output_checks_.NewTap(); });
   // Clients know only the passwords in a scenario's workload.
   const bool has_users = std::ranges::any_of(directives_, [&world](const Directives& one) {
@@ -183,6 +183,8 @@ sim::ClientSide GuestCluster::client_side() {
     result.outside.restored_data = inspector_->restored_data();
     return result;
   };
+  side.known_divergence = [this](Instant at) { return migration_bugs_.OfCopies(at); };
+  side.known_loss = [this](Instant at) { return migration_bugs_.OfLosses(at); };
   side.after_final_read = [this] { CheckAnswers(); };
   return side;
 }
@@ -237,6 +239,16 @@ void GuestCluster::CheckAnswers() {
     if (const auto subject = SubjectOf(i))
       inspector_->CheckAnswers(now(), *subject, has_stray_keys_);
   }
+}
+
+void GuestCluster::CheckLog(uint32_t node, const real::LogLine& line) {
+  migration_bugs_.OnLog(now(), node, line.text);
+  const ClusterNode* const mirror = host(node).node.get();
+  const bool follows =
+      mirror != nullptr && mirror->state().i_am_replica() && mirror->state().my_primary().valid();
+  const uint32_t primary = follows ? world_.hosts->IndexOf(mirror->state().my_primary()) : node;
+  output_checks_.OnLog(node, line.level == '#', line.text,
+                       migration_bugs_.OfStream(now(), node, primary));
 }
 
 void GuestCluster::CheckAofRepeatedly(uint32_t node, Duration interval) {
@@ -484,7 +496,7 @@ void GuestCluster::OnLog(uint32_t node, std::string_view line) {
   n.watch->OnLog(line);
   const real::LogLine split = real::SplitLogLine(line).value_or(real::LogLine{{}, '#', line});
   // What follows the beginning of a crash is its report.
-  if (!n.crash.has_crashed()) output_checks_.OnLog(node, split.level == '#', split.text);
+  if (!n.crash.has_crashed()) CheckLog(node, split);
   Notify([at = now(), node, warning = split.level == '#', text = std::string(split.text)](
              sim::Observer* o) { o->OnServerLog(at, {node}, warning, text); });
   if (const std::optional<DataEvent> event = real::DataEventInLog(split.text))

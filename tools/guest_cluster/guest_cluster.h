@@ -19,11 +19,13 @@
 #include "tools/guest_cluster/debugger.h"
 #include "tools/guest_cluster/guest_clients.h"
 #include "tools/guest_cluster/inspector.h"
+#include "tools/guest_cluster/migration_bugs.h"
 #include "tools/guest_cluster/node_watch.h"
 #include "tools/guest_cluster/output_checks.h"
 #include "tools/guest_cluster/programs.h"
 #include "tools/guest_cluster/start_files.h"
 #include "tools/real_server/crash_log.h"
+#include "tools/real_server/log_line.h"
 
 namespace gossamer::guest {
 
@@ -122,6 +124,7 @@ class GuestCluster final : public sim::Guests, private Environment {
   void FuzzCommands(uint32_t node);
   void CheckAof(uint32_t node);
   void CheckAnswers();
+  void CheckLog(uint32_t node, const real::LogLine& line);
   // These two follow which changed lines the node's latest process runs.
   void WatchChangedLines(uint32_t node);
   void NoteChangedLines(uint32_t node);
@@ -151,6 +154,7 @@ class GuestCluster final : public sim::Guests, private Environment {
   sim::Scheduler scheduler_;
   sim::ProgramReport report_;
   OutputChecks output_checks_{&scheduler_, &report_};
+  MigrationBugs migration_bugs_;
   sim::ByteStreams streams_;
   sim::Operators operators_;
   std::vector<Directives> directives_;  // by node

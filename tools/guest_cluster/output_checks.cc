@@ -24,14 +24,16 @@ using Kind = resp::Reply::Kind;
 struct Alarm {
   std::string_view part;
   std::string_view meaning;
+  bool is_of_stream = false;
 };
 constexpr Alarm kAlarms[] = {
-    {"== CRITICAL ==", "has failed to run a command of its replication stream, file or import"},
+    {"== CRITICAL ==", "has failed to run a command of its replication stream, file or import",
+     true},
     {"CRITICAL", "logs a critical error"},
     {"This replica is out of sync", "has failed to run a command of its primary"},
-    {"Protocol error (", "cannot parse the stream of another server"},
-    {"stream corruption", "cannot parse the stream of another server"},
-    {"Bad protocol from", "cannot parse the stream of another server"},
+    {"Protocol error (", "cannot parse the stream of another server", true},
+    {"stream corruption", "cannot parse the stream of another server", true},
+    {"Bad protocol from", "cannot parse the stream of another server", true},
     {"Bad message length or signature", "has received an invalid bus message"},
     {"Received invalid ", "has received an invalid bus message"},
     {"without proper padding", "has received an invalid bus message"},
@@ -145,21 +147,28 @@ class OutputChecks::Tap final : public sim::ReplyTap {
 
 std::unique_ptr<sim::ReplyTap> OutputChecks::NewTap() { return std::make_unique<Tap>(this); }
 
-void OutputChecks::OnLog(uint32_t node, bool is_warning, std::string_view text) {
+void OutputChecks::OnLog(uint32_t node, bool is_warning, std::string_view text,
+                         std::string_view known_bug) {
   constexpr size_t kShownBytes = 300;
-  if (!is_warning) {
+  const auto has = [text](std::string_view part) {
+    return text.find(part) != std::string_view::npos;
+  };
+  if (is_warning) report_.observations.insert("log: " + WithoutNumbers(text));
+  const auto* const alarm = std::ranges::find_if(kAlarms, has, &Alarm::part);
+  if (!is_warning || alarm == std::end(kAlarms)) {
     ++report_.no_alarm.judged;
     return;
   }
-  report_.observations.insert("log: " + WithoutNumbers(text));
-  const auto* const alarm = std::ranges::find_if(
-      kAlarms, [text](const Alarm& one) { return text.find(one.part) != std::string_view::npos; });
-  const bool is_alarm = alarm != std::end(kAlarms);
-  report_.no_alarm.Count(scheduler_.now(), node, is_alarm ? alarm_exemption_ : "");
-  if (!is_alarm || !alarm_exemption_.empty()) return;
+  // The import then fails, and its source keeps the keys.
+  const bool refuses_import =
+      has("slot-import-target") && (has("'-NOREPLICAS") || has("'-MISCONF") || has("'-OOM"));
+  const std::string_view exemption = refuses_import ? "target refuses writes" : alarm_exemption_;
+  report_.no_alarm.Count(scheduler_.now(), node, exemption);
+  if (!exemption.empty()) return;
   report_.no_alarm.Report(scheduler_.now(), node,
                           absl::StrCat("node ", node, " ", std::string(alarm->meaning), "; ",
-                                       EscapeBytes(text.substr(0, kShownBytes))));
+                                       EscapeBytes(text.substr(0, kShownBytes))),
+                          std::string(alarm->is_of_stream ? known_bug : ""));
 }
 
 }  // namespace gossamer::guest

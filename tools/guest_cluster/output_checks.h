@@ -26,8 +26,10 @@ class OutputChecks {
       : scheduler_(*scheduler), report_(*report) {}
 
   std::unique_ptr<sim::ReplyTap> NewTap();
-  // `text` is the line without its prefix.
-  void OnLog(uint32_t node, bool is_warning, std::string_view text);
+  // `text` is the line without its prefix. `known_bug` would explain an error in the node's
+  // replication stream.
+  void OnLog(uint32_t node, bool is_warning, std::string_view text,
+             std::string_view known_bug = {});
   // Any alarm from now on may have this cause, which is a literal.
   void ExemptAlarms(const char* reason) { alarm_exemption_ = reason; }
 

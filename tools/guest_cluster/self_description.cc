@@ -170,7 +170,8 @@ class Interview {
     compare("cluster_known_nodes", view_->nodes.size());
     compare("cluster_slots_assigned", slots);
     compare("cluster_slots_fail", failed_slots);
-    compare("cluster_size", owners);
+    // A primary computes it together with the state, and neither just after its start.
+    if (ClusterInfo("cluster_state") == "ok") compare("cluster_size", owners);
     if (is_primary()) compare("cluster_my_epoch", epoch.value);
   }
 

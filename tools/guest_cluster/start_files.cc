@@ -30,10 +30,10 @@ std::vector<Directives> DirectivesOfNodes(const sim::GuestWorld& world) {
   const sim::Scenario& scenario = *world.scenario;
   Directives common = scenario.config;
   if (scenario.workload) common.merge(sim::DirectivesOf(*scenario.workload));
-  if (scenario.workload && scenario.workload->mixed && scenario.workload->mixed->databases > 1) {
+  if (DatabasesOf(scenario) > 1) {
     std::string& databases = common["cluster-databases"];
-    databases = std::to_string(
-        std::max(ParseInteger(databases).value_or(1), scenario.workload->mixed->databases));
+    databases =
+        std::to_string(std::max(ParseInteger(databases).value_or(1), DatabasesOf(scenario)));
   }
   std::vector<Directives> all(world.nodes->size(), common);
   for (size_t k = 0; k < scenario.overrides.size(); ++k) {

@@ -2,6 +2,7 @@
 #ifndef GOSSAMER_TOOLS_GUEST_CLUSTER_START_FILES_H_
 #define GOSSAMER_TOOLS_GUEST_CLUSTER_START_FILES_H_
 
+#include <cstdint>
 #include <map>
 #include <optional>
 #include <string>
@@ -24,6 +25,10 @@ using Directives = std::map<std::string, std::string>;
 inline constexpr char kSimulatorUser[] = "gossamer-sim";
 inline std::vector<std::string_view> LoginCommand() { return {"AUTH", kSimulatorUser, "any"}; }
 
+// Returns how many databases its clients use.
+inline int64_t DatabasesOf(const sim::Scenario& scenario) {
+  return scenario.workload && scenario.workload->mixed ? scenario.workload->mixed->databases : 1;
+}
 // Returns the directives that the scenario sets, by node.
 std::vector<Directives> DirectivesOfNodes(const sim::GuestWorld& world);
 // Says whether they are those of a replica with `never_synced`.

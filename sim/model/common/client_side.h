@@ -7,6 +7,7 @@
 #include <functional>
 #include <optional>
 #include <string>
+#include <string_view>
 #include <vector>
 
 #include "sim/clients/clients.h"
@@ -40,6 +41,10 @@ struct ClientSide {
   std::function<std::vector<uint32_t>(uint32_t node)> loaded = nullptr;
   // Returns the value of a compared key on a node that has just been sampled. May be null.
   judge::DescribeValue describe = nullptr;
+  // These return the known bug, if any, that may have made replicas differ by that time, or lost a
+  // write. Both are null, or neither.
+  std::function<std::string_view(Instant)> known_divergence = nullptr;
+  std::function<std::string_view(Instant)> known_loss = nullptr;
   // Is called when the final read has ended, while the nodes still run. May be null.
   std::function<void()> after_final_read = nullptr;
 };

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <memory>
 #include <set>
+#include <string>
 #include <string_view>
 #include <utility>
 
@@ -47,6 +48,20 @@ void ExemptUnreplicatedChanges(const judge::RunLog& log, HistoryVerdict* verdict
                            : Exemption{judge::kAlteredFiles, damage->AsCause(one.at)});
     return true;
   });
+}
+
+void NameKnownBugs(const ClientSide& side, Instant end, ClientResult* result) {
+  OutsideVerdicts& verdicts = result->outside;
+  for (HistoryVerdict::Violation& one : verdicts.replica_data.violations)
+    one.known_bug = side.known_divergence(one.at);
+  for (HistoryVerdict* verdict : {&verdicts.linearizable, &verdicts.complete_scan}) {
+    for (HistoryVerdict::Violation& one : verdict->violations)
+      one.known_bug = side.known_loss(one.at);
+  }
+  const std::string bug(side.known_loss(kNever - Micros(1)));
+  if (bug.empty()) return;
+  for (BrokenPromise& one : std::exchange(result->broken_promises, {}))
+    result->kept_writes.Report(end, one.node, std::move(one.text), bug);
 }
 
 }  // namespace
@@ -146,6 +161,7 @@ void DataExamination::Conclude(const judge::Readings& readings, RunResult* resul
     const HazardLog hazards = judge::ApplyFaultModel(logger_.log(), guarantees_, hazards_);
     traffic::JudgeReplies(scenario_, EvidenceOf(hazards, readings), &verdicts);
   }
+  if (side_.known_loss) NameKnownBugs(side_, end_, &measured_);
   // Reports end with the measured run.
   for (HistoryVerdict* verdict :
        {&verdicts.wait_counts, &verdicts.replica_data, &verdicts.slot_maps, &verdicts.restored_data,

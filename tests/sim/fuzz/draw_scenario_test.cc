@@ -149,13 +149,34 @@ TEST(DrawScenarioTest, DrawsEveryClassOften) {
     }
     for (size_t i = 0; i < kClasses; ++i) {
       // Only programs make system calls.
-      if ((!beyond && only_beyond.contains(i)) || i == ClassOf(FaultKind::kSyscallError)) {
+      if ((!beyond && only_beyond.contains(i)) || i == ClassOf(FaultKind::kSyscallError) ||
+          IsOfPrograms(i)) {
         EXPECT_EQ(seen[i], 0) << ClassName(i);
       } else {
         EXPECT_GE(seen[i], kSeeds / 100) << ClassName(i) << (beyond ? " beyond the promise" : "");
       }
     }
   }
+}
+
+TEST(DrawScenarioTest, ProgramsGetDeploymentsAndMostlyBeginWithLongWork) {
+  constexpr uint64_t kRuns = 400;
+  FuzzWishes wishes;
+  wishes.rules = "valkey-9.1";
+  wishes.for_programs = true;
+  std::array<uint64_t, kClasses> seen{};
+  uint64_t with_long_work = 0;
+  for (uint64_t seed = 1; seed <= kRuns; ++seed) {
+    const Scenario s = DrawScenario(seed, wishes);
+    for (size_t i = 0; i < kClasses; ++i) seen[i] += ClassesOf(s).test(i) ? 1 : 0;
+    if (s.workload && s.workload->server.contains("rdb-key-save-delay")) ++with_long_work;
+    EXPECT_FALSE(Expects(s, "operations_finish"));
+  }
+  for (size_t i = ClassOf(Feature::kUsers); i < kClasses; ++i) {
+    EXPECT_GT(seen[i], kRuns / 5) << ClassName(i);
+    EXPECT_LT(seen[i], kRuns * 3 / 5) << ClassName(i);
+  }
+  EXPECT_GT(with_long_work, kRuns / 2);
 }
 
 TEST(DrawScenarioTest, EveryRunExpectsTheSafetyInvariants) {

@@ -5,6 +5,7 @@
 #include <sys/syscall.h>
 #include <unistd.h>
 
+#include <algorithm>
 #include <array>
 #include <cerrno>
 #include <cstddef>
@@ -75,6 +76,16 @@ ssize_t FaultyWrite(int fd, const char* bytes, size_t size) {
     if (Has("aof-unreadable")) Replace("\nRPUSH\r", "\nQPUSH\r", &text);
   }
   if (Has("wait-always-succeeds") && text == ":0\r\n") text = ":1\r\n";
+  if (Has("list-reversed") && text.starts_with("*2\r\n$3\r\nv") &&
+      text.find("\r\n$3\r\nv", 8) == 11)
+    std::swap_ranges(text.begin() + 8, text.begin() + 11, text.begin() + 17);
+  if (Has("count-as-status") && text == ":1\r\n") text = "+1\r\n";
+  if (Has("scan-omits-key") && text.starts_with("*2\r\n$1\r\n0\r\n*"))
+    Replace(":counter", ":Counter", &text);
+  if (Has("size-wrong")) Replace("cluster_known_nodes:2", "cluster_known_nodes:3", &text);
+  const bool repeats = (Has("message-twice") && text.starts_with("*3\r\n$7\r\nmessage")) ||
+                       (Has("error-twice") && text.starts_with("-MOVED"));
+  if (repeats) syscall(SYS_write, fd, text.data(), size);
   return syscall(SYS_write, fd, text.data(), size);
 }
 
@@ -84,6 +95,8 @@ ssize_t FaultyRead(int fd, char* bytes, size_t size) {
   std::string text(bytes, static_cast<size_t>(got));
   if (UseOf(fd) == Use::kLinkToPrimary) {
     if (Has("replica-ignores-writes")) Replace("\nRPUSH\r", "\nTOUCH\r", &text);
+    if (Has("replica-misreads")) Replace("\nINCRBY\r", "\nINCRBX\r", &text);
+    if (Has("replica-ignores-functions")) Replace("-- version", "-- Version", &text);
     if (Has("replica-ignores-hdel")) Replace("\nHDEL\r", "\nHGET\r", &text);
     if (Has("replica-ignores-expiry")) Replace("\nDEL\r", "\nTTL\r", &text);
   }
@@ -93,6 +106,8 @@ ssize_t FaultyRead(int fd, char* bytes, size_t size) {
   static int syncs = 0;
   if (text.find("\nPSYNC\r") != std::string::npos) ++syncs;
   if (Has("reads-fail-after-sync") && syncs > 1) Replace("\nLRANGE\r", "\nQRANGE\r", &text);
+  if (Has("import-renames-sets") && text.find("RESTORE-ASKING") != std::string::npos)
+    Replace(":set\r", ":bag\r", &text);
   if (Has("slots-malformed")) Replace("\nSLOTS\r", "\nLINKS\r", &text);
   if (Has("failover-ignored"))
     Replace("*2\r\n$7\r\nCLUSTER\r\n$8\r\nFAILOVER\r\n", "READONLY\r\n", &text);

@@ -12,6 +12,7 @@ from binary_test import REDIS, Case, judged
 
 CLIENTS = {"clients": 2, "rate": 20, "keys": 10, "reads": "30%"}
 FAILOVER = {"at": "3s", "action": "failover", "target": {"node": 1}}
+MIGRATION = {"at": "3s", "action": "migrate-slots", "target": {"node": 0}, "to": {"node": 1}, "slots": "0"}
 LIBRARY = ""
 
 
@@ -22,8 +23,8 @@ class Judge(Case):
         script.chmod(0o755)
         return script
 
-    def check(self, fault, invariant, text, *timeline, replicas=1, **workload):
-        self.scenario(*timeline, cluster={"shards": 1, "replicas_per_shard": replicas}, duration="7s",
+    def check(self, fault, invariant, text, *timeline, shards=1, replicas=1, **workload):
+        self.scenario(*timeline, cluster={"shards": shards, "replicas_per_shard": replicas}, duration="7s",
                       workload={**CLIENTS, **workload}, expect=[{"invariant": "all"}])
         sound = self.report(REDIS)
         self.assertGreater(judged(sound, invariant), 0)
@@ -163,6 +164,32 @@ class Judge(Case):
 
     def test_a_planned_failover_finishes(self):
         self.check("failover-ignored", "operation_progress", "a planned failover does not finish", FAILOVER)
+
+    def test_each_command_gets_one_reply_of_its_type(self):
+        self.check("count-as-status", "valid_replies", "RPUSH returned 1 instead of an integer")
+        self.check("error-twice", "valid_replies", "no reply to a command", MIGRATION, shards=2, replicas=0, mixed={"tags": 1})
+
+    def test_a_subscriber_gets_a_message_once(self):
+        self.check("message-twice", "valid_replies", "got a message twice", mixed={"tags": 1, "rate": 20, "subscribers": 6})
+
+    def test_the_replies_and_scans_of_mixed_clients_are_judged(self):
+        self.check("list-reversed", "linearizable", "wrong reply", mixed={"tags": 1, "commands": ["lists", "blocking"], "consumers": 1})
+        self.check("scan-omits-key", "complete_scan", "without {3560}:counter", mixed={"tags": 1, "commands": ["strings", "scan"]})
+
+    def test_a_migration_keeps_the_keys_of_every_type(self):
+        self.check("import-renames-sets", "linearizable", "{3560}:set", MIGRATION, shards=2, replicas=0,
+                   mixed={"tags": 1, "commands": ["sets"]})
+
+    def test_an_alarm_in_the_log_is_reported(self):
+        self.check("replica-misreads", "no_alarm", "== CRITICAL ==", mixed={"tags": 1, "rate": 20, "commands": ["strings"]})
+
+    def test_a_node_describes_itself_consistently(self):
+        self.check("size-wrong", "consistent_info", "CLUSTER INFO says 3, and CLUSTER NODES 2")
+
+    def test_a_difference_shows_both_values_also_of_functions(self):
+        report = self.check("replica-ignores-functions", "replica_data", "the function libraries",
+                            mixed={"tags": 1, "rate": 20, "functions": True})
+        self.assertRegex(report["violations"][0]["text"], "-- Version.* and .*-- version")
 
 
 if __name__ == "__main__":

@@ -50,6 +50,25 @@ TEST(MachineTest, ThreadsThatBusyWaitTakeTurns) {
   EXPECT_EQ(RunGuest("poll-each-other").log, "soon\n");
 }
 
+TEST(MachineTest, DelaysAndTheOrderOfEventsDependOnlyOnTheSeed) {
+  const auto run = [](const std::string& mode, uint64_t seed) {
+    TestWorld world(1, seed);
+    world.machines[0].SetLongestDelay(Millis(20));
+    world.Start(0, TEST_GUEST, {mode});
+    world.RunFor(Seconds(100));
+    EXPECT_THAT(world.nodes[0].wait_status, Optional(0)) << mode << " " << seed;
+    return world.nodes[0].log;
+  };
+  EXPECT_EQ(RunGuest("order-of-events").log, "0123 at once\n");
+  std::set<std::string> logs;
+  for (uint64_t seed = 1; seed <= 12; ++seed) {
+    logs.insert(run("order-of-events", seed));
+    EXPECT_TRUE(logs.contains(run("order-of-events", seed)));
+    run("spin-for-thread", seed);
+  }
+  EXPECT_GT(logs.size(), 4);
+}
+
 TEST(MachineTest, SignalsInterruptAndKill) {
   TestWorld world(1);
   world.Start(0, TEST_GUEST, {"signals"});

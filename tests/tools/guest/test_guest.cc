@@ -4,6 +4,7 @@
 #include <netinet/tcp.h>
 #include <poll.h>
 #include <sys/epoll.h>
+#include <sys/eventfd.h>
 #include <sys/random.h>
 #include <sys/socket.h>
 #include <sys/syscall.h>
@@ -11,6 +12,7 @@
 #include <x86intrin.h>
 
 #include <algorithm>
+#include <array>
 #include <atomic>
 #include <cerrno>
 #include <chrono>
@@ -276,6 +278,20 @@ void ConnectInVain() {
 
 }  // namespace
 
+// Prints in which order epoll_wait returns four ready files, and how long twenty calls have taken.
+static void OrderOfEvents() {
+  std::array<epoll_event, 4> events = {};
+  const int poll = epoll_create1(0);
+  const int64_t began_ms = NowMs();
+  for (uint32_t i = 0; i < events.size(); ++i) {
+    epoll_event event = {EPOLLIN, {.u32 = i}};
+    epoll_ctl(poll, EPOLL_CTL_ADD, eventfd(1, 0), &event);
+  }
+  for (int i = 0; i < 20; ++i) epoll_wait(poll, events.data(), events.size(), 0);
+  dprintf(STDOUT_FILENO, "%u%u%u%u %s\n", events[0].data.u32, events[1].data.u32,
+          events[2].data.u32, events[3].data.u32, NowMs() > began_ms ? "late" : "at once");
+}
+
 int main(int argc, char** argv) {
   const std::map<std::string, void (*)()> modes = {
       {"--version", [] {}},
@@ -296,6 +312,7 @@ int main(int argc, char** argv) {
       {"unknown-option",
        [] { SetOption(socket(AF_INET, SOCK_STREAM, 0), IPPROTO_TCP, TCP_CORK, 1); }},
       {"files", Files},
+      {"order-of-events", OrderOfEvents},
       {"repeat-calls", RepeatCalls},
       {"receive", Receive},
       {"send", SendAndHalfClose},
