@@ -234,7 +234,7 @@ CopyTracker::Stored CopyTracker::StoredAtStop(const LogEntry& stop) const {
       std::max(appended, write_.acknowledged_at) + kEverySecondDelay + guarantees_.step * 2;
   if (!disk_works(appended, std::min(synced, stop.at))) return Stored::kNo;
   using enum Fault::Kind;
-  if (synced < stop.at &&
+  if (synced < stop.at && !log_.MayBlockInMigrate(stop.node, appended, synced) &&
       !log_.Disturbed(stop.node, stop.node, appended, synced, {kStopped, kSlowed}))
     return persistence.aof == Aof::kNoFsync ? Stored::kWritten : Stored::kSynced;
   // Valkey postpones the write to the file while an fsync is running.

@@ -80,19 +80,11 @@ std::optional<ExemptionCause> FindUnrest(const RunLog& log, const HazardLog& haz
   return hazard ? std::optional(hazard.cause) : std::nullopt;
 }
 
-// MIGRATE blocks its node until its timeout if the target stops answering.
-bool MayBlockInMigrate(const RunLog& log, Instant at) {
-  constexpr Duration kMigrateTimeout = Seconds(60);
-  return std::ranges::any_of(log.migrations(), [&](const Migration& one) {
-    return !one.atomic && !one.pending.empty() && at <= one.began + kMigrateTimeout;
-  });
-}
-
 Exemption WhyMayFail(const ProcedureStep& step, const RunLog& log, const Guarantees& guarantees) {
   const Duration enough = guarantees.node_timeout * 4 + Seconds(10);
   const bool has_calmed_down = step.outlasts_faults &&
                                !FindFault(log, step.ended - enough, step.ended) &&
-                               !MayBlockInMigrate(log, step.ended - enough);
+                               !log.MayBlockInMigrate(kNoNode, step.ended - enough, kNever);
   if (step.disturbance && !has_calmed_down) return {kNotCalm, *step.disturbance};
   if (Exemption starved =
           guarantees.WhyMayStarve(log, kNoNode, kNoNode, step.began - enough, step.ended))

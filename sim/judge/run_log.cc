@@ -262,6 +262,15 @@ const ExemptionCause* RunLog::FindOperatorWrite(uint32_t node, Instant from, Ins
   return found == operator_writes_.end() ? nullptr : &*found;
 }
 
+// MIGRATE blocks its node until its timeout if the target stops answering.
+bool RunLog::MayBlockInMigrate(uint32_t node, Instant from, Instant to) const {
+  constexpr Duration kMigrateTimeout = Seconds(60);
+  return std::ranges::any_of(migrations_, [&](const Migration& one) {
+    return !one.atomic && !one.pending.empty() && (node == kNoNode || node == one.from) &&
+           one.began <= to && from <= one.began + kMigrateTimeout;
+  });
+}
+
 auto RunLog::ChangeFilter(LogEntry::Kinds kinds, uint32_t node, Instant from, Instant to) const {
   const uint32_t shard = node == kNoNode ? 0 : ShardAt(node, from);
   return [=](const LogEntry& entry) {

@@ -192,7 +192,9 @@ class RunLog {
   bool Disturbed(uint32_t a, uint32_t b, Instant from, Instant to, Fault::Kinds kinds = {}) const {
     return FindFault(a, b, from, to, kinds) != nullptr;
   }
-  // Returns such a command that can have run on the node in the period, or null.
+  // Says whether the node, or any for kNoNode, may have waited in MIGRATE in the period.
+  bool MayBlockInMigrate(uint32_t node, Instant from, Instant to) const;
+  // Returns a command of BeginOperatorWrite that can have run on the node in the period, or null.
   const ExemptionCause* FindOperatorWrite(uint32_t node, Instant from, Instant to) const;
   // These look at the changes in the period, in the node's shard at that time, or anywhere for
   // kNoNode. The first returns the last of them, or null.

@@ -14,6 +14,7 @@
 #include "sim/judge/replica_checks.h"
 #include "sim/node/info_field.h"
 #include "tools/guest/probe.h"
+#include "tools/guest_cluster/self_description.h"
 #include "tools/guest_cluster/start_files.h"
 #include "tools/real_server/log_line.h"
 
@@ -244,6 +245,13 @@ std::string_view WhyMayDiffer(const Reload& reload, const Server& server) {
   // INFO does not show whether it is the first rewrite, before which the files are incomplete.
   if (!is("aof_rewrite_in_progress", "0") || !is("aof_rewrite_scheduled", "0"))
     return "unfinished rewrite";
+  // The copy keeps its migrations over the reload, which a new process would not.
+  if (reload.result == Reload::Result::kFailed || !reload.differences.empty()) {
+    const ProbeResult probe =
+        Probe(server.machine, server.port, {LoginCommand(), {"CLUSTER", "GETSLOTMIGRATIONS"}});
+    if (!probe.replies.empty() && HasRunningMigration(probe.replies.back()))
+      return "unfinished slot migration";
+  }
   const bool had_error = server.machine.errors().last_file_error_at() > Instant{kLongAgo};
   return had_error || !is("aof_last_write_status", "ok") ? "disk error" : "";
 }

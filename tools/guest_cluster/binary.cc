@@ -135,6 +135,7 @@ bool BinarySet::AllKnow(std::string_view constant) const {
 absl::Status BinarySet::FindChangedLines(const std::string& diff) {
   const absl::StatusOr<real::LinesByFile> lines = real::ParseDiff(diff);
   if (!lines.ok()) return lines.status();
+  if (lines->empty()) return absl::OkStatus();
   for (Binary& binary : all_) {
     const absl::StatusOr<real::LinesByAddress> found = real::FindInProgram(binary.file, *lines);
     if (!found.ok()) return found.status();

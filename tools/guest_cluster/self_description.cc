@@ -211,18 +211,10 @@ class Interview {
     return owner == view_->nodes.end() ? nullptr : &*owner;
   }
 
-  // The keys of a slot that is being imported are hidden from some commands.
-  bool ImportsAtomically() {
-    return std::ranges::any_of(answers_["CLUSTER GETSLOTMIGRATIONS"].items, [](const auto& job) {
-      const std::string state = TextOf(ValueIn(job, "state"));
-      return TextOf(ValueIn(job, "operation")) == "IMPORT" && state != "success" &&
-             state != "failed" && state != "cancelled";
-    });
-  }
-
   void CompareKeys() {
     constexpr int kMostDatabases = 16;
-    if (ImportsAtomically()) return;
+    // The keys of a slot that is being imported are hidden from some commands.
+    if (HasRunningMigration(answers_["CLUSTER GETSLOTMIGRATIONS"])) return;
     std::map<Slot, int64_t> counts;  // over all databases
     bool has_all_counts = true;
     for (int database = 0; database < kMostDatabases; ++database) {
@@ -314,6 +306,13 @@ class Interview {
 };
 
 }  // namespace
+
+bool HasRunningMigration(const resp::Reply& migrations) {
+  return std::ranges::any_of(migrations.items, [](const resp::Reply& job) {
+    const std::string state = TextOf(ValueIn(job, "state"));
+    return state != "success" && state != "failed" && state != "cancelled";
+  });
+}
 
 SelfDescription CheckSelfDescription(AskCopy ask, bool keeps_other_keys) {
   return Interview(ask, keeps_other_keys).Run();

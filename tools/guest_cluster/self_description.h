@@ -27,6 +27,9 @@ using AskCopy =
 // have left it with keys of other nodes' slots.
 SelfDescription CheckSelfDescription(AskCopy ask, bool keeps_other_keys);
 
+// Reads a reply to CLUSTER GETSLOTMIGRATIONS.
+bool HasRunningMigration(const resp::Reply& migrations);
+
 }  // namespace gossamer::guest
 
 #endif  // GOSSAMER_TOOLS_GUEST_CLUSTER_SELF_DESCRIPTION_H_

@@ -112,6 +112,29 @@ TEST(LossRulesTest, AFinishedMigrationLosesNothing) {
   }
 }
 
+TEST(LossRulesTest, AFlushOfTheSourceMayDeleteAKeyOnlyUntilItsSlotHasMoved) {
+  for (const bool has_moved : {false, true}) {
+    Story story;
+    story.log.AddMigration({0, 2, /*atomic=*/false, AtMs(11'000), SlotSet::All()});
+    if (has_moved) story.log.AddClaim(AtMs(12'000), 2, SlotSet::All());
+    story.log.Add(kKeysDeleted, AtMs(13'000), 0, kAllKeys);
+    story.log.AddMigration({2, 0, /*atomic=*/false, AtMs(14'000), SlotSet::All()});
+    EXPECT_EQ(story.MissingOn(0),
+              has_moved ? "violation after a slot migration" : WriteHistory::kDeleted);
+  }
+}
+
+TEST(LossRulesTest, ANodeThatWaitsInMigrateDoesNotSyncItsFileEverySecond) {
+  for (const bool migrates : {false, true}) {
+    Story story("persistence: aof-everysec");
+    SlotSet other_slot;
+    other_slot.set(7);
+    if (migrates) story.log.AddMigration({0, 2, /*atomic=*/false, AtMs(10'002), other_slot});
+    story.Restart(kPowerLoss, 20'000);
+    EXPECT_EQ(static_cast<bool>(story.RulingOn(0).permitted), migrates);
+  }
+}
+
 TEST(LossRulesTest, ASynchronousShardStaysDownOnlyIfFaultsHaveDestroyedData) {
   for (const std::string persistence : {"aof-always", "aof-everysec"}) {
     Story story("server: {sync-replication: yes}, persistence: " + persistence);

@@ -60,7 +60,8 @@ gossamer_add_ctest(binary_judge_test
 foreach(part Gate Configuration)
   string(TOLOWER ${part} name)
   gossamer_add_ctest(binary_${name}_test
-    COMMAND "${Python3_EXECUTABLE}" "${CMAKE_CURRENT_SOURCE_DIR}/gate_test.py" $<TARGET_FILE:gossamer-sim> $<TARGET_FILE:data_faults> ${part}
+    COMMAND "${Python3_EXECUTABLE}" "${CMAKE_CURRENT_SOURCE_DIR}/gate_test.py" $<TARGET_FILE:gossamer-sim> $<TARGET_FILE:data_faults>
+      $<TARGET_FILE:faulty_server> ${part}
     DIRECTORY "${PROJECT_SOURCE_DIR}" LABELS tools)
 endforeach()
 

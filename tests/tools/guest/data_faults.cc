@@ -83,6 +83,8 @@ ssize_t FaultyWrite(int fd, const char* bytes, size_t size) {
   if (Has("scan-omits-key") && text.starts_with("*2\r\n$1\r\n0\r\n*"))
     Replace(":counter", ":Counter", &text);
   if (Has("size-wrong")) Replace("cluster_known_nodes:2", "cluster_known_nodes:3", &text);
+  if (Has("error-renamed"))
+    Replace("-WRONGTYPE Operation against", "-WRONGTYPE Operation towards", &text);
   const bool repeats = (Has("message-twice") && text.starts_with("*3\r\n$7\r\nmessage")) ||
                        (Has("error-twice") && text.starts_with("-MOVED"));
   if (repeats) syscall(SYS_write, fd, text.data(), size);
@@ -108,6 +110,7 @@ ssize_t FaultyRead(int fd, char* bytes, size_t size) {
   if (Has("reads-fail-after-sync") && syncs > 1) Replace("\nLRANGE\r", "\nQRANGE\r", &text);
   if (Has("import-renames-sets") && text.find("RESTORE-ASKING") != std::string::npos)
     Replace(":set\r", ":bag\r", &text);
+  if (Has("digest-unknown")) Replace("DIGEST-VALUE", "DIGEST-VALUX", &text);
   if (Has("slots-malformed")) Replace("\nSLOTS\r", "\nLINKS\r", &text);
   if (Has("failover-ignored"))
     Replace("*2\r\n$7\r\nCLUSTER\r\n$8\r\nFAILOVER\r\n", "READONLY\r\n", &text);

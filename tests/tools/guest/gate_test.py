@@ -1,9 +1,10 @@
 #!/usr/bin/env python3
 """fuzz --binary as the gate of a pull request, and the user's configuration file.
 
-usage: gate_test.py <gossamer-sim> <data_faults library> [Gate|Configuration], from the root of the repository.
+usage: gate_test.py <gossamer-sim> <data_faults library> <faulty_server> [Gate|Configuration], from the root of the repository.
 """
 
+import json
 import os
 import pathlib
 import re
@@ -26,7 +27,10 @@ WORKFLOW = pathlib.Path("tools/github_actions/fuzz.yml").resolve()
 REGRESSIONS = pathlib.Path("scenarios/regression").resolve()
 CAMPAIGN = ("--data", "--seeds", "2..2", "--nodes", "6..6", "--jobs", "1")
 CLIENTS = {"clients": 2, "rate": 20, "keys": 10}
-LIBRARY = ""
+# These seeds have append-only files and a script that fails, and a planned failover close to a fault.
+WITH_FILES = ("--data", "--seeds", "2..2", "--nodes", "6..6", "--jobs", "1")
+WITH_FAILOVER = ("--data", "--seeds", "4..4", "--nodes", "6..6", "--jobs", "1")
+LIBRARY = FAULTY = ""
 
 
 class Gate(Case):
@@ -36,20 +40,20 @@ class Gate(Case):
         script.chmod(0o755)
         return script
 
-    def run_workflow(self, branch_faults, base_faults):
+    def run_workflow(self, branch_faults, base_faults, options=CAMPAIGN):
         """Runs its commands as after a cache hit, on two checkouts whose builds have these faults. Says whether it passed."""
         for name, faults in (("branch", branch_faults), ("base", base_faults)):
             (self.work / name / "src").mkdir(parents=True)
-            self.server(f"{name}/source", faults)
-            (self.work / name / "Makefile").write_text("all:\n\tcp source src/valkey-server\n")
+            self.server(f"{name}.source", faults)
+            (self.work / name / "Makefile").write_text("all:\n\tcp $(CURDIR).source src/valkey-server\n")
         (self.work / "bin").mkdir()
         (self.work / "bin/gossamer-sim").symlink_to(binary_test.SIM)
         workflow = yaml.safe_load(WORKFLOW.read_text())
-        variables = {**os.environ, **workflow["env"], "GITHUB_STEP_SUMMARY": "summary.md"}
-        variables["FUZZ_OPTIONS"] += " " + " ".join(CAMPAIGN)
+        variables = {**os.environ, **workflow["env"], "GITHUB_STEP_SUMMARY": "summary.md", "GITHUB_RUN_NUMBER": "7",
+                     "GITHUB_RUN_ATTEMPT": "2", "FUZZ_OPTIONS": " ".join(options)}
         failed = False
         for step in workflow["jobs"]["fuzz"]["steps"]:
-            due = "failure()" in step.get("if", "") if failed else "if" not in step
+            due = "always()" in step.get("if", "") or not (failed or "if" in step)
             if due and "run" in step and step.get("id") != "packages":
                 code = subprocess.call(["bash", "-eo", "pipefail", "-c", step["run"]], cwd=self.work, env=variables)
                 self.assertIn(code, (0, 1) if step.get("id") == "fuzz" else (0,), step["name"])
@@ -59,6 +63,50 @@ class Gate(Case):
     def test_a_fault_of_the_base_passes_and_is_listed(self):
         self.assertTrue(self.run_workflow("replica-ignores-writes", "replica-ignores-writes"))
         self.assertRegex((self.work / "fuzz.txt").read_text(), r"(?s)Violated by the base too.*replica_data, in 1 run.*Nothing new broke")
+        with tarfile.open(self.work / "findings.tar.gz") as artifact:
+            self.assertIn(b"Also on the base", artifact.extractfile("findings/base/replica_data_2/README.md").read())
+
+    def test_the_workflow_needs_no_variable_and_has_other_seeds_in_each_attempt(self):
+        self.assertNotIn("vars.", WORKFLOW.read_text())
+        self.assertTrue(self.run_workflow("none", "none", ("--budget", "1s", "--protocol", "--nodes", "3..3", "--jobs", "1")))
+        self.assertIn("--seeds 70200000..70299999", (self.work / "summary.md").read_text())
+
+    def test_a_new_error_is_listed_without_failing_the_gate(self):
+        output = self.sim("fuzz", *WITH_FILES, "--binary", self.server("branch", "error-renamed"), "--against", REDIS).stdout
+        self.assertRegex(output, r"Only the branch has shown.*\n  error: WRONGTYPE Operation towards")
+
+    def test_a_checker_that_judges_only_the_base_fails_the_gate(self):
+        output = self.sim("fuzz", *WITH_FILES, "--binary", self.server("branch", "digest-unknown"), "--against", REDIS, code=1).stdout
+        self.assertRegex(output, r"judged the base but nothing of the branch:[^.]*restored_data")
+
+    def test_an_operation_that_only_the_base_finishes_is_a_finding_beside_faults(self):
+        command = ("fuzz", *WITH_FAILOVER, "--binary", self.server("branch", "failover-ignored"))
+        self.sim(*command)
+        self.assertIn("operations_finish: a planned failover has not finished", self.sim(*command, "--against", REDIS, code=1).stdout)
+
+    def test_a_finding_about_files_has_them_with_the_message_of_the_server(self):
+        self.sim("fuzz", *WITH_FILES, "--binary", self.server("branch", "aof-unreadable"), code=1)
+        folder = next(path for path in self.work.glob("findings/restored_data_*") if path.is_dir())
+        self.assertIn("Unknown command 'QPUSH'", " ".join((folder / "README.md").read_text().split()))
+        self.assertTrue(any(b"QPUSH" in path.read_bytes() for path in folder.glob("node-*-reloaded/*/*.incr.aof")))
+
+    def test_the_lines_of_a_diff_that_never_ran_are_named(self):
+        source = pathlib.Path("tests/tools/guest/faulty_server.cc")
+        lines = source.read_text().splitlines(keepends=True)
+        changed = [i + 1 for i, line in enumerate(lines) if "sleep(1)" in line or "std::puts" in line or "A server that" in line]
+        hunks = "".join(f"@@ -{number},0 +{number} @@\n+{lines[number - 1]}" for number in changed)
+        (self.work / "change.diff").write_text(f"--- a/{source}\n+++ b/{source}\n{hunks}")
+        command = ("fuzz", "--protocol", "--seeds", "1..1", "--nodes", "3..3", "--diff", "change.diff", "--binary")
+        output = subprocess.run([binary_test.SIM, *command, FAULTY], cwd=self.work, capture_output=True, text=True, check=False).stdout
+        self.assertIn(f"Of 2 changed lines with code, 1 ran, the rarest in 1 run. These never ran:\n  {source}: {changed[1]}\n", output)
+        self.assertIn("no debug information", self.sim(*command, REDIS, code=2).stderr)
+
+    def test_a_green_gate_says_that_it_never_ran_the_change(self):
+        self.sim("fuzz", "--protocol", "--seeds", "1..1", "--nodes", "3..3", "--binary", REDIS, "--out", "results.jsonl")
+        block = json.loads((self.work / "results.jsonl").read_text())
+        block["campaign"]["diff"], block["changed_lines"] = "change.diff", {"a.c:3": 0, "a.c:4": 0, "a.c:20": 0}
+        (self.work / "results.jsonl").write_text(json.dumps(block, separators=(",", ":")) + "\n")
+        self.assertRegex(self.sim("merge", "results.jsonl").stdout, r"(?s)a.c: 3-4, 20.*broke, but the change was never executed")
 
     def test_a_new_fault_fails_behind_one_of_the_base_and_the_artifact_replays_it(self):
         self.assertFalse(self.run_workflow("slots-malformed,replica-ignores-writes", "slots-malformed"))
@@ -142,6 +190,6 @@ class Configuration(Case):
 
 
 if __name__ == "__main__":
-    binary_test.SIM, LIBRARY = sys.argv[1:3]
-    del sys.argv[1:3]
+    binary_test.SIM, LIBRARY, FAULTY = sys.argv[1:4]
+    del sys.argv[1:4]
     unittest.main()
