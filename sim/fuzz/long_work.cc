@@ -15,6 +15,7 @@
 #include "sim/fuzz/operations.h"
 #include "sim/model/start/start.h"
 #include "sim/scenario/expect/run_length.h"
+#include "sim/scenario/types/added_nodes.h"
 
 namespace gossamer::sim {
 namespace {
@@ -61,10 +62,9 @@ void Rewrite(Ends ends, Builder* b) {
   Send(ends.source, "BGREWRITEAOF", b);
 }
 
+// A replica can continue only from a snapshot, and only while the backlog reaches back to it.
 void FullSync(Ends ends, Builder* b) {
-  TimelineItem& restart = b->AddFault(kKill, NodeList({ends.target}));
-  restart.length = Millis(1);
-  restart.pod.with_data = false;
+  b->AddFault(kKill, NodeList({ends.target})).length = Millis(1);
 }
 
 void PartialSync(Ends ends, Builder* b) {
@@ -222,7 +222,9 @@ void Disturb(const Work& work, Ends ends, Duration length, absl::FunctionRef<voi
     add_event();
     b->ForgetVictim();
   }
-  if (items.size() == before + 1 && items.back().when.empty() && b->Chance(1, 4)) {
+  const bool can_wait =
+      items.size() == before + 1 && items.back().when.empty() && !IsScaling(items.back());
+  if (can_wait && b->Chance(1, 4)) {
     TimelineItem& item = items.back();
     item.at = began;
     item.when = b->Pick(work.phases);

@@ -222,14 +222,15 @@ std::string ValuesOf(const Difference& difference, const Server& server, const C
                                     ComparedData::ValueText(probe.after()));
 }
 
-// Returns the first warning in the log of a copy.
-std::string FirstWarning(const std::string& log) {
+// Returns the last warning in the log of a copy.
+std::string LastWarning(const std::string& log) {
   constexpr size_t kShownBytes = 200;
+  std::string_view last = "no message";
   for (const std::string_view line : SplitWords(log, "\n")) {
     const std::optional<real::LogLine> split = real::SplitLogLine(line);
-    if (split && split->level == '#') return EscapeBytes(split->text.substr(0, kShownBytes));
+    if (split && split->level == '#') last = split->text;
   }
-  return "no message";
+  return EscapeBytes(last.substr(0, kShownBytes));
 }
 
 std::string_view WhyMayDiffer(const Reload& reload, const Server& server) {
@@ -335,8 +336,8 @@ std::optional<std::string> AofCheck::Check(Instant at, const Server& server) {
   };
   const std::string_view corruption = KnownCorruption(reload, server);
   if (reload.result == Reload::Result::kFailed) {
-    report("cannot load its append-only files; DEBUG LOADAOF fails",
-           ": " + FirstWarning(reload.log), corruption);
+    report("cannot load its append-only files; DEBUG LOADAOF fails", ": " + LastWarning(reload.log),
+           corruption);
   }
   const std::vector<std::string> names = data_.Names();
   Omission& omission = omissions_[node];

@@ -38,7 +38,8 @@ class MigrationBugs {
   }
   // An acknowledged write may be missing at that time.
   std::string_view OfLosses(Instant at) const {
-    return first_resumed_at_ <= at ? "source_resumes_after_handover" : OfCopies(at);
+    if (first_resumed_at_ <= at) return "source_resumes_after_handover";
+    return OfCopies(at).empty() ? "" : "export_omits_select";
   }
   // A replica cannot follow the stream of its primary.
   std::string_view OfStream(Instant at, uint32_t replica, uint32_t primary) const {

@@ -211,6 +211,22 @@ class Interview {
     return owner == view_->nodes.end() ? nullptr : &*owner;
   }
 
+  // The successor of a target that failed before its claim may have the only copy of these keys.
+  bool WasImported(Slot slot) {
+    for (const resp::Reply& job : answers_["CLUSTER GETSLOTMIGRATIONS"].items) {
+      if (TextOf(ValueIn(job, "state")) != "success") continue;
+      const std::string ranges = TextOf(ValueIn(job, "slot_ranges"));
+      for (const std::string_view range : SplitWords(ranges)) {
+        const std::vector<std::string_view> ends = SplitWords(range, "-");
+        // The newest migration comes first.
+        if (!ends.empty() && ParseInteger(ends.front()) <= slot &&
+            slot <= ParseInteger(ends.back()))
+          return TextOf(ValueIn(job, "operation")) == "IMPORT";
+      }
+    }
+    return false;
+  }
+
   void CompareKeys() {
     constexpr int kMostDatabases = 16;
     // The keys of a slot that is being imported are hidden from some commands.
@@ -267,7 +283,7 @@ class Interview {
     for (const auto& [slot, keys] : by_slot) {
       const NodesConfNode* const owner = OwnerOf(slot);
       const auto is_open = [slot = slot](const auto& open) { return open.first == slot; };
-      if (is_primary() && !keeps_other_keys_) {
+      if (is_primary() && !keeps_other_keys_ && !WasImported(slot)) {
         Expect(owner == nullptr || owner == &myself() ||
                    std::ranges::any_of(myself().importing, is_open),
                absl::StrCat("it keeps keys of another node's slot; ", *keys.begin(), " in slot ",

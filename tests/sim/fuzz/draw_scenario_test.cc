@@ -29,10 +29,10 @@ FuzzWishes Wishes(bool beyond) {
 }
 
 // The loader takes what is drawn, and as the same scenario.
-void ExpectLoads(const Scenario& scenario) {
+void ExpectLoads(const Scenario& scenario, SettingsOf settings = SettingsOf::kModel) {
   const std::string text = ScenarioText(scenario);
   std::vector<Diagnostic> diagnostics;
-  const std::optional<Scenario> loaded = LoadScenario(text, "", &diagnostics);
+  const std::optional<Scenario> loaded = LoadScenario(text, "", &diagnostics, {}, "", settings);
   ASSERT_TRUE(loaded.has_value()) << Render(diagnostics) << text;
   EXPECT_TRUE(*loaded == scenario) << text << ScenarioText(*loaded);
 }
@@ -171,6 +171,7 @@ TEST(DrawScenarioTest, ProgramsGetDeploymentsAndMostlyBeginWithLongWork) {
     for (size_t i = 0; i < kClasses; ++i) seen[i] += ClassesOf(s).test(i) ? 1 : 0;
     if (s.workload && s.workload->server.contains("rdb-key-save-delay")) ++with_long_work;
     EXPECT_FALSE(Expects(s, "operations_finish"));
+    ExpectLoads(s, SettingsOf::kBinary);
   }
   for (size_t i = ClassOf(Feature::kUsers); i < kClasses; ++i) {
     EXPECT_GT(seen[i], kRuns / 5) << ClassName(i);

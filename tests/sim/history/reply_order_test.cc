@@ -179,7 +179,7 @@ TEST_F(ReplyOrderTest, AMigrationKeepsTheKeysUnlessAFaultInterruptsIt) {
   log_.AddClaim(At(1100), 2, slots);
   AddSnapshot({2000, 2001, 1, /*node=*/2}, "");
   EXPECT_THAT(Violations(), HasSubstr("node 2 had nothing"));
-  log_.AddFault({judge::Fault::Kind::kPartition, {1, 0, 0}, At(1050), At(1060), {}, false, "cut"});
+  log_.AddFault({judge::Fault::Kind::kPartition, {1, 2, 2}, At(1050), At(1060), {}, false, "cut"});
   EXPECT_THAT(Violations(), IsEmpty());
 }
 

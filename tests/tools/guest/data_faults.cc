@@ -3,6 +3,7 @@
 #include <fcntl.h>
 #include <netinet/in.h>
 #include <sys/syscall.h>
+#include <sys/uio.h>
 #include <unistd.h>
 
 #include <algorithm>
@@ -11,6 +12,7 @@
 #include <cstddef>
 #include <cstdint>
 #include <cstdlib>
+#include <span>
 #include <string>
 #include <string_view>
 
@@ -38,6 +40,7 @@ void Replace(std::string_view from, std::string_view to, std::string* text) {
 int FaultyOpen(const char* path, int flags, int mode) asm("open64");
 int FaultyClose(int fd) asm("close");
 ssize_t FaultyWrite(int fd, const char* bytes, size_t size) asm("write");
+ssize_t FaultyWritev(int fd, const iovec* parts, int count) asm("writev");
 ssize_t FaultyRead(int fd, char* bytes, size_t size) asm("read");
 int FaultyConnect(int fd, const sockaddr_in* address, socklen_t size) asm("connect");
 
@@ -80,7 +83,7 @@ ssize_t FaultyWrite(int fd, const char* bytes, size_t size) {
       text.find("\r\n$3\r\nv", 8) == 11)
     std::swap_ranges(text.begin() + 8, text.begin() + 11, text.begin() + 17);
   if (Has("count-as-status") && text == ":1\r\n") text = "+1\r\n";
-  if (Has("scan-omits-key") && text.starts_with("*2\r\n$1\r\n0\r\n*"))
+  if (Has("scan-omits-key") && text.starts_with("*2\r\n$"))
     Replace(":counter", ":Counter", &text);
   if (Has("size-wrong")) Replace("cluster_known_nodes:2", "cluster_known_nodes:3", &text);
   if (Has("error-renamed"))
@@ -89,6 +92,13 @@ ssize_t FaultyWrite(int fd, const char* bytes, size_t size) {
                        (Has("error-twice") && text.starts_with("-MOVED"));
   if (repeats) syscall(SYS_write, fd, text.data(), size);
   return syscall(SYS_write, fd, text.data(), size);
+}
+
+ssize_t FaultyWritev(int fd, const iovec* parts, int count) {
+  std::string text;
+  for (const iovec& part : std::span(parts, static_cast<size_t>(count)))
+    text.append(static_cast<const char*>(part.iov_base), part.iov_len);
+  return FaultyWrite(fd, text.data(), text.size());
 }
 
 ssize_t FaultyRead(int fd, char* bytes, size_t size) {

@@ -106,7 +106,8 @@ class Gate(Case):
         block = json.loads((self.work / "results.jsonl").read_text())
         block["campaign"]["diff"], block["changed_lines"] = "change.diff", {"a.c:3": 0, "a.c:4": 0, "a.c:20": 0}
         (self.work / "results.jsonl").write_text(json.dumps(block, separators=(",", ":")) + "\n")
-        self.assertRegex(self.sim("merge", "results.jsonl").stdout, r"(?s)a.c: 3-4, 20.*broke, but the change was never executed")
+        self.assertRegex(self.sim("merge", "results.jsonl", "--out", "merged.jsonl").stdout,
+                         r"(?s)a.c: 3-4, 20.*broke, but the change was never executed")
 
     def test_a_new_fault_fails_behind_one_of_the_base_and_the_artifact_replays_it(self):
         self.assertFalse(self.run_workflow("slots-malformed,replica-ignores-writes", "slots-malformed"))
@@ -144,7 +145,8 @@ class Gate(Case):
     def test_known_bugs_are_named(self):
         for name in ("quorum_after_restart", "saved_suspicion", "vote_before_save", "clock_steps_back",
                      "failover_at_offset_zero", "aof_hole_after_short_write", "older_aof_torn", "dual_channel_skips_aof",
-                     "rewrite_skips_import", "reset_keeps_aof", "pause_ends_before_handover"):
+                     "rewrite_skips_import", "reset_keeps_aof", "pause_ends_before_handover", "rewrite_drops_pending",
+                     "import_command_split", "source_resumes_after_handover"):
             output = self.sim("run", REGRESSIONS / f"{name}.yaml", "--binary", servers.find_valkey(binary_test.SIM), code=1).stdout
             self.assertIn(f"known bug {name}", " ".join(output.split()))
 

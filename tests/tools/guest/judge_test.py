@@ -177,7 +177,9 @@ class Judge(Case):
         self.check("scan-omits-key", "complete_scan", "without {3560}:counter", mixed={"tags": 1, "commands": ["strings", "scan"]})
 
     def test_a_migration_keeps_the_keys_of_every_type(self):
-        self.check("import-renames-sets", "linearizable", "{3560}:set", MIGRATION, shards=2, replicas=0,
+        # The set is empty at times.
+        moves = [{**MIGRATION, "at": f"{3 + i}s", "target": {"node": i % 2}, "to": {"node": 1 - i % 2}} for i in range(3)]
+        self.check("import-renames-sets", "linearizable", "{3560}:set", *moves, shards=2, replicas=0,
                    mixed={"tags": 1, "commands": ["sets"]})
 
     def test_an_alarm_in_the_log_is_reported(self):

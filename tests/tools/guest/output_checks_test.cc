@@ -102,5 +102,15 @@ TEST(MigrationBugsTest, AStreamErrorIsKnownOnlyWhileTheReplicaLacksTheImport) {
   EXPECT_THAT(bugs.OfLosses({}), IsEmpty());
 }
 
+TEST(MigrationBugsTest, SeveralDatabasesExplainNothingBeforeAnImport) {
+  MigrationBugs bugs(/*uses_databases=*/true);
+  const Instant import_at = Instant{} + Seconds(5);
+  bugs.OnLog(import_at, 0, "New slot import job created: {name: " + std::string(40, 'a'));
+  EXPECT_THAT(bugs.OfCopies(import_at - Millis(1)), IsEmpty());
+  EXPECT_THAT(bugs.OfLosses(import_at - Millis(1)), IsEmpty());
+  EXPECT_EQ(bugs.OfCopies(import_at), "import_mixes_databases");
+  EXPECT_EQ(bugs.OfLosses(import_at), "export_omits_select");
+}
+
 }  // namespace
 }  // namespace gossamer::guest
