@@ -50,24 +50,41 @@ void Subscribers::Subscribe() {
   SocketPtr socket = streams_.ConnectAtOnce(kNoServer, one.node);
   if (socket == nullptr) return;
   RespClient& connection = one.connection.emplace(std::move(socket), &streams_);
-  connection.set_on_message([this, &one](const resp::Reply* reply) {
-    if (EndsSubscription(*reply)) return one.connection->Close();
-    one.messages.push_back({streams_.scheduler().now(), *reply});
-  });
+  connection.set_on_message([this, &one](const resp::Reply* reply) { OnMessage(*reply, &one); });
   connection.Send({one.command, one.channel}, [this, &one](const resp::Reply* reply) {
     if (reply == nullptr || EndsSubscription(*reply)) return one.connection->Close();
     one.confirmed_at = streams_.scheduler().now();
   });
 }
 
+void Subscribers::OnMessage(const resp::Reply& reply, Subscription* subscription) {
+  if (EndsSubscription(reply)) return subscription->connection->Close();
+  if (!reply.items.empty() && reply.items[0].text == "pong") {
+    subscription->has_answered_ping = true;
+  } else {
+    subscription->messages.push_back({streams_.scheduler().now(), reply});
+  }
+}
+
+void Subscribers::Stop() {
+  stopped_at_ = streams_.scheduler().now();
+  for (Subscription& one : subscriptions_) {
+    if (one.confirmed_at == kNever || one.connection->closed()) continue;
+    // A message can arrive in place of the reply.
+    one.connection->Send({"PING"}, [this, &one](const resp::Reply* reply) {
+      if (reply != nullptr) OnMessage(*reply, &one);
+    });
+  }
+}
+
 void Subscribers::Watch(Subscription* subscription) {
-  if (stopped_) return;
+  if (stopped_at_ != kNever) return;
   if (!subscription->connection || subscription->connection->closed()) return Subscribe();
   streams_.scheduler().At(streams_.scheduler().now() + kRetryInterval,
                           [this, subscription] { Watch(subscription); });
 }
 
-HistoryVerdict Subscribers::Judge(const History& history) const {
+HistoryVerdict Subscribers::Judge(const History& history, bool others_publish) const {
   // By command and channel, in the order in which the one publisher has sent them.
   std::map<std::pair<std::string_view, std::string_view>, std::vector<const Operation*>> published;
   std::map<std::string_view, const Operation*> by_text;
@@ -84,29 +101,30 @@ HistoryVerdict Subscribers::Judge(const History& history) const {
                      EscapeBytes(absl::StrCat("a subscriber ", std::string(what), "; ", one.command,
                                               " on node ", one.node, ", ", details)));
     };
-    std::set<const Operation*> received;
-    Instant last_local{kLongAgo};  // when the last message was sent to its own node
+    std::set<std::string_view> received;
+    // It has got everything that its node had published by then.
+    Instant complete_until = one.has_answered_ping ? stopped_at_ : Instant{kLongAgo};
     for (const auto& [at, reply] : one.messages) {
       ++verdict.judged;
       const bool is_message = reply.items.size() == kind.items &&
                               reply.items[0].text == kind.message &&
                               reply.items[kind.items - 2].text == one.channel;
       const Operation* const source = is_message ? by_text[reply.items.back().text] : nullptr;
+      if (is_message && source == nullptr && others_publish) continue;
       if (source == nullptr || source->name() != kind.publish ||
           source->arguments[1] != one.channel) {
         report(at, "got something that was not published to it", Shortened(ReplyText(reply)));
-      } else if (!received.insert(source).second) {
+      } else if (!received.insert(source->arguments[2]).second) {
         report(at, "got a message twice", source->Text());
       } else if (source->reply && source->node == one.node) {
-        last_local = std::max(last_local, source->sent_at);
+        complete_until = std::max(complete_until, source->sent_at);
       }
     }
-    if (received.empty()) continue;
     for (const Operation* sent : published[{kind.publish, one.channel}]) {
       const bool due = sent->reply && sent->reply->kind == resp::Reply::Kind::kInteger &&
                        sent->node == one.node && one.confirmed_at < sent->sent_at &&
-                       sent->answered_at < last_local;
-      if (due && !received.contains(sent))
+                       sent->answered_at < complete_until;
+      if (due && !received.contains(sent->arguments[2]))
         report(sent->answered_at, "has missed a message", sent->Text());
     }
   }

@@ -26,11 +26,12 @@ class Subscribers {
   Subscribers(const Subscribers&) = delete;
   Subscribers& operator=(const Subscribers&) = delete;
 
-  // No further subscription begins.
-  void Stop() { stopped_ = true; }
+  // No further subscription begins. Each open one gets a PING, whose reply follows all messages.
+  void Stop();
   // Checks that each message was published to its channel and has arrived only once, and that a
-  // subscriber has skipped none that was published on its own node.
-  HistoryVerdict Judge(const History& history) const;
+  // subscriber has missed none that was published on its own node. With `others_publish`, messages
+  // that are not in the history are ignored.
+  HistoryVerdict Judge(const History& history, bool others_publish) const;
 
  private:
   struct Message {
@@ -42,11 +43,13 @@ class Subscribers {
     std::string command;
     std::string channel;
     Instant confirmed_at = kNever;
+    bool has_answered_ping = false;
     std::vector<Message> messages = {};
     std::optional<RespClient> connection = std::nullopt;
   };
 
   void Subscribe();
+  void OnMessage(const resp::Reply& reply, Subscription* subscription);
   // Replaces the subscription if it has ended, and otherwise looks again later.
   void Watch(Subscription* subscription);
 
@@ -54,7 +57,7 @@ class Subscribers {
   ByteStreams& streams_;
   Rng rng_;
   std::deque<Subscription> subscriptions_;
-  bool stopped_ = false;
+  Instant stopped_at_ = kNever;
 };
 
 }  // namespace gossamer::sim::traffic

@@ -51,7 +51,9 @@ bool HasSafetySymptom(const Scenario& scenario, const RunRecorder& recorder) {
 std::vector<Symptom> SymptomsOf(const RunReport& report) {
   std::vector<Violation> violations = report.violations;
   std::ranges::stable_sort(violations, {}, [](const Violation& one) {
-    return std::tuple(!one.known_bug.empty(), !IsSafety(one), one.at);
+    // A reply that is missing or repeated makes the following ones wrong.
+    return std::tuple(!one.known_bug.empty(), !IsSafety(one), one.at,
+                      one.invariant != "valid_replies");
   });
   std::vector<Symptom> symptoms;
   for (const Violation& violation : violations) {

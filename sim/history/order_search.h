@@ -4,8 +4,8 @@
 //
 // It keeps all states that the steps so far allow, and lets a step take effect only when its reply
 // is due or a due step needs it, so the work depends on the number of concurrent steps and not on
-// the length of the history. SOURCE: Lowe, "Testing for linearizability", 2017.
-// Thread safety: none.
+// the length of the history. Thread safety: none.
+// SOURCE: https://doi.org/10.1002/cpe.3928
 #ifndef GOSSAMER_SIM_HISTORY_ORDER_SEARCH_H_
 #define GOSSAMER_SIM_HISTORY_ORDER_SEARCH_H_
 

@@ -82,10 +82,10 @@ class TagJudge {
     }
     std::ranges::sort(events);
     for (const auto& [at, what, i] : events) {
-      if (what == What::kScanBegins) scans_[scans[i]] = {search_.PersistentKeys(), known_since_};
+      if (what == What::kScanBegins) scans_[i] = {search_.PersistentKeys(), known_since_};
       if (what == What::kStepBegins) Begin(steps[i]);
       if (what == What::kStepEnds) End(steps[i]);
-      if (what == What::kScanEnds) End(*scans[i]);
+      if (what == What::kScanEnds) End(*scans[i], scans_.extract(i).mapped());
     }
   }
 
@@ -130,8 +130,7 @@ class TagJudge {
   }
 
   // A scan on any other node than the keys' primary may miss them.
-  void End(const Scan& scan) {
-    const OpenScan open = scans_.extract(&scan).mapped();
+  void End(const Scan& scan, const OpenScan& open) {
     const judge::Service service = ServiceOf(open.known_since, scan.last->answered_at);
     const auto moves = [&](const judge::Migration& one) {
       return one.slots.test(service.slot) && one.began <= service.to &&
@@ -177,7 +176,7 @@ class TagJudge {
   OrderSearch search_;
   Instant known_since_;                       // the search relies on no earlier step
   std::map<uint32_t, Instant> served_until_;  // by node
-  std::map<const Scan*, OpenScan> scans_;
+  std::map<size_t, OpenScan> scans_;          // by index
   std::array<const Operation*, kKeysPerTag> last_writes_ = {};
 };
 

@@ -90,7 +90,8 @@ int64_t StepReplay::ToleranceOf(const std::vector<uint32_t>& keys, const KnownKe
   int64_t tolerance_ms = tolerance_ms_;
   for (const uint32_t key : keys)
     tolerance_ms = std::max(tolerance_ms, known[key % kKeysPerTag].tolerance_ms);
-  return tolerance_ms;
+  // Valkey still serves a key in the millisecond of its expiry time.
+  return tolerance_ms + 1;
 }
 
 StepReplay::Result StepReplay::RunAt(int64_t wall_ms, const Arguments& command,
@@ -146,8 +147,11 @@ void StepReplay::RunCall(const ClientStep& step, const ClientStep::Call& call, O
     outcome->mismatch =
         absl::StrCat("a client got the wrong reply; ", Shortened(absl::StrJoin(*call.command, " ")),
                      " returned ", Shortened(ReplyText(*call.reply)), " on node ",
-                     step.operation->node, " at ", InstantText(step.to), ", but ", KeyName(keys[0]),
-                     " should be ", values_.Shown(outcome->keys[keys[0] % kKeysPerTag].value));
+                     step.operation->node, " at ", InstantText(step.to));
+    for (const uint32_t key : keys) {
+      absl::StrAppend(&outcome->mismatch, key == keys[0] ? ", but " : ", ", KeyName(key),
+                      " should be ", values_.Shown(outcome->keys[key % kKeysPerTag].value));
+    }
     if (command[0] != "SREM" || (*call.command)[0] == "SREM")
       absl::StrAppend(&outcome->mismatch, " and the reply ", Shortened(ReplyText(result->reply)));
     return;
@@ -157,9 +161,11 @@ void StepReplay::RunCall(const ClientStep& step, const ClientStep::Call& call, O
     KnownKey& key = outcome->keys[keys[i] % kKeysPerTag];
     if (!same) {
       key = {KnownKey::kUnknown};
-    } else if (const ValueId value = result->values[i]; value != key.value) {
-      key = {value, Expires(value) ? tolerance_ms + LengthMs(step) : 0};
+      continue;
     }
+    // A new expiry time can equal the former one by chance, so the tolerance grows even then.
+    const ValueId value = result->values[i];
+    key = {value, Expires(value) ? tolerance_ms + LengthMs(step) : 0};
   }
 }
 

@@ -18,7 +18,7 @@ env:
   GOSSAMER_COMMIT: COMMIT
   SERVER: src/valkey-server
   # Add SANITIZER=address to find memory errors, at the price of fewer runs.
-  MAKE_OPTIONS: MALLOC=libc
+  MAKE_OPTIONS: MALLOC=libc CFLAGS=-g
   FUZZ_OPTIONS: --budget 10m
 
 jobs:

@@ -11,6 +11,7 @@ if(TARGET gossamer_guest)
     guest_clients.cc guest_clients.h
     guest_cluster.cc guest_cluster.h
     inspector.cc inspector.h
+    line_watch.h
     migration_bugs.h
     mirror.cc mirror.h
     node_watch.cc node_watch.h

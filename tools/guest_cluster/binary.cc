@@ -137,13 +137,15 @@ absl::Status BinarySet::FindChangedLines(const std::string& diff) {
   if (!lines.ok()) return lines.status();
   if (lines->empty()) return absl::OkStatus();
   for (Binary& binary : all_) {
-    const absl::StatusOr<real::LinesByAddress> found = real::FindInProgram(binary.file, *lines);
+    const absl::StatusOr<real::ProgramLines> found = real::FindInProgram(binary.file, *lines);
     if (!found.ok()) return found.status();
-    if (found->size() > kMostBreakpoints) {
+    const real::LinesByAddress& statements = found->by_address;
+    if (statements.size() > kMostBreakpoints) {
       return absl::InvalidArgumentError(absl::StrCat(
-          "its lines have ", found->size(), " statements; the limit is ", kMostBreakpoints));
+          "its lines have ", statements.size(), " statements; the limit is ", kMostBreakpoints));
     }
-    binary.changed_lines.assign(found->begin(), found->end());
+    binary.changed_lines.assign(statements.begin(), statements.end());
+    binary.absent_files = found->absent_files;
   }
   return absl::OkStatus();
 }

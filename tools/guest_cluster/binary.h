@@ -34,6 +34,7 @@ struct Binary {
   std::string sha256;
   // The lines of a diff that each address belongs to, sorted. See BinarySet::FindChangedLines.
   std::vector<std::pair<uint64_t, std::set<std::string>>> changed_lines = {};
+  std::set<std::string> absent_files = {};  // see real::ProgramLines
 };
 
 class BinarySet {

@@ -6,6 +6,7 @@
 #include <string_view>
 #include <utility>
 
+#include "absl/strings/ascii.h"
 #include "absl/strings/str_cat.h"
 #include "core/base/utf8.h"
 #include "core/slots/key_slot.h"
@@ -114,7 +115,12 @@ std::vector<ComparedData::Key> GuestClients::ComparedKeys() const {
 }
 
 sim::HistoryVerdict GuestClients::JudgeMessages() const {
-  return subscribers_ ? subscribers_->Judge(history_.commands) : sim::HistoryVerdict();
+  if (!subscribers_) return {};
+  const auto publishes = [](const sim::TimelineItem& item) {
+    return absl::AsciiStrToLower(item.command).find("publish") != std::string::npos;
+  };
+  return subscribers_->Judge(history_.commands,
+                             std::ranges::any_of(world_.scenario->timeline, publishes));
 }
 
 std::string GuestClients::CommandLog() const {

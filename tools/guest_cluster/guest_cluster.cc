@@ -16,6 +16,7 @@
 #include "sim/model/outside/command_effects.h"
 #include "sim/model/timeline/node_actions.h"
 #include "sim/scenario/expect/run_length.h"
+#include "tools/guest_cluster/line_watch.h"
 #include "tools/real_server/log_line.h"
 #include "tools/real_server/source_lines.h"
 
@@ -183,8 +184,8 @@ sim::ClientSide GuestCluster::client_side() {
     result.outside.restored_data = inspector_->restored_data();
     return result;
   };
-  side.known_divergence = [this](Instant at) { return migration_bugs_.OfCopies(at); };
-  side.known_loss = [this](Instant at) { return migration_bugs_.OfLosses(at); };
+  side.known_divergence = std::bind_front(&MigrationBugs::OfCopies, &migration_bugs_);
+  side.known_loss = std::bind_front(&MigrationBugs::OfLosses, &migration_bugs_);
   side.after_final_read = [this] { CheckAnswers(); };
   return side;
 }
@@ -192,7 +193,7 @@ sim::ClientSide GuestCluster::client_side() {
 sim::ProgramReport GuestCluster::Finish(Instant end, bool keeps_files) {
   if (clients_) report_.valid_replies.Add(clients_->JudgeMessages());
   for (uint32_t i = 0; i < nodes_.size(); ++i) {
-    NoteChangedLines(i);
+    NoteChangedLines(nodes_[i].binary, &nodes_[i].machine, &report_);
     if (keeps_files) KeepFiles(absl::StrCat("node-", i), nodes_[i].machine, &report_);
   }
   if (clients_ && keeps_files && world_.scenario->workload->mixed)
@@ -248,7 +249,7 @@ void GuestCluster::CheckLog(uint32_t node, const real::LogLine& line) {
       mirror != nullptr && mirror->state().i_am_replica() && mirror->state().my_primary().valid();
   const uint32_t primary = follows ? world_.hosts->IndexOf(mirror->state().my_primary()) : node;
   output_checks_.OnLog(node, line.level == '#', line.text,
-                       migration_bugs_.OfStream(now(), node, primary));
+                       migration_bugs_.OfStream(now(), node, primary, line.text));
 }
 
 void GuestCluster::CheckAofRepeatedly(uint32_t node, Duration interval) {
@@ -284,7 +285,7 @@ void GuestCluster::OnRestart(uint32_t node, bool with_disk) {
   Node& n = nodes_[node];
   sim::Host& h = host(node);
   FileSystem& disk = n.machine.disk();
-  NoteChangedLines(node);
+  NoteChangedLines(nodes_[node].binary, &nodes_[node].machine, &report_);
   n.binary = &BinaryOf(node);
   n.found_corrupt_file = with_disk && h.disk.corrupt();
   if (!with_disk) disk.ClearHome({});
@@ -314,30 +315,12 @@ void GuestCluster::OnRestart(uint32_t node, bool with_disk) {
   n.last_blocked = {};
   n.watch.emplace(node, world_, *n.binary, &n.machine);
   const std::string arguments[] = {kConfigPath};
-  const absl::Status status = n.machine.Start(n.binary->executable, arguments);
-  if (status.ok()) WatchChangedLines(node);
+  absl::Status status = n.machine.Start(n.binary->executable, arguments);
+  if (status.ok()) status = WatchChangedLines(*n.binary, &n.machine);
   // A new node chooses its ID now.
   status.ok() ? n.machine.RunThreads() : EndRun(node, status);
   n.watch->Boot();
   if (clients_run_) CheckAofRepeatedly(node, Seconds(1));
-}
-
-void GuestCluster::WatchChangedLines(uint32_t node) {
-  Node& n = nodes_[node];
-  if (n.binary->changed_lines.empty()) return;
-  const std::optional<uint64_t> base = real::LoadAddressOf(n.binary->file, n.machine.MemoryMap());
-  if (!base) return EndRun(node, absl::UnavailableError("--diff: its program is not in memory"));
-  std::vector<uint64_t> addresses;
-  for (const auto& [address, lines] : n.binary->changed_lines) addresses.push_back(*base + address);
-  n.machine.WatchInstructions(addresses);
-}
-
-void GuestCluster::NoteChangedLines(uint32_t node) {
-  Node& n = nodes_[node];
-  for (const size_t index : n.machine.TakeExecutedInstructions()) {
-    const std::set<std::string>& lines = n.binary->changed_lines[index].second;
-    report_.changed_lines.insert(lines.begin(), lines.end());
-  }
 }
 
 bool GuestCluster::BeginShutdown(uint32_t node) {

@@ -126,8 +126,6 @@ class GuestCluster final : public sim::Guests, private Environment {
   void CheckAnswers();
   void CheckLog(uint32_t node, const real::LogLine& line);
   // These two follow which changed lines the node's latest process runs.
-  void WatchChangedLines(uint32_t node);
-  void NoteChangedLines(uint32_t node);
   // The interval doubles, so that the total cost is proportional to the final size of the files.
   void CheckAofRepeatedly(uint32_t node, Duration interval);
   void AttachDebugger();

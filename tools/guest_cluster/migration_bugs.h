@@ -1,5 +1,5 @@
-// MigrationBugs recognizes from the logs when a known bug of Valkey's atomic slot migration can
-// have occurred. SOURCE: tools/manual/evidence/bugs.md. Thread safety: none.
+// MigrationBugs recognizes from the logs when a known bug of Valkey's slot migration can have
+// occurred. SOURCE: tools/manual/evidence/bugs.md. Thread safety: none.
 #ifndef GOSSAMER_TOOLS_GUEST_CLUSTER_MIGRATION_BUGS_H_
 #define GOSSAMER_TOOLS_GUEST_CLUSTER_MIGRATION_BUGS_H_
 
@@ -24,37 +24,55 @@ class MigrationBugs {
     const auto has = [text](std::string_view part) {
       return text.find(part) != std::string_view::npos;
     };
+    if (has("Slot migration {name: ")) first_migrated_at_.emplace(node, at);
     if (has("operation: export") && has("failover-granted -> ") && !has("-> success"))
       first_resumed_at_ = std::min(first_resumed_at_, at);
     if (!text.starts_with(kCreated)) return;
     last_jobs_[node] = text.substr(kCreated.size(), kNameBytes);
-    first_import_at_ = std::min(first_import_at_, at);
+    first_migrated_at_.emplace(node, at);
   }
 
   // These return the name of the bug, or an empty string.
-  // A replica may have other data than its primary at that time.
-  std::string_view OfCopies(Instant at) const {
-    return uses_databases_ && first_import_at_ <= at ? "import_mixes_databases" : "";
+  // The node may have other data than the rest of its shard at that time.
+  std::string_view OfCopies(Instant at, uint32_t node) const {
+    return uses_databases_ && last_jobs_.contains(node) && HasMigrated(at, node)
+               ? "import_mixes_databases"
+               : "";
   }
-  // An acknowledged write may be missing at that time.
-  std::string_view OfLosses(Instant at) const {
+  // A write that the node has acknowledged or should have may be missing at that time.
+  std::string_view OfLosses(Instant at, uint32_t node) const {
+    if (!HasMigrated(at, node)) return "";
     if (first_resumed_at_ <= at) return "source_resumes_after_handover";
-    return OfCopies(at).empty() ? "" : "export_omits_select";
+    return uses_databases_ ? "export_omits_select" : "";
   }
-  // A replica cannot follow the stream of its primary.
-  std::string_view OfStream(Instant at, uint32_t replica, uint32_t primary) const {
-    const auto own = last_jobs_.find(replica);
+  // The node has logged that it cannot follow a stream. A primary passes itself as `primary`.
+  std::string_view OfStream(Instant at, uint32_t node, uint32_t primary,
+                            std::string_view text) const {
+    const auto has = [text](std::string_view part) {
+      return text.find(part) != std::string_view::npos;
+    };
+    if (has("'Target node is not a master' after processing the command 'cluster|setslot'"))
+      return "setslot_after_failover";
+    const auto own = last_jobs_.find(node);
     const auto job = last_jobs_.find(primary);
-    const bool missed =
-        job != last_jobs_.end() && (own == last_jobs_.end() || own->second != job->second);
-    return missed ? "import_command_split" : OfCopies(at);
+    if (job != last_jobs_.end() && (own == last_jobs_.end() || own->second != job->second))
+      return "import_command_split";
+    // A command in the wrong database is well-formed.
+    const bool fails_on_values =
+        has("== CRITICAL ==") && !has("unknown command") && !has("wrong number of arguments");
+    return fails_on_values ? OfCopies(at, node) : "";
   }
 
  private:
+  bool HasMigrated(Instant at, uint32_t node) const {
+    return first_migrated_at_.contains(node) && first_migrated_at_.at(node) <= at;
+  }
+
   const bool uses_databases_;
-  Instant first_import_at_ = kNever;
   Instant first_resumed_at_ = kNever;  // a source has given up a migration that its target had won
-  std::map<uint32_t, std::string> last_jobs_;  // by node
+  // By node.
+  std::map<uint32_t, Instant> first_migrated_at_;
+  std::map<uint32_t, std::string> last_jobs_;  // of an import
 };
 
 }  // namespace gossamer::guest

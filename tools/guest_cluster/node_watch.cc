@@ -450,8 +450,8 @@ void NodeWatch::Publish() {
   }
   UpdateHealth(&events);
   for (const Event& event : events) Emit(event);
-  // These events still belong to its start delay.
-  s.health.safe_to_join = ok_ || s.health.safe_to_join;
+  // These events still belong to its start delay, as do those that only the next probe will show.
+  s.health.safe_to_join = (ok_ && probed_at_ == now()) || s.health.safe_to_join;
 }
 
 bool NodeWatch::Follow(NodeKey named, Event* event) {

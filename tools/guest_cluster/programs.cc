@@ -71,6 +71,7 @@ class Programs final : public sim::GuestPrograms {
     for (const Binary& binary : binaries_.all()) {
       for (const auto& [address, lines] : binary.changed_lines)
         all.insert(lines.begin(), lines.end());
+      for (const std::string& path : binary.absent_files) all.insert(path + ":0");
     }
     return {all.begin(), all.end()};
   }

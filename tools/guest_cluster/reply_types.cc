@@ -29,7 +29,7 @@ struct Type {
   std::string_view commands;
 };
 
-// SOURCE: https://valkey.io/commands, "RESP2 Reply".
+// The replies in RESP2. SOURCE: https://valkey.io/commands
 constexpr Type kTypes[] = {
     {"a status", kStatus, kAny, 0,
      "ASKING,AUTH,BGREWRITEAOF,BGSAVE,CLIENT PAUSE,CLIENT SETNAME,CLIENT UNPAUSE,"

@@ -75,6 +75,7 @@ void InstallConfig(const Binary& binary, const sim::NodeInfo& node, const real::
     for (const std::string_view part : has_arguments ? SplitWords(value, "\n") : whole) {
       real::ConfigLine line;
       if (!has_arguments || !SplitQuotedWords(part, &line)) line = {std::string(part)};
+      if (name == "user" && (line.empty() || line[0].starts_with('#'))) continue;
       line.insert(line.begin(), binary.NameOf(name).value_or(name));
       text += real::TextOf(std::move(line));
     }

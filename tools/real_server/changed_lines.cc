@@ -67,7 +67,7 @@ size_t CommonComponents(std::string_view a, std::string_view b) {
 }
 
 // A diff and a compiler begin their paths in different directories, so either path may be the end
-// of the other. The first component of a diff's path may be a name for the whole tree.
+// of the other, or both may begin with a name for the whole tree.
 LinesByFile::const_iterator FindFile(const std::string& compiled, const LinesByFile& lines) {
   const std::string path = std::filesystem::path(compiled).lexically_normal().string();
   const std::vector<std::string_view> parts = SplitWords(path, "/");
@@ -77,12 +77,27 @@ LinesByFile::const_iterator FindFile(const std::string& compiled, const LinesByF
   for (auto file = lines.begin(); file != lines.end(); ++file) {
     const size_t common = CommonComponents(path, file->first);
     const size_t own = SplitWords(file->first, "/").size();
-    const bool matches = common == length || common == own || (common > 1 && common + 1 == own);
+    const bool matches = common == length || common == own || common > 1;
     if (!matches || common <= most) continue;
     best = file;
     most = common;
   }
   return best;
+}
+
+// A diff has no hunk if only modes, names or binary files have changed.
+bool NeedsNoHunk(std::string_view diff) {
+  const auto has_line = [diff](std::string_view start) {
+    return diff.starts_with(start) ||
+           diff.find("\n" + std::string(start)) != std::string_view::npos;
+  };
+  if (has_line("< ") || has_line("> ") || has_line("*** ") || has_line("@@ -")) return false;
+  return diff.find_first_not_of(" \r\n") == std::string_view::npos || has_line("diff ") ||
+         has_line("Binary files ") || has_line("Only in ");
+}
+
+bool IsSourceFile(std::string_view path) {
+  return path.ends_with(".c") || path.ends_with(".cc") || path.ends_with(".cpp");
 }
 
 }  // namespace
@@ -96,9 +111,9 @@ absl::StatusOr<LinesByFile> ParseDiff(std::string_view diff) {
       path = line.substr(4, line.find('\t') - 4);
       if (path.starts_with("b/")) path.erase(0, 2);
     }
-    if (!line.starts_with("@@")) continue;
+    if (path.empty() || !line.starts_with("@@ -")) continue;
     const std::vector<std::string_view> words = SplitWords(line);
-    const bool is_header = !path.empty() && words.size() >= 4 && words[0] == "@@";
+    const bool is_header = words.size() >= 4;
     const std::optional<Range> before = is_header ? ParseRange(words[1]) : std::nullopt;
     const std::optional<Range> after = is_header ? ParseRange(words[2]) : std::nullopt;
     if (before && after && ReadHunk(*before, *after, &rest, &lines[path])) continue;
@@ -106,8 +121,7 @@ absl::StatusOr<LinesByFile> ParseDiff(std::string_view diff) {
         absl::StrCat("line ", std::count(diff.data(), line.data(), '\n') + 1,
                      ": a damaged hunk; expected the output of git diff or diff -u"));
   }
-  const bool is_blank = diff.find_first_not_of(" \r\n") == std::string_view::npos;
-  if (lines.empty() && !is_blank && !diff.starts_with("diff ")) {
+  if (lines.empty() && !NeedsNoHunk(diff)) {
     return absl::InvalidArgumentError(
         "it has no hunk; expected the output of git diff --no-color or diff -u");
   }
@@ -115,20 +129,33 @@ absl::StatusOr<LinesByFile> ParseDiff(std::string_view diff) {
   return lines;
 }
 
-LinesByAddress FindInLineTable(std::string_view table, const LinesByFile& lines) {
+ProgramLines FindInLineTable(std::string_view table, const LinesByFile& lines) {
   // By line, the beginnings of its statements, and its other instructions.
   std::map<std::string, std::pair<std::set<uint64_t>, std::set<uint64_t>>> found;
+  ProgramLines result;
+  for (const auto& [path, numbers] : lines) {
+    if (IsSourceFile(path)) result.absent_files.insert(path);
+  }
   std::map<std::string, LinesByFile::const_iterator, std::less<>> files;
+  const auto find_file = [&](std::string_view path) {
+    if (const auto known = files.find(path); known != files.end()) return known->second;
+    const auto file = files[std::string(path)] = FindFile(std::string(path), lines);
+    if (file != lines.end()) result.absent_files.erase(file->first);
+    return file;
+  };
   auto file = lines.end();
+  // After link-time optimization, only the rows name the first file of a unit.
+  bool is_unnamed = false;
   while (!table.empty()) {
     std::string_view row = TakeLine(&table);
     if (row.ends_with(":[++]")) row.remove_suffix(4);
     if (row.ends_with(':')) {
-      const std::string path(row.substr(row.starts_with("CU: ") ? 4 : 0, std::string_view::npos));
-      if (!files.contains(path)) files[path] = FindFile(path.substr(0, path.size() - 1), lines);
-      file = files.at(path);
+      if (row.starts_with("CU: ")) row.remove_prefix(4);
+      is_unnamed = row.ends_with("<artificial>:");
+      file = find_file(row.substr(0, row.size() - 1));
       continue;
     }
+    if (is_unnamed && !row.empty()) file = find_file(row.substr(0, row.find(' ')));
     if (file == lines.end()) continue;
     // The name, the line, the address, and optionally a view and "x" for a statement.
     const std::vector<std::string_view> words = SplitWords(row);
@@ -141,16 +168,15 @@ LinesByAddress FindInLineTable(std::string_view table, const LinesByFile& lines)
     auto& [statements, others] = found[file->first + ":" + std::string(words[1])];
     (words.back() == "x" ? statements : others).insert(address);
   }
-  LinesByAddress result;
   for (const auto& [line, addresses] : found) {
     // The compiler moves other instructions out of their branches.
     for (const uint64_t address : addresses.first.empty() ? addresses.second : addresses.first)
-      result[address].insert(line);
+      result.by_address[address].insert(line);
   }
   return result;
 }
 
-absl::StatusOr<LinesByAddress> FindInProgram(const std::string& path, const LinesByFile& lines) {
+absl::StatusOr<ProgramLines> FindInProgram(const std::string& path, const LinesByFile& lines) {
   constexpr size_t kMostBytes = size_t{2} << 30;
   const absl::StatusOr<std::string> table = OutputOf(
       "/usr/bin/env", {"objdump", "--dwarf=decodedline", "--wide", path}, kMostBytes, Seconds(300));

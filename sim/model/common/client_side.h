@@ -43,8 +43,8 @@ struct ClientSide {
   judge::DescribeValue describe = nullptr;
   // These return the known bug, if any, that may have made replicas differ by that time, or lost a
   // write. Both are null, or neither.
-  std::function<std::string_view(Instant)> known_divergence = nullptr;
-  std::function<std::string_view(Instant)> known_loss = nullptr;
+  std::function<std::string_view(Instant, uint32_t node)> known_divergence = nullptr;
+  std::function<std::string_view(Instant, uint32_t node)> known_loss = nullptr;
   // Is called when the final read has ended, while the nodes still run. May be null.
   std::function<void()> after_final_read = nullptr;
 };

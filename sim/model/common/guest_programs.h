@@ -54,7 +54,8 @@ class GuestPrograms {
   virtual std::vector<Unsupported> RemoveUnsupported(Scenario* scenario) const = 0;
   // Returns the RULES of the entries RULES=PROGRAM that no node of the scenario runs.
   virtual std::vector<std::string> UnusedRules(const Scenario& scenario) const = 0;
-  // Returns the lines of --diff that have code in the program, as "src/cluster.c:12".
+  // Returns the lines of --diff that have code in the program, as "src/cluster.c:12". A source
+  // file that its debug information lacks has the one line 0.
   virtual std::vector<std::string> ChangedLines() const = 0;
   // Returns the nodes of one run. REQUIRES: its scenario has nothing unsupported.
   virtual std::unique_ptr<Guests> NewGuests(const GuestWorld& world) const = 0;

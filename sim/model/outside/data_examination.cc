@@ -53,15 +53,16 @@ void ExemptUnreplicatedChanges(const judge::RunLog& log, HistoryVerdict* verdict
 void NameKnownBugs(const ClientSide& side, Instant end, ClientResult* result) {
   OutsideVerdicts& verdicts = result->outside;
   for (HistoryVerdict::Violation& one : verdicts.replica_data.violations)
-    one.known_bug = side.known_divergence(one.at);
+    one.known_bug = side.known_divergence(one.at, one.node);
   for (HistoryVerdict* verdict : {&verdicts.linearizable, &verdicts.complete_scan}) {
     for (HistoryVerdict::Violation& one : verdict->violations)
-      one.known_bug = side.known_loss(one.at);
+      one.known_bug = side.known_loss(one.at, one.node);
   }
-  const std::string bug(side.known_loss(kNever - Micros(1)));
-  if (bug.empty()) return;
-  for (BrokenPromise& one : std::exchange(result->broken_promises, {}))
-    result->kept_writes.Report(end, one.node, std::move(one.text), bug);
+  std::erase_if(result->broken_promises, [&](const BrokenPromise& one) {
+    const std::string bug(side.known_loss(kNever - Micros(1), one.node));
+    if (!bug.empty()) result->kept_writes.Report(end, one.node, one.text, bug);
+    return !bug.empty();
+  });
 }
 
 }  // namespace

@@ -101,6 +101,15 @@ class ReplyOrderTest : public ::testing::Test {
   std::map<uint32_t, std::shared_ptr<Instant>> ends_;
 };
 
+TEST_F(ReplyOrderTest, AKeyMayBeServedInTheMillisecondOfItsExpiryTime) {
+  AddSnapshot({0, 0}, "");
+  Add({10, 11}, "SET :text a PX 100", kOk);
+  AddSnapshot({20, 21}, "a", 110);
+  // The node's clock is known to a millisecond.
+  Add({111, 112}, "GET :text", Bulk("a"));
+  EXPECT_THAT(Violations(), IsEmpty());
+}
+
 TEST_F(ReplyOrderTest, ConcurrentCommandsMayRunInEitherOrderButOnlyInOne) {
   Add({10, 20, 0}, "SET :text a", kOk);
   Add({11, 19, 1}, "SET :text b", kOk);

@@ -29,21 +29,32 @@ TEST(ChangedLinesTest, AnotherTextIsRefusedButAnEmptyDiffIsNot) {
   EXPECT_THAT(ParseDiff("").value(), IsEmpty());
   EXPECT_THAT(ParseDiff("diff --git a/x b/x\nold mode 100644\nnew mode 100755\n").value(),
               IsEmpty());
+  EXPECT_THAT(ParseDiff("Binary files a/x.rdb and b/x.rdb differ\n").value(), IsEmpty());
+  EXPECT_FALSE(ParseDiff("diff -r a/x.c b/x.c\n3c3\n< old\n---\n> new\n").ok());
   EXPECT_THAT(std::string(ParseDiff("int main() {}\n").status().message()), HasSubstr("no hunk"));
   EXPECT_THAT(std::string(ParseDiff("+++ b/a.c\n@@ -1,3 +1,3 @@\n a\n").status().message()),
               HasSubstr("line 2: a damaged hunk"));
 }
 
 TEST(ChangedLinesTest, FilesWithTheSameNameAreToldApartAndStatementsPreferred) {
-  const LinesByAddress found = FindInLineTable(
+  const ProgramLines found = FindInLineTable(
       "CU: /build/deps/dict.c:\ndict.c 7 0x10 x\n"
       "CU: /build/src/dict.c:\nFile name Line number Starting address View Stmt\n"
       "dict.c 7 0x20 1 x\ndict.c 7 0x28\ndict.c 8 0x30\ndict.c 9 0x40 x\ndict.c - 0x50\n"
       "../src/./dict.c:[++]\ndict.c 7 0x60 x\n",
       {{"src/dict.c", {6, 7, 8}}});
-  EXPECT_THAT(found, ElementsAre(Pair(0x20, ElementsAre("src/dict.c:7")),
-                                 Pair(0x30, ElementsAre("src/dict.c:8")),
-                                 Pair(0x60, ElementsAre("src/dict.c:7"))));
+  EXPECT_THAT(found.by_address, ElementsAre(Pair(0x20, ElementsAre("src/dict.c:7")),
+                                            Pair(0x30, ElementsAre("src/dict.c:8")),
+                                            Pair(0x60, ElementsAre("src/dict.c:7"))));
+}
+
+TEST(ChangedLinesTest, OtherTreesAndLinkTimeOptimizationAreFollowedAndAbsentFilesNamed) {
+  const ProgramLines found = FindInLineTable(
+      "CU: /build/src/<artificial>:\na.c 7 0x10 x\n/build/src/b.c:\nb.c 3 0x20 x\n",
+      {{"src/a.c", {7}}, {"/home/me/tree/src/b.c", {3}}, {"src/lua.c", {1}}, {"README.md", {1}}});
+  EXPECT_THAT(found.by_address, ElementsAre(Pair(0x10, ElementsAre("src/a.c:7")),
+                                            Pair(0x20, ElementsAre("/home/me/tree/src/b.c:3"))));
+  EXPECT_THAT(found.absent_files, ElementsAre("src/lua.c"));
 }
 
 }  // namespace

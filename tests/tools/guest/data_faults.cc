@@ -83,11 +83,12 @@ ssize_t FaultyWrite(int fd, const char* bytes, size_t size) {
       text.find("\r\n$3\r\nv", 8) == 11)
     std::swap_ranges(text.begin() + 8, text.begin() + 11, text.begin() + 17);
   if (Has("count-as-status") && text == ":1\r\n") text = "+1\r\n";
-  if (Has("scan-omits-key") && text.starts_with("*2\r\n$"))
-    Replace(":counter", ":Counter", &text);
+  if (Has("scan-omits-key") && text.starts_with("*2\r\n$")) Replace(":counter", ":Counter", &text);
   if (Has("size-wrong")) Replace("cluster_known_nodes:2", "cluster_known_nodes:3", &text);
   if (Has("error-renamed"))
     Replace("-WRONGTYPE Operation against", "-WRONGTYPE Operation towards", &text);
+  if (Has("messages-dropped") && text.starts_with("*3\r\n$7\r\nmessage"))
+    return static_cast<ssize_t>(size);
   const bool repeats = (Has("message-twice") && text.starts_with("*3\r\n$7\r\nmessage")) ||
                        (Has("error-twice") && text.starts_with("-MOVED"));
   if (repeats) syscall(SYS_write, fd, text.data(), size);

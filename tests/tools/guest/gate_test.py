@@ -146,7 +146,7 @@ class Gate(Case):
         for name in ("quorum_after_restart", "saved_suspicion", "vote_before_save", "clock_steps_back",
                      "failover_at_offset_zero", "aof_hole_after_short_write", "older_aof_torn", "dual_channel_skips_aof",
                      "rewrite_skips_import", "reset_keeps_aof", "pause_ends_before_handover", "rewrite_drops_pending",
-                     "import_command_split", "source_resumes_after_handover"):
+                     "import_command_split", "source_resumes_after_handover", "setslot_after_failover"):
             output = self.sim("run", REGRESSIONS / f"{name}.yaml", "--binary", servers.find_valkey(binary_test.SIM), code=1).stdout
             self.assertIn(f"known bug {name}", " ".join(output.split()))
 

@@ -171,6 +171,7 @@ class Judge(Case):
 
     def test_a_subscriber_gets_a_message_once(self):
         self.check("message-twice", "valid_replies", "got a message twice", mixed={"tags": 1, "rate": 20, "subscribers": 6})
+        self.check("messages-dropped", "valid_replies", "has missed a message", mixed={"tags": 1, "rate": 20, "subscribers": 6})
 
     def test_the_replies_and_scans_of_mixed_clients_are_judged(self):
         self.check("list-reversed", "linearizable", "wrong reply", mixed={"tags": 1, "commands": ["lists", "blocking"], "consumers": 1})

@@ -94,22 +94,27 @@ TEST_F(OutputChecksTest, AnAlarmIsAViolationUnlessItHasAKnownCause) {
 TEST(MigrationBugsTest, AStreamErrorIsKnownOnlyWhileTheReplicaLacksTheImport) {
   const std::string created = "New slot import job created: {name: " + std::string(40, 'a');
   MigrationBugs bugs(/*uses_databases=*/false);
-  EXPECT_THAT(bugs.OfStream({}, 1, 0), IsEmpty());
+  EXPECT_THAT(bugs.OfStream({}, 1, 0, ""), IsEmpty());
   bugs.OnLog({}, 0, created);
-  EXPECT_EQ(bugs.OfStream({}, 1, 0), "import_command_split");
+  EXPECT_EQ(bugs.OfStream({}, 1, 0, ""), "import_command_split");
   bugs.OnLog({}, 1, created);
-  EXPECT_THAT(bugs.OfStream({}, 1, 0), IsEmpty());
-  EXPECT_THAT(bugs.OfLosses({}), IsEmpty());
+  EXPECT_THAT(bugs.OfStream({}, 1, 0, ""), IsEmpty());
+  EXPECT_THAT(bugs.OfLosses({}, 0), IsEmpty());
 }
 
-TEST(MigrationBugsTest, SeveralDatabasesExplainNothingBeforeAnImport) {
+TEST(MigrationBugsTest, SeveralDatabasesExplainOnlyWrongValuesAfterAnImportOfTheNode) {
   MigrationBugs bugs(/*uses_databases=*/true);
   const Instant import_at = Instant{} + Seconds(5);
   bugs.OnLog(import_at, 0, "New slot import job created: {name: " + std::string(40, 'a'));
-  EXPECT_THAT(bugs.OfCopies(import_at - Millis(1)), IsEmpty());
-  EXPECT_THAT(bugs.OfLosses(import_at - Millis(1)), IsEmpty());
-  EXPECT_EQ(bugs.OfCopies(import_at), "import_mixes_databases");
-  EXPECT_EQ(bugs.OfLosses(import_at), "export_omits_select");
+  EXPECT_THAT(bugs.OfCopies(import_at - Millis(1), 0), IsEmpty());
+  EXPECT_THAT(bugs.OfLosses(import_at - Millis(1), 0), IsEmpty());
+  EXPECT_EQ(bugs.OfCopies(import_at, 0), "import_mixes_databases");
+  EXPECT_EQ(bugs.OfLosses(import_at, 0), "export_omits_select");
+  EXPECT_THAT(bugs.OfCopies(import_at, 1), IsEmpty());
+  EXPECT_THAT(bugs.OfLosses(import_at, 1), IsEmpty());
+  EXPECT_EQ(bugs.OfStream(import_at, 0, 0, "== CRITICAL == WRONGTYPE"), "import_mixes_databases");
+  EXPECT_THAT(bugs.OfStream(import_at, 0, 0, "== CRITICAL == unknown command"), IsEmpty());
+  EXPECT_THAT(bugs.OfStream(import_at, 0, 0, "Protocol error (x)"), IsEmpty());
 }
 
 }  // namespace

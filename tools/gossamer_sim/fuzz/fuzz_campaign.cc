@@ -4,6 +4,7 @@
 #include <memory>
 #include <optional>
 #include <span>
+#include <string_view>
 #include <utility>
 
 #include "core/base/rng.h"
@@ -37,9 +38,18 @@ std::optional<sim::DamageKind> SevereDamageOf(const sim::RunReport& report) {
   return kind && sim::IsSevere(*kind) ? kind : std::nullopt;
 }
 
-// An operation may fail by chance or by right, and that is no violation unless the base finishes
-// it.
-bool NeedsBase(const sim::Symptom& symptom) { return symptom.rule == "operations_finish"; }
+// Says whether the symptom is a finding only if it is frequent and the base never shows it. An
+// operation may fail by chance or by right.
+bool NeedsBase(const sim::Symptom& symptom) {
+  return symptom.rule == "operations_finish" || !symptom.known_bug.empty();
+}
+
+// Known bugs of data are recognized by their circumstances, in which a new bug can occur too.
+bool MayHideNewBug(const sim::Symptom& symptom) {
+  constexpr std::string_view kRules[] = {"replica_data", "restored_data", "kept_writes",
+                                         "linearizable", "complete_scan", "no_alarm"};
+  return std::ranges::count(kRules, symptom.rule) > 0;
+}
 
 Finding FindingOf(const sim::Symptom& symptom, const sim::RunReport& report, Duration duration) {
   return {symptom,
@@ -64,7 +74,7 @@ struct FuzzCampaign::Trial {
   std::unique_ptr<sim::RunReport> report;
   ExitCode code = ExitCode::kInterrupted;
   std::string error;          // of a run that failed
-  BaseProgram::Case failure;  // has the symptoms that are no known bugs
+  BaseProgram::Case failure;  // has the symptoms that may be findings
   std::map<std::string, uint64_t> known_bugs;
 };
 
@@ -100,10 +110,11 @@ class FuzzCampaign::Generation : public RunSeries {
       run.failure.symptoms = sim::SymptomsOf(*run.report);
     if (run.report != nullptr && run.report->result.programs != nullptr)
       run.failure.observations = run.report->result.programs->observations;
-    // Those of known bugs come last.
-    for (auto& all = run.failure.symptoms; !all.empty() && !all.back().known_bug.empty();
-         all.pop_back())
-      run.known_bugs[all.back().known_bug] = 1;
+    std::erase_if(run.failure.symptoms, [&](const sim::Symptom& one) {
+      if (one.known_bug.empty()) return false;
+      run.known_bugs[one.known_bug] = 1;
+      return campaign_.base_ == nullptr || !MayHideNewBug(one);
+    });
     // A symptom that needs a second opinion may not be a finding.
     const bool ends =
         campaign_.fail_fast_ && campaign_.wishes_.against.empty() && campaign_.base_ == nullptr;

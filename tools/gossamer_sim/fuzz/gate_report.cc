@@ -29,10 +29,14 @@ std::string ListText(const std::vector<std::string>& entries, bool verbose) {
   return text;
 }
 
+// See sim::GuestPrograms::ChangedLines.
+bool IsAbsentFile(std::string_view line) { return line.ends_with(":0"); }
+
 // Returns "src/a.c: 3-7, 12" for each file with such lines. A range skips the lines without code.
 std::vector<std::string> UnreachedLines(const FuzzBlock& found) {
   std::map<std::string, std::map<int64_t, bool>> files;  // whether each line was reached
   for (const auto& [line, runs] : found.changed_lines) {
+    if (IsAbsentFile(line)) continue;
     const size_t colon = line.rfind(':');
     files[line.substr(0, colon)][ParseInteger(line.substr(colon + 1)).value_or(0)] = runs > 0;
   }
@@ -57,25 +61,32 @@ std::vector<std::string> UnreachedLines(const FuzzBlock& found) {
 }  // namespace
 
 bool MissesChange(const FuzzBlock& found) {
-  return !found.changed_lines.empty() &&
-         std::ranges::all_of(found.changed_lines, [](const auto& one) { return one.second == 0; });
+  const auto& lines = found.changed_lines;
+  return std::ranges::any_of(lines, [](const auto& one) { return !IsAbsentFile(one.first); }) &&
+         std::ranges::all_of(lines, [](const auto& one) { return one.second == 0; });
 }
 
 std::string ChangedLinesText(const FuzzPlan& plan, const FuzzBlock& found, bool verbose) {
   if (plan.diff_path.empty())
     return plan.base.empty() ? ""
                              : "\nWhether the change ran is unknown; --diff FILE would tell.\n";
-  if (found.changed_lines.empty())
-    return "\nNo line of " + EscapeBytes(plan.diff_path) + " has code in the program.\n";
   std::multiset<uint64_t> runs;
+  std::vector<std::string> absent;
   for (const auto& [line, count] : found.changed_lines) {
     if (count > 0) runs.insert(count);
+    if (IsAbsentFile(line)) absent.push_back(EscapeBytes(line.substr(0, line.rfind(':'))));
   }
-  std::string text = absl::StrCat("\nOf ", sim::Plural(found.changed_lines.size(), "changed line"),
-                                  " with code, ", runs.size(), " ran");
+  const size_t lines = found.changed_lines.size() - absent.size();
+  std::string text = "\nNo line of " + EscapeBytes(plan.diff_path) + " has code in the program";
+  if (lines > 0)
+    text = absl::StrCat("\nOf ", sim::Plural(lines, "changed line"), " with code, ", runs.size(),
+                        " ran");
   if (!runs.empty()) absl::StrAppend(&text, ", the rarest in ", sim::Plural(*runs.begin(), "run"));
   const std::vector<std::string> unreached = UnreachedLines(found);
-  return text + (unreached.empty() ? ".\n" : ". These never ran:\n" + ListText(unreached, verbose));
+  text += unreached.empty() ? ".\n" : ". These never ran:\n" + ListText(unreached, verbose);
+  if (absent.empty()) return text;
+  return text + "These changed files are not in the program, or were compiled without -g:\n" +
+         ListText(absent, verbose);
 }
 
 std::string NewObservationsText(const FuzzBlock& found, bool verbose) {
