@@ -65,6 +65,11 @@ foreach(part Gate Configuration)
     DIRECTORY "${PROJECT_SOURCE_DIR}" LABELS tools)
 endforeach()
 
+gossamer_add_ctest(binary_slow_gate_test
+  COMMAND "${Python3_EXECUTABLE}" "${CMAKE_CURRENT_SOURCE_DIR}/gate_test.py" $<TARGET_FILE:gossamer-sim> $<TARGET_FILE:data_faults>
+    $<TARGET_FILE:faulty_server> SlowGate
+  DIRECTORY "${PROJECT_SOURCE_DIR}" LABELS tools slow)
+
 gossamer_add_ctest(fuzz_campaign_binary_errors
   COMMAND gossamer-sim fuzz --quiet --binary $<TARGET_FILE:gossamer-server> --errors --nodes 3..6 --seeds 1..8 --jobs 1
     --findings "${CMAKE_CURRENT_BINARY_DIR}/findings"

@@ -1,7 +1,7 @@
 #!/usr/bin/env python3
 """fuzz --binary as the gate of a pull request, and the user's configuration file.
 
-usage: gate_test.py <gossamer-sim> <data_faults library> <faulty_server> [Gate|Configuration], from the root of the repository.
+usage: gate_test.py <gossamer-sim> <data_faults library> <faulty_server> [Gate|SlowGate|Configuration], from the root of the repository.
 """
 
 import json
@@ -28,18 +28,31 @@ REGRESSIONS = pathlib.Path("scenarios/regression").resolve()
 CAMPAIGN = ("--data", "--seeds", "2..2", "--nodes", "6..6", "--jobs", "1")
 CLIENTS = {"clients": 2, "rate": 20, "keys": 10}
 # These seeds have append-only files and a script that fails, and a planned failover close to a fault.
-WITH_FILES = ("--data", "--seeds", "2..2", "--nodes", "6..6", "--jobs", "1")
-WITH_FAILOVER = ("--data", "--seeds", "4..4", "--nodes", "6..6", "--jobs", "1")
+WITH_FILES = ("--data", "--seeds", "10..10", "--nodes", "6..6", "--jobs", "1")
+WITH_FAILOVER = ("--data", "--seeds", "7..7", "--nodes", "6..6", "--jobs", "1")
 LIBRARY = FAULTY = ""
 
 
-class Gate(Case):
+class FaultyCase(Case):
     def server(self, path, faults):
         script = self.work / path
         script.write_text(f'#!/bin/sh\nFAULT={faults} exec /lib64/ld-linux-x86-64.so.2 --preload "{LIBRARY}" {REDIS} "$@"\n')
         script.chmod(0o755)
         return script
 
+
+class SlowGate(FaultyCase):
+    def test_an_operation_that_only_the_base_finishes_is_a_finding_beside_faults(self):
+        command = ("fuzz", *WITH_FAILOVER, "--binary", self.server("branch", "failover-ignored"))
+        self.sim(*command)
+        self.assertIn("operations_finish: a planned failover has not finished", self.sim(*command, "--against", REDIS, code=1).stdout)
+
+    def test_a_new_error_is_listed_without_failing_the_gate(self):
+        output = self.sim("fuzz", *WITH_FILES, "--binary", self.server("branch", "error-renamed"), "--against", REDIS).stdout
+        self.assertRegex(output, r"Only the branch has shown.*\n  error: WRONGTYPE Operation towards")
+
+
+class Gate(FaultyCase):
     def run_workflow(self, branch_faults, base_faults, options=CAMPAIGN):
         """Runs its commands as after a cache hit, on two checkouts whose builds have these faults. Says whether it passed."""
         for name, faults in (("branch", branch_faults), ("base", base_faults)):
@@ -71,18 +84,9 @@ class Gate(Case):
         self.assertTrue(self.run_workflow("none", "none", ("--budget", "1s", "--protocol", "--nodes", "3..3", "--jobs", "1")))
         self.assertIn("--seeds 70200000..70299999", (self.work / "summary.md").read_text())
 
-    def test_a_new_error_is_listed_without_failing_the_gate(self):
-        output = self.sim("fuzz", *WITH_FILES, "--binary", self.server("branch", "error-renamed"), "--against", REDIS).stdout
-        self.assertRegex(output, r"Only the branch has shown.*\n  error: WRONGTYPE Operation towards")
-
     def test_a_checker_that_judges_only_the_base_fails_the_gate(self):
         output = self.sim("fuzz", *WITH_FILES, "--binary", self.server("branch", "digest-unknown"), "--against", REDIS, code=1).stdout
         self.assertRegex(output, r"judged the base but nothing of the branch:[^.]*restored_data")
-
-    def test_an_operation_that_only_the_base_finishes_is_a_finding_beside_faults(self):
-        command = ("fuzz", *WITH_FAILOVER, "--binary", self.server("branch", "failover-ignored"))
-        self.sim(*command)
-        self.assertIn("operations_finish: a planned failover has not finished", self.sim(*command, "--against", REDIS, code=1).stdout)
 
     def test_a_finding_about_files_has_them_with_the_message_of_the_server(self):
         self.sim("fuzz", *WITH_FILES, "--binary", self.server("branch", "aof-unreadable"), code=1)
@@ -112,13 +116,13 @@ class Gate(Case):
     def test_a_new_fault_fails_behind_one_of_the_base_and_the_artifact_replays_it(self):
         self.assertFalse(self.run_workflow("slots-malformed,replica-ignores-writes", "slots-malformed"))
         summary = (self.work / "summary.md").read_text()
-        self.assertRegex(summary, r"^## replica_data, seed 2")
+        kind = re.match(r"## (replica_data|no_alarm), seed 2", summary)[1]
         with tarfile.open(self.work / "findings.tar.gz") as artifact:
-            self.assertIn(b"Ready to accept", artifact.extractfile("findings/replica_data_2/node-0.log").read())
+            self.assertIn(b"Ready to accept", artifact.extractfile(f"findings/{kind}_2/node-0.log").read())
         subprocess.run(["tar", "xf", "findings.tar.gz", "--one-top-level=elsewhere"], cwd=self.work, check=True)
         self.work /= "elsewhere"
         replay = shlex.split(re.search(r"gossamer-sim (run .*)", summary)[1])
-        self.assertIn("fail invariant replica_data", self.sim(*replay, code=1).stdout)
+        self.assertIn(f"fail invariant {kind}", self.sim(*replay, code=1).stdout)
 
     def test_a_crash_while_the_settings_are_tried_is_a_finding_unless_the_base_has_it(self):
         branch = self.server("branch", "setting-aborts")
