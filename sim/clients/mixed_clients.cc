@@ -51,6 +51,14 @@ void MixedClients::AddTrafficForPrograms() {
   for (int64_t i = 0; i < spec_.consumers; ++i) AddClient(Role::kConsumer, pause, kLongTimeout);
 }
 
+void MixedClients::Disconnect() {
+  for (Client& client : clients_) {
+    for (auto& [key, connection] : client.connections) {
+      if (connection.resp != nullptr) connection.resp->Close();
+    }
+  }
+}
+
 void MixedClients::AddClient(Role role, Duration mean_pause, Duration timeout) {
   Client& client = clients_.emplace_back();
   client.role = role;

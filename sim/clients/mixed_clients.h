@@ -52,6 +52,8 @@ class MixedClients {
   void KeepFields(uint32_t tag) { mix_.KeepFields(tag); }
   // No further pipeline begins.
   void Stop() { stopped_ = true; }
+  // Closes all connections. REQUIRES: it has been stopped.
+  void Disconnect();
 
  private:
   struct Connection {

@@ -77,6 +77,12 @@ void Subscribers::Stop() {
   }
 }
 
+void Subscribers::Disconnect() {
+  for (Subscription& one : subscriptions_) {
+    if (one.connection) one.connection->Close();
+  }
+}
+
 void Subscribers::Watch(Subscription* subscription) {
   if (stopped_at_ != kNever) return;
   if (!subscription->connection || subscription->connection->closed()) return Subscribe();

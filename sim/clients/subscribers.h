@@ -28,6 +28,8 @@ class Subscribers {
 
   // No further subscription begins. Each open one gets a PING, whose reply follows all messages.
   void Stop();
+  // Closes all connections. REQUIRES: it has been stopped.
+  void Disconnect();
   // Checks that each message was published to its channel and has arrived only once, and that a
   // subscriber has missed none that was published on its own node. With `others_publish`, messages
   // that are not in the history are ignored.

@@ -12,6 +12,7 @@
 #include "core/base/utf8.h"
 #include "sim/clients/traffic/history.h"
 #include "sim/judge/replica_checks.h"
+#include "sim/model/common/known_crashes.h"
 #include "sim/node/info_field.h"
 #include "tools/guest/probe.h"
 #include "tools/guest_cluster/self_description.h"
@@ -315,6 +316,11 @@ bool AofHasHole(const FileSystem& disk) {
   const std::vector<InodePtr> files = FilesEndingIn(".incr.aof", disk);
   return AnyContains(files, std::string_view("\0*", 2)) ||
          AnyContains(files, std::string_view("\0#TS:", 5));
+}
+
+std::string FileDamageOf(Machine* machine) {
+  if (AofHasHole(machine->disk())) return sim::kAofHasHole;
+  return machine->has_lost_power() ? sim::kAfterPowerLoss : "";
 }
 
 std::optional<std::string> AofCheck::Check(Instant at, const Server& server) {

@@ -23,6 +23,8 @@ namespace gossamer::guest {
 
 // Says whether there are null bytes before a command of a workload, or before a timestamp.
 bool AofHasHole(const FileSystem& disk);
+// Returns what may explain why a server cannot load its append-only files.
+std::string FileDamageOf(Machine* machine);
 
 class AofCheck {
  public:

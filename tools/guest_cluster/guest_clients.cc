@@ -144,7 +144,14 @@ sim::ClientSide GuestClients::client_side() {
           .compared_keys = compared_.Names(),
           .sample = nullptr,
           .stop = [this](const sim::HazardLog& /*hazards*/) { return Stop(); },
-          .peek = [](bool /*with_files*/) { return sim::judge::Readings(); }};
+          .peek = [](bool /*with_files*/) { return sim::judge::Readings(); },
+          .disconnect = [this] { Disconnect(); }};
+}
+
+void GuestClients::Disconnect() {
+  if (!mixed_) return;
+  mixed_->Disconnect();
+  subscribers_->Disconnect();
 }
 
 sim::ClientResult GuestClients::Stop() {

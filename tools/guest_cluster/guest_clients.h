@@ -48,6 +48,7 @@ class GuestClients {
   bool FieldsExpire(uint32_t tag) const;
   std::vector<ComparedData::Key> ComparedKeys() const;
   sim::ClientResult Stop();
+  void Disconnect();
 
   const sim::GuestWorld& world_;
   const sim::WorkloadSpec& spec_;

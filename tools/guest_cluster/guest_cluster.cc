@@ -11,7 +11,6 @@
 #include "core/base/strings.h"
 #include "core/base/words.h"
 #include "sim/model/common/kinds.h"
-#include "sim/model/common/known_crashes.h"
 #include "sim/model/host/hosts.h"
 #include "sim/model/outside/command_effects.h"
 #include "sim/model/timeline/node_actions.h"
@@ -32,12 +31,6 @@ constexpr Duration kWriteBackInterval = Seconds(30);
 
 // Servers write it under a temporary name.
 bool IsNodesConf(const std::string& path) { return path.find("nodes.conf") != std::string::npos; }
-
-// Returns what may explain why a server cannot load its append-only files.
-std::string FileDamageOf(Machine* machine) {
-  if (AofHasHole(machine->disk())) return sim::kAofHasHole;
-  return machine->has_lost_power() ? sim::kAfterPowerLoss : "";
-}
 
 }  // namespace
 

@@ -47,6 +47,8 @@ struct ClientSide {
   std::function<std::string_view(Instant, uint32_t node)> known_loss = nullptr;
   // Is called when the final read has ended, while the nodes still run. May be null.
   std::function<void()> after_final_read = nullptr;
+  // Closes the connections that stopped clients still hold. May be null.
+  std::function<void()> disconnect = nullptr;
 };
 
 }  // namespace gossamer::sim

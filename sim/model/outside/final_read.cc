@@ -127,6 +127,8 @@ void FinalRead::ReadPatiently(size_t wanted) {
   };
   const Duration failover = guarantees_.node_timeout * 2 + Seconds(3);
   if (Await(failover, read)) return;
+  // The clients may have used up maxclients.
+  if (side_.disconnect) side_.disconnect();
   // A primary that returns without its data may overwrite these copies.
   ReadFromOthers();
   timeline_.Configure(kReadsWhenDown, "no");

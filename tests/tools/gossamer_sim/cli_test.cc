@@ -61,8 +61,8 @@ TEST_F(CliTest, HelpOfEveryCommand) {
 // FILE is the default name of a value. The manual page has the options of all commands.
 TEST_F(CliTest, OnlyFilesAreCalledFile) {
   const std::vector<std::string_view> files = SplitWords(
-      "baseline cacert cert check config config-file csv events from-inputs html json junit key "
-      "kubernetes markdown out pcap perfetto points prometheus record samples save-baseline");
+      "baseline cacert cert check config config-file csv diff events from-inputs html json junit "
+      "key kubernetes markdown out pcap perfetto points prometheus record samples save-baseline");
   std::string page = Run("man").out;
   std::erase(page, '\\');
   std::set<std::string_view> found;

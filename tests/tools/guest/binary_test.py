@@ -276,7 +276,9 @@ class Commands(Case):
         self.assertIn("this run uses the model instead", self.sim("run", "s_small.yaml", code=3).stderr)
 
     def test_a_short_campaign_runs_and_is_not_resumed_with_another_binary(self):
-        command = ("fuzz", "--seeds", "1..8", "--nodes", "3..6", "--jobs", 1, "--out", "f.jsonl", "--binary")
+        # Redis 7.0 cannot load transactions from its files without a default user, and with this file none is drawn.
+        (self.work / "my.conf").write_text("user other on nopass")
+        command = ("fuzz", "--seeds", "1..8", "--nodes", "3..6", "--jobs", 1, "--out", "f.jsonl", "--config", "my.conf", "--binary")
         self.assertIn("8 runs", self.sim(*command, REDIS).stdout)
         self.assertIn("another campaign", self.sim(*command, SERVER, code=2).stderr)
 

@@ -87,8 +87,7 @@ ssize_t FaultyWrite(int fd, const char* bytes, size_t size) {
   if (Has("size-wrong")) Replace("cluster_known_nodes:2", "cluster_known_nodes:3", &text);
   if (Has("error-renamed"))
     Replace("-WRONGTYPE Operation against", "-WRONGTYPE Operation towards", &text);
-  if (Has("messages-dropped") && text.starts_with("*3\r\n$7\r\nmessage"))
-    return static_cast<ssize_t>(size);
+  if (Has("messages-dropped") && text.find("message\r\n") < 10) return static_cast<ssize_t>(size);
   const bool repeats = (Has("message-twice") && text.starts_with("*3\r\n$7\r\nmessage")) ||
                        (Has("error-twice") && text.starts_with("-MOVED"));
   if (repeats) syscall(SYS_write, fd, text.data(), size);

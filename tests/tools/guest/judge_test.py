@@ -183,6 +183,13 @@ class Judge(Case):
         self.check("import-renames-sets", "linearizable", "{3560}:set", *moves, shards=2, replicas=0,
                    mixed={"tags": 1, "commands": ["sets"]})
 
+    def test_clients_that_use_up_maxclients_do_not_hide_the_keys(self):
+        self.scenario(cluster={"shards": 1, "replicas_per_shard": 0}, duration="2s", expect=[{"invariant": "all"}],
+                      workload={**CLIENTS, "mixed": {"tags": 1, "subscribers": 30}})
+        (self.work / "my.conf").write_text("maxclients 35")
+        clients = self.report(REDIS, "--config", "my.conf")["clients"]
+        self.assertEqual((clients["lost"], clients["unknown"]), (0, 0))
+
     def test_an_alarm_in_the_log_is_reported(self):
         self.check("replica-misreads", "no_alarm", "== CRITICAL ==", mixed={"tags": 1, "rate": 20, "commands": ["strings"]})
 
