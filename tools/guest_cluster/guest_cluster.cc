@@ -179,6 +179,10 @@ sim::ClientSide GuestCluster::client_side() {
   };
   side.known_divergence = std::bind_front(&MigrationBugs::OfCopies, &migration_bugs_);
   side.known_loss = std::bind_front(&MigrationBugs::OfLosses, &migration_bugs_);
+  side.is_loading = [this] {
+    const auto loads = [](const Node& n) { return n.machine.running() && n.watch->starting(); };
+    return std::ranges::any_of(nodes_, loads);
+  };
   side.after_final_read = [this] { CheckAnswers(); };
   return side;
 }

@@ -49,6 +49,8 @@ struct ClientSide {
   std::function<void()> after_final_read = nullptr;
   // Closes the connections that stopped clients still hold. May be null.
   std::function<void()> disconnect = nullptr;
+  // Says whether a running node has not finished loading its files. May be null.
+  std::function<bool()> is_loading = nullptr;
 };
 
 }  // namespace gossamer::sim

@@ -142,6 +142,11 @@ void FinalRead::ReadPatiently(size_t wanted) {
   };
   readings_.calm_needed_at = now() + RecoveryLimit() / 2;
   if (Await(RecoveryLimit(), restart_and_read)) return;
+  // With key-load-delay, a long append-only file takes minutes. Recovery begins after that.
+  if (side_.is_loading && side_.is_loading()) {
+    Await(RecoveryLimit() * 10, [this] { return !side_.is_loading(); });
+    if (Await(RecoveryLimit(), restart_and_read)) return;
+  }
   ReadFromOthers();
   // The cluster may have lost its majority for good.
   ReadFromOwners(&readings_.healed);

@@ -190,6 +190,12 @@ class Judge(Case):
         clients = self.report(REDIS, "--config", "my.conf")["clients"]
         self.assertEqual((clients["lost"], clients["unknown"]), (0, 0))
 
+    def test_a_node_that_loads_for_minutes_has_lost_nothing(self):
+        self.scenario({"at": "3s", "for": "1s", "fault": "kill", "target": {"node": 0}}, cluster={"shards": 1, "replicas_per_shard": 0},
+                      duration="5s", expect=[{"invariant": "kept_writes"}],
+                      workload={**CLIENTS, "persistence": "aof-always", "server": {"key-load-delay": 4000000}})
+        self.assertEqual(self.report(REDIS)["clients"]["lost"], 0)
+
     def test_an_alarm_in_the_log_is_reported(self):
         self.check("replica-misreads", "no_alarm", "== CRITICAL ==", mixed={"tags": 1, "rate": 20, "commands": ["strings"]})
 
