@@ -98,7 +98,9 @@ class OutputChecks::Tap final : public sim::ReplyTap {
     // An operator may send a command that changes the protocol, such as HELLO or SYNC.
     const bool may_switch = !sent_.empty() && !HasDocumentedType(sent_.front().name) &&
                             sent_.front().name != "EVAL" && sent_.front().name != "FCALL";
-    if (may_switch || IsParserLimit(error)) {
+    // A server refuses a connection with an error, for example at maxclients.
+    const bool is_refusal = sent_.empty() && last_.name.empty();
+    if (may_switch || is_refusal || IsParserLimit(error)) {
       return owner_.report_.valid_replies.Count(owner_.scheduler_.now(), node,
                                                 "reply that the client cannot read");
     }

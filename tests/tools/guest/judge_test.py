@@ -184,9 +184,9 @@ class Judge(Case):
                    mixed={"tags": 1, "commands": ["sets"]})
 
     def test_clients_that_use_up_maxclients_do_not_hide_the_keys(self):
-        self.scenario(cluster={"shards": 1, "replicas_per_shard": 0}, duration="2s", expect=[{"invariant": "all"}],
-                      workload={**CLIENTS, "mixed": {"tags": 1, "subscribers": 30}})
-        (self.work / "my.conf").write_text("maxclients 35")
+        self.scenario(cluster={"shards": 1, "replicas_per_shard": 0}, duration="4s", expect=[{"invariant": "all"}],
+                      workload={**CLIENTS, "mixed": {"tags": 1, "subscribers": 8}})
+        (self.work / "my.conf").write_text("maxclients 15")
         clients = self.report(REDIS, "--config", "my.conf")["clients"]
         self.assertEqual((clients["lost"], clients["unknown"]), (0, 0))
 

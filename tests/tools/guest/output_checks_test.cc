@@ -78,6 +78,11 @@ TEST_F(OutputChecksTest, OnlyACommandThatMaySwitchTheProtocolExcusesUnreadableBy
   EXPECT_EQ(report_.valid_replies.violations.size(), 1);
 }
 
+TEST_F(OutputChecksTest, AServerMayRefuseAConnectionBeforeItsFirstCommand) {
+  checks_.NewTap()->OnProtocolError(0, "a reply without a command");
+  EXPECT_THAT(report_.valid_replies.violations, IsEmpty());
+}
+
 TEST_F(OutputChecksTest, AnAlarmIsAViolationUnlessItHasAKnownCause) {
   checks_.OnLog(1, /*is_warning=*/true, "Connection with 10.0.0.1:6379 lost after 3 s");
   checks_.OnLog(1, true,
