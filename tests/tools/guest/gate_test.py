@@ -44,7 +44,10 @@ class FaultyCase(Case):
 class SlowGate(FaultyCase):
     def test_an_operation_that_only_the_base_finishes_is_a_finding_beside_faults(self):
         command = ("fuzz", *WITH_FAILOVER, "--binary", self.server("branch", "failover-ignored"))
-        self.sim(*command)
+        # Some versions of Redis have other findings with this seed.
+        alone = subprocess.run([binary_test.SIM, *command], cwd=self.work, capture_output=True, text=True, check=False).stdout
+        self.assertIn("1 run of", alone)
+        self.assertNotIn("operations_finish:", alone)
         self.assertIn("operations_finish: a planned failover has not finished", self.sim(*command, "--against", REDIS, code=1).stdout)
 
     def test_a_new_error_is_listed_without_failing_the_gate(self):
