@@ -82,12 +82,23 @@ FilePtr Machine::NewOutput() {
     if (takes_backtrace_) return absl::StrAppend(&failure_->text, "\n", std::string(line));
     kernel_.environment.OnLog(options_.node, line);
   };
-  return NewLog(on_line, /*as_console=*/kernel_.is_application);
+  return kernel_.is_application ? NewTerminal(on_line) : NewLog(on_line);
 }
 
 void Machine::Signal(int signal) {
   GOSSAMER_CHECK(running());
   kernel_.Signal(&kernel_.processes.front(), signal);
+}
+
+std::vector<uint16_t> Machine::ListeningPorts() const {
+  std::vector<uint16_t> ports;
+  for (const auto& [port, listener] : kernel_.tcp.listening) ports.push_back(port);
+  return ports;
+}
+
+sim::SocketPtr Machine::ConnectTo(uint16_t port) {
+  const auto found = kernel_.tcp.listening.find(port);
+  return found == kernel_.tcp.listening.end() ? nullptr : found->second->ConnectFromHost();
 }
 
 void Machine::Kill() { kernel_.EndAll(); }

@@ -56,6 +56,11 @@ class Machine {
   std::vector<std::string> HostFilesRead() const {
     return {kernel_.host_files_read.begin(), kernel_.host_files_read.end()};
   }
+  // Returns the regular files that the program has written to and not removed, sorted by their
+  // present paths, also after it has ended. The contents are valid until it runs again.
+  std::vector<WrittenFile> WrittenFiles() const { return kernel_.disk.WrittenFiles(); }
+  // Returns the sorted TCP ports on which the program listens now.
+  std::vector<uint16_t> ListeningPorts() const;
   // REQUIRES for these four: it runs.
   pid_t host_pid() const { return kernel_.processes.front().host->pid(); }
   // Returns when the first timer of its event loops expires, or nothing if none waits for events.
@@ -73,8 +78,14 @@ class Machine {
   bool StartCopyOf(const Machine& original, bool with_disk);
   // Lets the program run at once, until it blocks. REQUIRES: it runs.
   void RunThreads();
-  // REQUIRES: it runs, and the signal does not stop a process.
+  // Sends a signal to the program, as kill(1) does; its child processes get none. Later in this
+  // instant, a handler runs or the default action follows. If that ends the program, OnExit gets
+  // the signal as its status. REQUIRES: it runs, and the signal does not stop a process.
   void Signal(int signal);
+  // Opens a connection to one of ListeningPorts, or returns null for another port. It is open at
+  // once, comes from the machine itself, takes no time and has no faults and no tap. The caller
+  // sets its owner, and sees its end when the program closes it or ends.
+  sim::SocketPtr ConnectTo(uint16_t port);
   // Ends the program and its child processes, without a call of OnExit. Peers see their connections
   // close.
   void Kill();

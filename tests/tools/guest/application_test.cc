@@ -180,6 +180,60 @@ attempt(create_connection, ("127.0.0.1", 5432))
                                           "connect 127.0.0.1:5432", "ended", "closed"));
 }
 
+TEST_F(PythonTest, TheEnvironmentMayRefuseAConnectOrLeaveArpUnanswered) {
+  world_.streams().Listen(0, [](sim::SocketPtr /*socket*/) {});
+  world_.routes = {{1, Route::kRefused}, {2, Route::kUnreachable}};
+  Run("for port in 1, 2, 2: attempt(socket().connect, ('10.0.0.1', port))", Millis(4500));
+  world_.routes.clear();
+  world_.RunFor(Seconds(5));
+  EXPECT_EQ(result_.log, "ECONNREFUSED 0.0\nEHOSTUNREACH 3.0\nNone 2.0\n");
+}
+
+TEST_F(PythonTest, TheHostConnectsToItsListener) {
+  Run("s, peer = create_server(('', 80)).accept()\ns.send(s.recv(9) + peer[0].encode())",
+      Millis(1));
+  EXPECT_THAT(world_.application->ListeningPorts(), ElementsAre(80));
+  EXPECT_EQ(world_.application->ConnectTo(81), nullptr);
+  const sim::SocketPtr socket = world_.application->ConnectTo(80);
+  socket->WriteAll("from ");
+  world_.RunFor(Millis(1));
+  EXPECT_EQ(socket->input(), "from 127.0.0.1");
+  EXPECT_TRUE(socket->ended());
+}
+
+TEST_F(PythonTest, ItsOutputIsATerminalWithoutColors) {
+  Run(R"(
+print([os.isatty(fd) for fd in range(3)], os.get_terminal_size().columns)
+print("\033[1;31morder\033(B\033[m \033]8;;url\033\\lost\r\n\r1%\r2%\n\r\nend\033")
+)");
+  EXPECT_EQ(result_.log, "[False, True, True] 200\norder lost\n1%\n2%\n\nend\n");
+}
+
+TEST_F(PythonTest, TheFilesThatItHasWrittenOutlastIt) {
+  directory_.Write("old", "host ");
+  Run(R"(
+for name in "old", "new", "removed": open(name, "a").write(name)
+os.rename("new", "moved")
+os.remove("removed")
+)");
+  std::vector<std::string> files;
+  for (const auto& [path, contents] : world_.application->WrittenFiles())
+    files.push_back(path + ": " + std::string(contents));
+  EXPECT_THAT(files, ElementsAre(EndsWith("/moved: new"), EndsWith("/old: host old")));
+}
+
+TEST_F(PythonTest, ASignalRunsItsHandlerOrEndsTheProgram) {
+  Run("from signal import *\nsignal(SIGTERM, lambda *_: print(signal(SIGTERM, SIG_DFL) and "
+      "'bye'))\n"
+      "time.sleep(999)");
+  for (int i = 0; i < 2; ++i) {
+    world_.application->Signal(SIGTERM);
+    world_.RunFor(Millis(1));
+  }
+  EXPECT_EQ(result_.log, "bye\n");
+  EXPECT_THAT(result_.wait_status, Optional(SIGTERM));
+}
+
 TEST_F(PythonTest, ItTakesNoPortOfTheNodeBesideIt) {
   world_.Start(0, TEST_GUEST, {"receive"});
   world_.StartApplication(Script("create_server(SERVER).close()\nprint('listened')"), 0);

@@ -72,6 +72,7 @@ class TestWorld final : public Environment, private sim::Servers {
   std::vector<Node> nodes;
   Node application_node;
   std::vector<HostName> names;
+  std::map<uint16_t, Route> routes;  // by port
   std::set<uint32_t> isolated;
   bool disks_full = false;
   sim::ErrorRates errors;
@@ -103,6 +104,7 @@ class TestWorld final : public Environment, private sim::Servers {
     uint32_t IpOf(uint32_t node) const override { return world_.IpOf(node); }
     uint32_t Resolve(uint32_t ip, uint16_t port) const override { return world_.Resolve(ip, port); }
     std::vector<HostName> HostNames() const override { return world_.names; }
+    Route RouteTo(uint32_t /*ip*/, uint16_t port) const override { return world_.routes[port]; }
     void OnCall(uint32_t node, const CallRecord& call) override { world_.OnCall(node, call); }
     std::unique_ptr<StreamTap> OnConnect(uint32_t /*node*/, uint32_t ip, uint16_t port) override {
       node_.events.push_back("connect " + IpText(ip) + ":" + std::to_string(port));

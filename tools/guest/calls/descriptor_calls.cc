@@ -1,4 +1,5 @@
 // The system calls that take any descriptor, and those for pipes, event counters and epoll.
+#include <asm/termbits.h>
 #include <poll.h>
 #include <sys/eventfd.h>
 #include <sys/ioctl.h>
@@ -133,12 +134,36 @@ Result ControlFile(Call& call) {
   return call.Ignored(absl::StrCat("with command ", call.Int(1)), -EINVAL);
 }
 
+// Returns nothing for a request that does not concern terminals. Settings have no effect.
+// SOURCE: https://man7.org/linux/man-pages/man2/ioctl_tty.2.html
+Result ControlTerminal(Call& call, const File& file, uint32_t request) {
+  constexpr uint32_t kInert[] = {TCSETS,   TCSETSW, TCSETSF, TCSETS2, TCSETSW2,
+                                 TCSETSF2, TCSBRK,  TCXONC,  TCFLSH,  TIOCSWINSZ};
+  // It is the slave's end, and not the controlling terminal.
+  constexpr uint32_t kRefused[] = {TIOCGPTN, TIOCGPGRP, TIOCSPGRP, TIOCGSID};
+  constexpr tcflag_t kInput = ICRNL | IXON;
+  constexpr tcflag_t kOutput = OPOST | ONLCR;
+  constexpr tcflag_t kControl = B38400 | CS8 | CREAD;
+  constexpr tcflag_t kLocal = ISIG | ICANON | ECHO | IEXTEN;
+  const bool is_inert = std::ranges::count(kInert, request) > 0;
+  if (std::ranges::count(kRefused, request) > 0) return -ENOTTY;
+  if (!is_inert && request != TCGETS && request != TCGETS2 && request != TIOCGWINSZ)
+    return std::nullopt;
+  if (!file.is_terminal()) return -ENOTTY;
+  if (request == TCGETS)
+    call.Store(call.Word(2), termios{kInput, kOutput, kControl, kLocal, 0, {}});
+  if (request == TCGETS2)
+    call.Store(call.Word(2), termios2{kInput, kOutput, kControl, kLocal, 0, {}, 38400, 38400});
+  // It is wide, since a line that a program wraps no longer matches an expectation.
+  if (request == TIOCGWINSZ) call.Store(call.Word(2), winsize{24, 200, 0, 0});
+  return 0;
+}
+
 Result ControlDevice(Call& call) {
-  constexpr uint32_t kTcGets2 = 0x802c542a;
   const FilePtr file = call.FileAt(0);
   if (file == nullptr) return -EBADF;
   const auto request = static_cast<uint32_t>(call.Int(1));
-  if (request == TCGETS || request == kTcGets2 || request == TIOCGWINSZ) return -ENOTTY;
+  if (const Result result = ControlTerminal(call, *file, request)) return result;
   if (request == FIOCLEX || request == FIONCLEX) return 0;
   if (request == FIONREAD) {
     call.Store(call.Word(2), static_cast<int>(std::min<size_t>(file->unread_bytes(), INT_MAX)));

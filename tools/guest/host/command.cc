@@ -29,11 +29,14 @@ constexpr const char* kInheritedVariables[] = {
 
 absl::StatusOr<Variables> EnvironmentWith(std::span<const std::string> variables) {
   std::error_code error;
+  // Even on a terminal, Python would buffer what is written to sys.stdout.buffer.
   Variables all = {{"HOME", "/tmp"},
                    {"LANG", "C.UTF-8"},
+                   {"NO_COLOR", "1"},
                    {"PATH", "/usr/local/bin:/usr/bin:/bin"},
                    {"PWD", std::filesystem::current_path(error)},
                    {"PYTHONUNBUFFERED", "1"},
+                   {"TERM", "dumb"},
                    {"TZ", "UTC"}};
   for (const char* name : kInheritedVariables) {
     if (const char* value = std::getenv(name)) all[name] = value;

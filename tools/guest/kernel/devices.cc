@@ -31,32 +31,81 @@ class RandomDevice final : public NullDevice {
   Rng* const rng_;
 };
 
-class Log final : public File {
+class Log : public File {
  public:
-  Log(std::function<void(std::string_view)> on_line, bool as_console)
-      : on_line_(std::move(on_line)), as_console_(as_console) {}
+  explicit Log(LineHandler on_line) : on_line_(std::move(on_line)) {}
   ~Log() override {
     if (!line_.empty()) on_line_(line_);
   }
 
   int64_t Write(std::string_view bytes) override {
-    for (const char byte : bytes) {
-      if (byte != '\n') line_ += byte;
-      if (byte == '\n' || line_.size() == kLongestLineBytes) on_line_(std::exchange(line_, {}));
-    }
+    for (const char byte : bytes) Add(byte);
     return std::ssize(bytes);
   }
 
-  mode_t type() const override { return as_console_ ? S_IFCHR : S_IFIFO; }
-  dev_t device() const override { return as_console_ ? makedev(kPseudoTerminalMajor, 0) : 0; }
+ protected:
+  void Add(char byte) {
+    if (byte != '\n') line_ += byte;
+    if (byte == '\n' || line_.size() == kLongestLineBytes) on_line_(std::exchange(line_, {}));
+  }
+  bool has_text() const { return !line_.empty(); }
 
  private:
-  static constexpr unsigned kPseudoTerminalMajor = 136;
   static constexpr size_t kLongestLineBytes = size_t{1} << 16;
 
-  const std::function<void(std::string_view)> on_line_;
-  const bool as_console_;
+  const LineHandler on_line_;
   std::string line_;
+};
+
+class Terminal final : public Log {
+ public:
+  using Log::Log;
+
+  int64_t Write(std::string_view bytes) override {
+    for (const char byte : bytes) {
+      if (IsInSequence(byte)) continue;
+      const bool has_ended = std::exchange(has_returned_, byte == '\r');
+      if (byte == '\r') {
+        has_returned_ = has_ended || has_text();
+        if (has_text()) Add('\n');
+      } else if (byte != '\n' || !has_ended) {
+        Add(byte);
+      }
+    }
+    return std::ssize(bytes);
+  }
+  // Nobody types.
+  int64_t Read(size_t /*bytes*/, std::string* /*to*/) override { return -EAGAIN; }
+  uint32_t Ready() const override { return EPOLLOUT; }
+  mode_t type() const override { return S_IFCHR; }
+  dev_t device() const override { return makedev(kPseudoTerminalMajor, 0); }
+  bool is_terminal() const override { return true; }
+
+ private:
+  enum class Sequence : uint8_t { kNone, kEscape, kControl, kCommand };
+  static constexpr unsigned kPseudoTerminalMajor = 136;
+
+  // A sequence never swallows the end of a line, so a stray ESC loses little.
+  // SOURCE: https://man7.org/linux/man-pages/man4/console_codes.4.html
+  bool IsInSequence(char byte) {
+    const Sequence before = std::exchange(sequence_, Sequence::kNone);
+    if (byte == '\x1b') {
+      sequence_ = Sequence::kEscape;
+      return true;
+    }
+    if (before == Sequence::kNone || byte == '\n') return false;
+    if (before == Sequence::kEscape && (byte == '[' || byte == ']')) {
+      sequence_ = byte == '[' ? Sequence::kControl : Sequence::kCommand;
+    } else if (before == Sequence::kCommand) {
+      if (byte != '\a') sequence_ = before;
+    } else if (byte >= ' ' && byte < (before == Sequence::kEscape ? '0' : '@')) {
+      sequence_ = before;
+    }
+    return true;
+  }
+
+  Sequence sequence_ = Sequence::kNone;
+  bool has_returned_ = false;  // a carriage return has just ended a line
 };
 
 class EventCounter final : public File {
@@ -158,9 +207,8 @@ std::string RandomBytes(size_t bytes, Rng* rng) {
   return random;
 }
 
-FilePtr NewLog(std::function<void(std::string_view line)> on_line, bool as_console) {
-  return std::make_shared<Log>(std::move(on_line), as_console);
-}
+FilePtr NewLog(LineHandler on_line) { return std::make_shared<Log>(std::move(on_line)); }
+FilePtr NewTerminal(LineHandler on_line) { return std::make_shared<Terminal>(std::move(on_line)); }
 
 FilePtr NewEventCounter(uint64_t value, File::Wake wake) {
   return std::make_shared<EventCounter>(value, std::move(wake));

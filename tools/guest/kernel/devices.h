@@ -18,9 +18,12 @@ FilePtr NewNullDevice();
 // `rng` outlives it.
 FilePtr NewRandomDevice(Rng* rng);
 std::string RandomBytes(size_t bytes, Rng* rng);
-// Passes on whole lines, without their ends. With `as_console`, it has the device number of a
-// terminal without being one, so that glibc writes each line at once and nobody adds colors.
-FilePtr NewLog(std::function<void(std::string_view line)> on_line, bool as_console);
+using LineHandler = std::function<void(std::string_view line)>;
+// Passes on whole lines, without their ends.
+FilePtr NewLog(LineHandler on_line);
+// The same as a terminal, to which runtimes write each line at once. It drops escape sequences,
+// such as colors, and a carriage return also ends a line.
+FilePtr NewTerminal(LineHandler on_line);
 FilePtr NewEventCounter(uint64_t value, File::Wake wake);
 // Returns the reading and the writing end.
 std::pair<FilePtr, FilePtr> NewPipe(const File::Wake& wake);

@@ -71,6 +71,7 @@ class DiskFile final : public File {
       kernel_.has_torn_write = true;
     }
     inode_->Write(at, bytes);
+    inode_->is_written = true;
     return std::ssize(bytes);
   }
 

@@ -54,6 +54,15 @@ struct HostName {
   std::vector<uint32_t> ips;
 };
 
+// What becomes of an application's attempt to connect.
+enum class Route : uint8_t {
+  kNetwork,  // the SYN is sent over the ByteStreams
+  kRefused,  // ECONNREFUSED at once, as from a closed port
+  // Nothing answers ARP for the address. The question is repeated after 1 and 2 s, and the connect
+  // fails with EHOSTUNREACH after 3 s unless the answer has changed.
+  kUnreachable,
+};
+
 class Environment {
  public:
   virtual ~Environment() = default;
@@ -76,6 +85,9 @@ class Environment {
   // The names that an application can resolve, besides localhost and its machine's. It is called
   // at each lookup. A name without addresses fails as an unknown one does.
   virtual std::vector<HostName> HostNames() const { return {}; }
+  // It is called after OnConnect, whose tap sees a failure as OnEnded. A port of the application's
+  // own machine that no node has is refused in any case.
+  virtual Route RouteTo(uint32_t /*ip*/, uint16_t /*port*/) const { return Route::kNetwork; }
 
   // These must not call into the node's Machine.
   virtual void OnCall(uint32_t /*node*/, const CallRecord& /*call*/) {}
@@ -94,12 +106,14 @@ class Environment {
   // A call or an option of an application was refused, or accepted without effect. `what` is a
   // short phrase such as "io_uring_setup" or "subprocess uname". It is called once for each.
   virtual void OnIgnoredCall(uint32_t /*node*/, std::string_view /*what*/) {}
-  // The guest tries to write to a file.
+  // The guest tries to write to a regular file. `path` is the absolute one with which the file was
+  // opened, without symbolic links. See also Machine::WrittenFiles.
   virtual void OnFileWrite(uint32_t /*node*/, const std::string& /*path*/,
                            std::string_view /*bytes*/) {}
   // Says whether the guest is killed after a part of that write. OnFailure then follows.
   virtual bool TearsWrite(uint32_t /*node*/) const { return false; }
-  // A line of standard output or standard error.
+  // A line of standard output or standard error. Those of an application are a terminal, whose
+  // lines have no escape sequences and also end at a carriage return.
   virtual void OnLog(uint32_t node, std::string_view line) = 0;
   // The program has ended by itself or by Machine::Signal. `wait_status` is as from waitpid.
   virtual void OnExit(uint32_t node, int wait_status) = 0;

@@ -13,7 +13,8 @@ EventPoll::~EventPoll() {
 
 int64_t EventPoll::Control(int operation, int fd, File* file, const epoll_event& event) {
   if (file == this) return -EINVAL;
-  if (file->type() == S_IFREG || file->type() == S_IFDIR || file->type() == S_IFCHR) return -EPERM;
+  const bool is_plain_device = file->type() == S_IFCHR && !file->is_terminal();
+  if (file->type() == S_IFREG || file->type() == S_IFDIR || is_plain_device) return -EPERM;
   const bool known = interests_.contains(file);
   if (known == (operation == EPOLL_CTL_ADD)) return known ? -EEXIST : -ENOENT;
   if (operation == EPOLL_CTL_DEL) {

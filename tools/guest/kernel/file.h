@@ -56,6 +56,7 @@ class File {
   virtual size_t unread_bytes() const { return 0; }
   virtual mode_t type() const { return S_IFIFO; }
   virtual dev_t device() const { return 0; }
+  virtual bool is_terminal() const { return false; }
   // Returns this file for a copy of its process, or null if it leads out of the process.
   virtual std::shared_ptr<File> Copy(FileCopies* /*copies*/) const { return nullptr; }
 

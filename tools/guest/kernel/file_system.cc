@@ -153,6 +153,18 @@ std::vector<std::string> FileSystem::List(const std::string& directory) const {
   return list;
 }
 
+std::vector<WrittenFile> FileSystem::WrittenFiles() const {
+  std::map<std::string_view, const Inode*> written;
+  for (const Names* names : std::initializer_list<const Names*>{&names_, &host_names_}) {
+    for (const auto& [path, inode] : *names) {
+      if (inode != nullptr && inode->is_written) written.emplace(path, inode.get());
+    }
+  }
+  std::vector<WrittenFile> files;
+  for (const auto& [path, inode] : written) files.push_back({std::string(path), inode->bytes()});
+  return files;
+}
+
 int FileSystem::CheckParent(const std::string& path) const {
   const InodePtr parent = Find(path.substr(0, std::max<size_t>(path.rfind('/'), 1)));
   if (parent == nullptr) return -ENOENT;

@@ -55,6 +55,7 @@ class Inode {
   std::weak_ptr<const void> lock_holder;  // of flock
   std::optional<HostFile> origin;
   std::string link_target;
+  bool is_written = false;  // by a guest
 
  private:
   void BeforeChangeAt(size_t offset);
@@ -69,6 +70,11 @@ class Inode {
 };
 
 using InodePtr = std::shared_ptr<Inode>;
+
+struct WrittenFile {
+  std::string path;
+  std::string_view contents;  // with what a file of the host had before
+};
 
 class FileSystem {
  public:
@@ -93,6 +99,8 @@ class FileSystem {
   std::string DurableBytes(const std::string& path) const;
   // Returns the names in a directory, sorted, without "." and "..".
   std::vector<std::string> List(const std::string& directory) const;
+  // Returns the files with Inode::is_written, sorted.
+  std::vector<WrittenFile> WrittenFiles() const;
 
   int Create(const std::string& path, bool is_directory);
   int Link(const std::string& from, const std::string& to);

@@ -15,6 +15,9 @@ constexpr uint16_t kFirstEphemeralPort = 32768;
 constexpr uint16_t kEphemeralPorts = 28232;
 constexpr Duration kAckDelay = Millis(40);
 constexpr size_t kSegmentBytes = 1448;
+// SOURCE: https://man7.org/linux/man-pages/man7/arp.7.html (retrans_time_ms, mcast_solicit)
+constexpr Duration kArpInterval = Seconds(1);
+constexpr Duration kArpLimit = Seconds(3);
 
 }  // namespace
 
@@ -99,22 +102,37 @@ int64_t TcpSocket::Connect(const SocketAddress& address) {
   if (stack_.of_application && peer_.ip == INADDR_ANY) peer_.ip = INADDR_LOOPBACK;
   state_ = State::kConnecting;
   connect_began_ = now();
-  const uint32_t ip = peer_.is_loopback() ? own_ip : peer_.ip;
-  const bool is_local = stack_.of_application && ip == own_ip;
+  const bool is_local = stack_.of_application && (peer_.is_loopback() || peer_.ip == own_ip);
   if (is_local && stack_.listening.contains(peer_.port)) {
     ConnectInternally(stack_.listening.at(peer_.port));
     return -EINPROGRESS;
   }
   tap_ = environment.OnConnect(stack_.node, peer_.ip, peer_.port);
-  const uint32_t to = environment.Resolve(ip, peer_.port);
-  sim::ByteStreams& streams = environment.streams();
-  if (is_local && (to == sim::kNoServer || streams.servers().HolderOf(to) == sim::kNoServer)) {
-    Fail(ECONNREFUSED);
-    return -EINPROGRESS;
-  }
-  Adopt(streams.Connect(stack_.node, to, {port_, peer_.port, stack_.of_application}));
+  FindPeer();
   SetOptions(options_);
   return -EINPROGRESS;
+}
+
+void TcpSocket::FindPeer() {
+  if (now() >= connect_began_ + kArpLimit) return Fail(EHOSTUNREACH);
+  Environment& environment = *stack_.environment;
+  const Route route = environment.RouteTo(peer_.ip, peer_.port);
+  const uint32_t own_ip = environment.IpOf(stack_.node);
+  const uint32_t ip = peer_.is_loopback() ? own_ip : peer_.ip;
+  const uint32_t to = environment.Resolve(ip, peer_.port);
+  sim::ByteStreams& streams = environment.streams();
+  const bool is_closed = stack_.of_application && ip == own_ip &&
+                         (to == sim::kNoServer || streams.servers().HolderOf(to) == sim::kNoServer);
+  if (is_closed || route == Route::kRefused) return Fail(ECONNREFUSED);
+  if (route == Route::kUnreachable) return At(now() + kArpInterval, &TcpSocket::FindPeer);
+  Adopt(streams.Connect(stack_.node, to, {port_, peer_.port, stack_.of_application}));
+}
+
+sim::SocketPtr TcpSocket::ConnectFromHost() {
+  auto [own, other] = stack_.environment->streams().ConnectInternally();
+  const uint32_t from = bound_ip_ == INADDR_ANY ? INADDR_LOOPBACK : bound_ip_;
+  Enqueue(std::move(other), {from, stack_.NextEphemeralPort()});
+  return std::move(own);
 }
 
 void TcpSocket::ConnectInternally(TcpSocket* listener) {
@@ -129,7 +147,7 @@ void TcpSocket::ConnectInternally(TcpSocket* listener) {
 void TcpSocket::OnConnectTimeout() {
   const Duration timeout = Millis(options_.user_timeout_ms);
   if (!connecting() || timeout.us == 0 || now() < connect_began_ + timeout) return;
-  socket_->Abort();
+  if (socket_ != nullptr) socket_->Abort();
   Fail(ETIMEDOUT);
 }
 
@@ -156,9 +174,9 @@ FilePtr TcpSocket::Copy(FileCopies* copies) const {
 }
 
 SocketAddress TcpSocket::own_address() const {
-  InetAddress own = {socket_ == nullptr ? INADDR_ANY : stack_.environment->IpOf(stack_.node),
-                     port_};
-  if (stack_.of_application && socket_ == nullptr) own.ip = bound_ip_;
+  const bool is_unconnected = socket_ == nullptr && !connecting();
+  InetAddress own = {is_unconnected ? INADDR_ANY : stack_.environment->IpOf(stack_.node), port_};
+  if (stack_.of_application && is_unconnected) own.ip = bound_ip_;
   if (stack_.of_application && peer_.is_loopback()) own.ip = peer_.ip;
   return own.ToBytes();
 }
@@ -219,6 +237,7 @@ uint32_t TcpSocket::Ready() const {
 }
 
 int64_t TcpSocket::Peek(size_t bytes, std::string* to) {
+  if (connecting()) return -EAGAIN;
   if (socket_ == nullptr) return error_ != 0 ? -TakeError() : -ENOTCONN;
   if (!socket_->input().empty()) return std::ssize(*to = socket_->input().substr(0, bytes));
   if (state_ == State::kFailed) return -TakeError();

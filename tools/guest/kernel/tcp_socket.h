@@ -1,6 +1,6 @@
 // A TcpSocket is an IPv4 socket of a guest, on ByteStreams. It adds what ByteStreams leaves to the
 // kernel: addresses, the queue of a listener, Nagle's algorithm and keepalive. Only the
-// application itself can connect to an application's listener. Thread safety: none.
+// application itself and ConnectFromHost reach an application's listener. Thread safety: none.
 #ifndef GOSSAMER_TOOLS_GUEST_KERNEL_TCP_SOCKET_H_
 #define GOSSAMER_TOOLS_GUEST_KERNEL_TCP_SOCKET_H_
 
@@ -68,6 +68,8 @@ class TcpSocket final : public SocketFile,
   uint32_t Ready() const override;
   size_t unread_bytes() const override { return socket_ == nullptr ? 0 : input().size(); }
   FilePtr Copy(FileCopies* copies) const override;
+  // See Machine::ConnectTo. REQUIRES: it listens.
+  sim::SocketPtr ConnectFromHost();
 
   int TakeError() override;
   bool connecting() const override { return state() == State::kConnecting; }
@@ -101,6 +103,8 @@ class TcpSocket final : public SocketFile,
   // Adds a connection to the queue of this listener.
   void Enqueue(sim::SocketPtr socket, InetAddress peer);
   void ConnectInternally(TcpSocket* listener);
+  // Sends the SYN, unless Environment::RouteTo prevents it.
+  void FindPeer();
   void OnConnectTimeout();
   void Open();
   void ReportEnd();
