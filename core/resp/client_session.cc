@@ -3,6 +3,7 @@
 #include <utility>
 #include <vector>
 
+#include "core/base/utf8.h"
 #include "core/resp/reply_writer.h"
 
 namespace gossamer::resp {
@@ -19,6 +20,7 @@ void ClientSession::Send(std::span<const std::string> arguments, OnReply on_repl
 }
 
 bool ClientSession::DispatchReply() {
+  constexpr size_t kShownBytes = 100;
   if (!error_.empty()) return false;
   Reply reply;
   const ReplyParser::Result result = parser_.Next(&reply);
@@ -29,6 +31,8 @@ bool ClientSession::DispatchReply() {
   }
   if (result == ReplyParser::Result::kError || waiting_.empty()) {
     error_ = result == ReplyParser::Result::kError ? parser_.error() : "a reply without a command";
+    if (result == ReplyParser::Result::kReply && reply.kind == Reply::Kind::kError)
+      error_ += ": -" + EscapeBytes(reply.text.substr(0, kShownBytes));
     return false;
   }
   const OnReply on_reply = std::move(waiting_.front());

@@ -53,7 +53,8 @@ void ReplicaChecks::Compare(Instant at, std::span<const Sample> samples) {
     CompareForks(at, primary, replica);
     if (!replica.link_up || primary.offset != replica.offset) continue;
     synced_.insert(replica.node);
-    if (primary.digests.size() != keys_.size() || replica.digests.size() != keys_.size()) continue;
+    const size_t count = std::min({primary.digests.size(), replica.digests.size(), keys_.size()});
+    if (count == 0 && !keys_.empty()) continue;
     if (const Fault* fault =
             log_.FindFault(primary.node, replica.node, at, at, {Fault::Kind::kDiverging})) {
       data_.CountCase(
@@ -68,7 +69,7 @@ void ReplicaChecks::Compare(Instant at, std::span<const Sample> samples) {
     ++data_.judged;
     const auto key = static_cast<size_t>(
         std::ranges::mismatch(primary.digests, replica.digests).in1 - primary.digests.begin());
-    if (key == keys_.size() || !diverged_.insert(replica.node).second) continue;
+    if (key >= count || !diverged_.insert(replica.node).second) continue;
     const std::string values = describe_ ? ": " + DifferenceText(describe_(replica.node, key),
                                                                  describe_(primary.node, key))
                                          : "";
@@ -140,6 +141,8 @@ Exemption ReplicaChecks::WhyMayLag(uint32_t replica, Progress expected) const {
   if (Exemption hazard = hazards_.FindForNode({kReset, kPrimaryForgotten, kCorruptMessage},
                                               HazardLog::kAnyNode, {}, kNever))
     return hazard;
+  if (answered_.contains(replica) && !answered_.contains(primary))
+    return {"offset of the primary not known", {primary, calm_at_, kNever, "answered no probe"}};
   if (expected.slow_machines != nullptr)
     return {kUnreliable, {.from = {}, .event = expected.slow_machines}};
   for (const uint32_t node : {replica, primary}) {

@@ -170,11 +170,15 @@ void RunLog::AddMigration(const Migration& migration) {
 }
 
 void RunLog::AddClaim(Instant at, uint32_t node, const SlotSet& slots) {
-  slots_[nodes_[node].shard] |= slots;
+  const uint32_t shard = nodes_[node].shard;
+  slots_[shard] |= slots;
+  // A migration can be requested while its target still owns the slots.
+  SlotSet gained = slots;
+  gained -= std::exchange(last_claims_[shard], slots);
   for (Migration& migration : migrations_) {
-    if (nodes_[migration.to].shard != nodes_[node].shard) continue;
+    if (nodes_[migration.to].shard != shard) continue;
     SlotSet claimed = migration.pending;
-    claimed &= slots;
+    claimed &= gained;
     if (claimed.empty()) continue;
     migration.pending -= claimed;
     migration.claimed_at = at;

@@ -165,7 +165,7 @@ class RunLog {
     loaded_[entries_.size() - 1] = std::move(versions);
   }
   void AddMigration(const Migration& migration);
-  // The node now owns `slots`, which may complete migrations.
+  // The node now owns `slots`, and those that its shard has gained complete migrations.
   void AddClaim(Instant at, uint32_t node, const SlotSet& slots);
   void AddStep(ProcedureStep step) { steps_.push_back(std::move(step)); }
   // An operator sends the node a command that may change any key, or gets the reply to one.
@@ -231,6 +231,7 @@ class RunLog {
   SettingsLog settings_;
   ReachedLimits limits_;
   std::map<uint32_t, SlotSet> slots_;               // by shard
+  std::map<uint32_t, SlotSet> last_claims_;         // by shard
   std::vector<std::vector<Instant>> mode_changes_;  // by node; the first one turns the mode on
   std::map<std::pair<uint32_t, Instant>, uint32_t> joined_shards_;  // by node and time
   std::map<size_t, std::vector<uint32_t>> loaded_;                  // by entry

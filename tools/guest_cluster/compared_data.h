@@ -28,6 +28,7 @@ class ComparedData {
       : keys_(std::move(keys)), has_functions_(has_functions) {}
 
   const std::vector<Key>& keys() const { return keys_; }
+  bool has_functions() const { return has_functions_; }
   // Returns the names of the keys, and then one for the functions if they are compared.
   std::vector<std::string> Names() const;
 

@@ -294,7 +294,7 @@ void GuestCluster::OnRestart(uint32_t node, bool with_disk) {
   const bool has_loaded = n.watch && !n.watch->starting();
   n.has_damaged_files = !h.file_changes.files.empty() || (n.has_damaged_files && !has_loaded);
   if (n.has_damaged_files) {
-    output_checks_.ExemptAlarms("damaged files");
+    output_checks_.NoteDamagedFiles(node);
     has_stray_keys_ = true;
   }
   if (has_loaded) n.was_killed = !n.has_exited;
@@ -391,8 +391,7 @@ void GuestCluster::Send(uint32_t node, const std::vector<std::string>& arguments
 
 void GuestCluster::NoteCommand(uint32_t node, const std::vector<std::string>& arguments) {
   if (nodes_[node].watch) nodes_[node].watch->OnCommand(arguments);
-  if (sim::MayDiverge(arguments))
-    output_checks_.ExemptAlarms("unreplicated changes by an operator");
+  if (sim::MayDiverge(arguments)) output_checks_.NoteUnreplicatedChange();
   has_stray_keys_ = has_stray_keys_ || sim::MayLeaveStrayKeys(arguments);
   if (begun_) Notify([&](sim::Observer* o) { o->OnCommand(now(), {node}, arguments); });
 }

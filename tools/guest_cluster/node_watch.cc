@@ -359,6 +359,8 @@ std::optional<sim::judge::Sample> NodeWatch::Sample(const ComparedData& data) co
   commands.push_back(status);
   ProbeResult probe = Ask(commands);
   const bool has_digests = probe.replies.size() == commands.size();
+  // A synchronous primary may list its functions only after a round trip to its replicas.
+  if (!has_digests && data.has_functions()) return Sample({data.keys(), /*has_functions=*/false});
   // The copy has no files, so with appendfsync always it exits when it evicts a key.
   if (!has_digests) probe = Ask({status, {"CONFIG", "SET", "appendfsync", "no"}});
   if (probe.replies.size() < 2) return std::nullopt;

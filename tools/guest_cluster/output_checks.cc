@@ -20,26 +20,34 @@ namespace {
 
 using Kind = resp::Reply::Kind;
 
+constexpr char kDamagedFiles[] = "damaged files";
+
+// What an alarm complains about.
+enum class Input : uint8_t { kCommand, kStream, kSnapshot, kBusMessage };
+
 // TCP and the disks damage no byte, so a line with one of these parts shows a bug of a server.
 struct Alarm {
   std::string_view part;
   std::string_view meaning;
+  Input input;
   bool is_of_stream = false;
 };
+constexpr char kBadStream[] = "cannot parse the stream of another server";
+constexpr char kBadMessage[] = "has received an invalid bus message";
 constexpr Alarm kAlarms[] = {
     {"== CRITICAL ==", "has failed to run a command of its replication stream, file or import",
-     true},
-    {"CRITICAL", "logs a critical error"},
-    {"This replica is out of sync", "has failed to run a command of its primary"},
-    {"Protocol error (", "cannot parse the stream of another server", true},
-    {"stream corruption", "cannot parse the stream of another server", true},
-    {"Bad protocol from", "cannot parse the stream of another server", true},
-    {"Bad message length or signature", "has received an invalid bus message"},
-    {"Received invalid ", "has received an invalid bus message"},
-    {"without proper padding", "has received an invalid bus message"},
-    {"Malformed message on a bus link", "has received an invalid bus message"},
-    {"Wrong RDB checksum", "has loaded a damaged snapshot"},
-    {"Wrong signature trying to load", "has loaded a damaged snapshot"},
+     Input::kCommand, true},
+    {"CRITICAL", "logs a critical error", Input::kCommand},
+    {"This replica is out of sync", "has failed to run a command of its primary", Input::kCommand},
+    {"Protocol error (", kBadStream, Input::kStream, true},
+    {"stream corruption", kBadStream, Input::kStream, true},
+    {"Bad protocol from", kBadStream, Input::kStream, true},
+    {"Bad message length or signature", kBadMessage, Input::kBusMessage},
+    {"Received invalid ", kBadMessage, Input::kBusMessage},
+    {"without proper padding", kBadMessage, Input::kBusMessage},
+    {"Malformed message on a bus link", kBadMessage, Input::kBusMessage},
+    {"Wrong RDB checksum", "has loaded a damaged snapshot", Input::kSnapshot},
+    {"Wrong signature trying to load", "has loaded a damaged snapshot", Input::kSnapshot},
 };
 
 // The parser has limits, which a valid reply can exceed.
@@ -99,7 +107,8 @@ class OutputChecks::Tap final : public sim::ReplyTap {
     const bool may_switch = !sent_.empty() && !HasDocumentedType(sent_.front().name) &&
                             sent_.front().name != "EVAL" && sent_.front().name != "FCALL";
     // A server refuses a connection with an error, for example at maxclients.
-    const bool is_refusal = sent_.empty() && last_.name.empty();
+    const bool is_refusal =
+        sent_.empty() && last_.name.empty() && error.starts_with("a reply without a command: -");
     if (may_switch || is_refusal || IsParserLimit(error)) {
       return owner_.report_.valid_replies.Count(owner_.scheduler_.now(), node,
                                                 "reply that the client cannot read");
@@ -149,6 +158,11 @@ class OutputChecks::Tap final : public sim::ReplyTap {
 
 std::unique_ptr<sim::ReplyTap> OutputChecks::NewTap() { return std::make_unique<Tap>(this); }
 
+void OutputChecks::NoteDamagedFiles(uint32_t node) {
+  damaged_nodes_.insert(node);
+  divergence_ = kDamagedFiles;
+}
+
 void OutputChecks::OnLog(uint32_t node, bool is_warning, std::string_view text,
                          std::string_view known_bug) {
   constexpr size_t kShownBytes = 300;
@@ -164,7 +178,12 @@ void OutputChecks::OnLog(uint32_t node, bool is_warning, std::string_view text,
   // The import then fails, and its source keeps the keys.
   const bool refuses_import =
       has("slot-import-target") && (has("'-NOREPLICAS") || has("'-MISCONF") || has("'-OOM"));
-  const std::string_view exemption = refuses_import ? "target refuses writes" : alarm_exemption_;
+  std::string_view exemption;
+  // Data that differ spread to other nodes, but only one node reads a damaged file.
+  if (alarm->input == Input::kCommand) exemption = divergence_;
+  if (alarm->input != Input::kBusMessage && damaged_nodes_.contains(node))
+    exemption = kDamagedFiles;
+  if (refuses_import) exemption = "target refuses writes";
   report_.no_alarm.Count(scheduler_.now(), node, exemption);
   if (!exemption.empty()) return;
   report_.no_alarm.Report(scheduler_.now(), node,

@@ -6,6 +6,7 @@
 
 #include <cstdint>
 #include <memory>
+#include <set>
 #include <string>
 #include <string_view>
 
@@ -30,15 +31,18 @@ class OutputChecks {
   // replication stream.
   void OnLog(uint32_t node, bool is_warning, std::string_view text,
              std::string_view known_bug = {});
-  // Any alarm from now on may have this cause, which is a literal.
-  void ExemptAlarms(const char* reason) { alarm_exemption_ = reason; }
+  // From now on, these explain a replicated command that fails on any node. The first also explains
+  // that this node cannot parse a file or a stream.
+  void NoteDamagedFiles(uint32_t node);
+  void NoteUnreplicatedChange() { divergence_ = "unreplicated changes by an operator"; }
 
  private:
   class Tap;
 
   const sim::Scheduler& scheduler_;
   sim::ProgramReport& report_;
-  std::string_view alarm_exemption_;
+  std::string_view divergence_;  // why the data of two nodes may differ
+  std::set<uint32_t> damaged_nodes_;
 };
 
 }  // namespace gossamer::guest

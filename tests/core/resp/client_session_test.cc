@@ -51,6 +51,11 @@ TEST_F(ClientSessionTest, AReplyWithoutACommandIsAFinalError) {
   EXPECT_EQ(replies_, "");
 }
 
+TEST_F(ClientSessionTest, AnErrorWithoutACommandIsQuoted) {
+  Receive("-ERR max number of clients reached\r\n");
+  EXPECT_EQ(session_.error(), "a reply without a command: -ERR max number of clients reached");
+}
+
 TEST_F(ClientSessionTest, InvalidRespIsAnError) {
   Send({"GET", "a"});
   Receive("HTTP/1.1 400\r\n");

@@ -124,6 +124,17 @@ TEST(LossRulesTest, AFlushOfTheSourceMayDeleteAKeyOnlyUntilItsSlotHasMoved) {
   }
 }
 
+TEST(LossRulesTest, AMigrationToTheOwnerDoesNotBringBackFlushedKeys) {
+  Story story;
+  story.log.AddMigration({0, 2, /*atomic=*/true, AtMs(11'000), SlotSet::All()});
+  story.log.AddClaim(AtMs(12'000), 2, SlotSet::All());
+  story.log.AddMigration({2, 0, /*atomic=*/true, AtMs(13'000), SlotSet::All()});
+  story.log.AddMigration({0, 2, /*atomic=*/true, AtMs(14'000), SlotSet::All()});
+  story.log.Add(kKeysDeleted, AtMs(15'000), 2, kAllKeys);
+  story.log.AddClaim(AtMs(17'000), 2, SlotSet::All());
+  EXPECT_EQ(story.MissingOn(2), WriteHistory::kDeleted);
+}
+
 TEST(LossRulesTest, ANodeThatWaitsInMigrateDoesNotSyncItsFileEverySecond) {
   for (const bool migrates : {false, true}) {
     Story story("persistence: aof-everysec");

@@ -83,6 +83,14 @@ class Runs(Case):
             self.assertEqual(bool(report["clients"]["lost_writes"]), code == 1)
             self.assertGreater(judged(report, "no_lost_write"), 100)
 
+    def test_replicas_are_compared_although_the_primary_holds_back_its_functions(self):
+        self.scenario(cluster={"shards": 1}, duration="3s", expect=[{"invariant": "all"}],
+                      workload={"rate": 10, "persistence": "aof-always", "mixed": {"rate": 10, "functions": True},
+                                "server": {"sync-replication": "yes", "sync-reads": "confirmed"}})
+        report = self.report(SERVER)
+        self.assertEqual(judged(report, "replica_progress"), 1)
+        self.assertGreater(judged(report, "replica_data"), 0)
+
     def test_a_synchronous_shard_distinguishes_a_crash_from_a_reboot(self):
         for fault, code in (("kill", 0), ("host-loss", 1)):
             self.scenario({"at": "2s", "for": "1s", "fault": fault, "target": {"shard": 0}}, cluster={"shards": 1},

@@ -79,8 +79,10 @@ TEST_F(OutputChecksTest, OnlyACommandThatMaySwitchTheProtocolExcusesUnreadableBy
 }
 
 TEST_F(OutputChecksTest, AServerMayRefuseAConnectionBeforeItsFirstCommand) {
-  checks_.NewTap()->OnProtocolError(0, "a reply without a command");
+  checks_.NewTap()->OnProtocolError(0, "a reply without a command: -ERR max number of clients");
   EXPECT_THAT(report_.valid_replies.violations, IsEmpty());
+  checks_.NewTap()->OnProtocolError(0, "a reply without a command");
+  EXPECT_EQ(report_.valid_replies.violations.size(), 1);
 }
 
 TEST_F(OutputChecksTest, AnAlarmIsAViolationUnlessItHasAKnownCause) {
@@ -90,10 +92,19 @@ TEST_F(OutputChecksTest, AnAlarmIsAViolationUnlessItHasAKnownCause) {
   EXPECT_THAT(report_.no_alarm.violations, IsEmpty());
   EXPECT_THAT(report_.observations, Contains("log: Connection with # lost after # s"));
   checks_.OnLog(1, true, "Bad message length or signature received", "some_bug");
-  checks_.ExemptAlarms("damaged files");
+  checks_.NoteDamagedFiles(1);
   checks_.OnLog(1, true, "Wrong RDB checksum");
   ASSERT_EQ(report_.no_alarm.violations.size(), 1);
   EXPECT_THAT(report_.no_alarm.violations[0].known_bug, IsEmpty());
+}
+
+TEST_F(OutputChecksTest, DamagedFilesExplainOnlyWhatTheyCanCause) {
+  checks_.NoteDamagedFiles(1);
+  checks_.OnLog(2, true, "== CRITICAL == This replica is sending an error to its primary");
+  EXPECT_THAT(report_.no_alarm.violations, IsEmpty());
+  checks_.OnLog(2, true, "Wrong RDB checksum");
+  checks_.OnLog(1, true, "Bad message length or signature received");
+  EXPECT_EQ(report_.no_alarm.violations.size(), 2);
 }
 
 TEST(MigrationBugsTest, AStreamErrorIsKnownOnlyWhileTheReplicaLacksTheImport) {
