@@ -9,8 +9,15 @@ gossamer_layer(sim_app
     evidence.h
     flow.cc
     flow.h
+    http_failures.cc
+    http_failures.h
+    http_response_parser.cc
+    http_response_parser.h
     judge_application.cc
     judge_application.h
+    judge_process.cc
+    judge_process.h
+    process_log.h
     recovery.cc
     recovery.h
     reply_scanner.cc
@@ -21,5 +28,6 @@ gossamer_layer(sim_app
     symptoms.h
   HEADERS
     application_report.h
+    process_report.h
   DEPS gossamer::sim_clients gossamer::commands gossamer::resp gossamer::base
   PRIVATE_DEPS gossamer::sim_text absl::strings)

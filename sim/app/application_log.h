@@ -16,6 +16,7 @@
 #include "core/base/time.h"
 #include "core/slots/slot_set.h"
 #include "sim/app/application_report.h"
+#include "sim/app/process_log.h"
 
 namespace gossamer::sim::app {
 
@@ -66,12 +67,7 @@ struct ErrorKind {
   uint64_t count = 0;     // including replies to commands without a key
 };
 
-struct ProgramEnd {
-  Instant at;
-  std::string failure;  // "exits with code 1"; empty for code 0
-};
-
-// One process of the application.
+// One copy of the application: a process, and those that replace it after restarts.
 struct CopyLog {
   static constexpr size_t kOutputLines = 10;
 
@@ -84,6 +80,7 @@ struct CopyLog {
   Instant cut_off_at;
   std::set<uint32_t> out_of_reach;  // the nodes that its machine cannot reach at the end
   std::optional<ProgramEnd> end;
+  ProcessLog process;
 };
 
 struct ApplicationLog {

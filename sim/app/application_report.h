@@ -13,6 +13,7 @@
 #include <vector>
 
 #include "core/base/time.h"
+#include "sim/app/process_report.h"
 #include "sim/clients/request_series.h"
 
 namespace gossamer::sim {
@@ -47,19 +48,15 @@ struct ApplicationOutcome {
   uint64_t commands = 0;
   uint64_t failed = 0;   // by an error, a lost connection, or a redirection that was not followed
   uint64_t hanging = 0;  // at the end, for more than a second
-};
-
-struct OutputLine {
-  Instant at;
-  std::string text;
-  // How often the same line followed, and when it last did.
-  uint64_t repeats = 0;
-  Instant last_at = {};
+  uint64_t restarts = 0;
+  uint64_t http_requests = 0;  // that have ended
+  uint64_t http_errors = 0;
 };
 
 struct OutputMatches {
   uint64_t count = 0;
   OutputLine first = {};
+  std::string file = {};  // that has `first`; empty for standard output and error
 };
 
 // The files of the real machine that a run depends on.
@@ -91,6 +88,7 @@ struct ApplicationReport {
   std::map<std::string, OutputMatches> matches;  // by the text of an `output` expectation
   std::vector<std::string> ignored_calls;
   HostFiles files;
+  ProcessReport process = {};
 };
 
 }  // namespace gossamer::sim

@@ -1,6 +1,7 @@
 #include "sim/app/judge_application.h"
 
 #include <algorithm>
+#include <cstddef>
 #include <cstdint>
 #include <utility>
 #include <vector>
@@ -10,6 +11,7 @@
 #include "core/base/utf8.h"
 #include "sim/app/circumstances.h"
 #include "sim/app/evidence.h"
+#include "sim/app/judge_process.h"
 #include "sim/app/recovery.h"
 #include "sim/clients/client_result.h"
 
@@ -57,7 +59,8 @@ ApplicationReport JudgeApplication(const ApplicationLog& log, const ServiceTimes
   GOSSAMER_CHECK(!log.copies.empty());
   ApplicationReport report;
   ApplicationOutcome& outcome = report.outcome;
-  const std::vector<CopyVerdict> verdicts = JudgeRecovery(log.copies, service);
+  std::vector<CopyVerdict> verdicts = JudgeRecovery(log.copies, service);
+  for (size_t i = 0; i < verdicts.size(); ++i) JudgeProcess(log.copies[i], service, &verdicts[i]);
   outcome.recovery = Duration{};
   for (const CopyLog& copy : log.copies) CountTraffic(copy, service, &report);
   for (const CopyVerdict& verdict : verdicts) {
@@ -84,6 +87,7 @@ ApplicationReport JudgeApplication(const ApplicationLog& log, const ServiceTimes
   report.matches = log.matches;
   report.ignored_calls.assign(log.ignored_calls.begin(), log.ignored_calls.end());
   report.files = log.files;
+  ReportProcesses(log, &report);
   return report;
 }
 

@@ -20,6 +20,11 @@
 namespace gossamer::sim::app {
 
 struct CopyVerdict {
+  // Takes the new state if it is worse.
+  void Worsen(ApplicationState to, const std::string& why) {
+    if (to > state) *this = {to, why, std::nullopt, gaps};
+  }
+
   ApplicationState state = ApplicationState::kUndecided;
   std::string problem = {};  // a clause whose subject is the process: "never recovers: ..."
   std::optional<Duration> recovery = std::nullopt;

@@ -181,10 +181,15 @@ void NodeLog::OnApplicationOutput(Instant at, uint32_t copy, std::string_view li
   std::string& text = output_[copy];
   absl::StrAppendFormat(&text, "%d.%03d %s\n", at.us / 1'000'000, at.us / 1000 % 1000,
                         ToAbsl(line));
-  if (text.size() >= kMaxText) append_output_(copy, std::exchange(text, {}));
+  if (has_ended_ || text.size() >= kMaxText) append_output_(copy, std::exchange(text, {}));
+}
+
+void NodeLog::OnApplicationFile(uint32_t copy, const std::string& name, std::string_view bytes) {
+  if (keep_file_) keep_file_(absl::StrFormat("app-%d%s/%s", copy, kFilesSuffix, name), bytes);
 }
 
 void NodeLog::OnEnd(Instant /*at*/) {
+  has_ended_ = true;
   for (uint32_t i = 0; i < output_.size(); ++i) append_output_(i, std::exchange(output_[i], {}));
   for (uint32_t i = 0; i < nodes_.size(); ++i) HandOver(NodeIndex{i});
 }

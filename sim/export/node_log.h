@@ -12,6 +12,7 @@
 #include <functional>
 #include <string>
 #include <string_view>
+#include <utility>
 #include <vector>
 
 #include "sim/model/common/observer.h"
@@ -29,7 +30,13 @@ class NodeLog : public Observer {
   // The same for a copy of the application, without a call at its start.
   using AppendOutput = std::function<void(uint32_t copy, std::string_view text)>;
 
+  // Takes a file that the application has written. Its path begins with "app-0.files/".
+  using KeepFile = std::function<void(const std::string& path, std::string_view bytes)>;
+  static constexpr char kFilesSuffix[] = ".files";
+
   NodeLog(OutputFilter filter, Append append, AppendOutput append_output = nullptr);
+
+  void set_keep_file(KeepFile keep_file) { keep_file_ = std::move(keep_file); }
 
   void OnStart(const World& world) override;
   void OnEvent(Instant at, NodeIndex node, const Event& event) override;
@@ -38,6 +45,7 @@ class NodeLog : public Observer {
   bool WatchesServerLog() const override { return !filter_.some_events(); }
   void OnServerLog(Instant at, NodeIndex node, bool warning, std::string_view line) override;
   void OnApplicationOutput(Instant at, uint32_t copy, std::string_view line) override;
+  void OnApplicationFile(uint32_t copy, const std::string& name, std::string_view bytes) override;
   void OnEnd(Instant at) override;
 
  private:
@@ -61,6 +69,8 @@ class NodeLog : public Observer {
   std::vector<std::string> output_;  // by copy; not handed over yet
   const World* world_ = nullptr;
   std::vector<Node> nodes_;
+  KeepFile keep_file_;
+  bool has_ended_ = false;
 };
 
 }  // namespace gossamer::sim

@@ -18,9 +18,6 @@ namespace {
 using enum FaultKind;
 using Role = Target::Role;
 
-// Long enough for the backoff of common libraries.
-constexpr Duration kGrace = Seconds(30);
-
 Duration Between(Duration least, Duration most, TimelineBuilder* b) {
   constexpr int64_t kStepMs = 100;
   return Millis(b->rng().Between(least.ms() / kStepMs, most.ms() / kStepMs) * kStepMs);
@@ -108,14 +105,22 @@ void DrawCluster(uint64_t seed, const FuzzWishes& wishes, Scenario* s) {
   for (const auto& [name, value] : wishes.fixed_options) s->config[name] = value;
   s->latency.quantiles = {{500'000, Micros(300)}};
   s->refuses_vanished = rng.Chance(1, 2);
+  s->unreachable_vanished = !s->refuses_vanished && rng.Chance(1, 2);
   s->workload = WorkloadSpec::WithoutClients();
   s->workload->persistence = WorkloadSpec::Persistence::kAofEverySecond;
   s->workload->server["repl-diskless-sync-delay"] = "0";
-  s->app.emplace().grace = kGrace;
+  s->app = wishes.app.value_or(FuzzedAppSpec());
 }
 
 }  // namespace
 }  // namespace application_runs
+
+AppSpec FuzzedAppSpec() {
+  AppSpec spec;
+  // Long enough for the backoff of common libraries.
+  spec.grace = Seconds(30);
+  return spec;
+}
 
 Scenario DrawApplicationRun(uint64_t seed, const FuzzWishes& wishes) {
   using application_runs::Between;

@@ -14,6 +14,9 @@ namespace gossamer::sim {
 // The result has no duration yet.
 Scenario DrawApplicationRun(uint64_t seed, const FuzzWishes& wishes);
 
+// Returns the section `app` of these scenarios, unless FuzzWishes::app is set.
+AppSpec FuzzedAppSpec();
+
 }  // namespace gossamer::sim
 
 #endif  // GOSSAMER_SIM_FUZZ_DRAW_APPLICATION_H_

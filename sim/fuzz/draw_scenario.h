@@ -10,6 +10,7 @@
 
 #include <cstdint>
 #include <map>
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -38,8 +39,9 @@ struct FuzzWishes {
   std::map<std::string, std::vector<std::string>> settings = {};
   std::map<std::string, std::string> fixed_options = {};
   bool atomic_migration = true;
-  bool for_application = false;  // see draw_application.h; such runs are never varied
-  bool has_base = false;         // another program shows which operations can finish
+  bool for_application = false;               // see draw_application.h; such runs are never varied
+  bool has_base = false;                      // another program shows which operations can finish
+  std::optional<AppSpec> app = std::nullopt;  // replaces FuzzedAppSpec()
 };
 
 // Changes when seeds get other scenarios. Campaigns store it.

@@ -357,6 +357,7 @@ class Shrinker {
     if (s_.data && std::ranges::none_of(s_.timeline, NeedsWorkload)) Reset(&Scenario::data);
     if (s_.app) Add([](Scenario* s) { return std::exchange(s->app->copies, 1) > 1; });
     if (s_.refuses_vanished) Reset(&Scenario::refuses_vanished);
+    if (s_.unreachable_vanished) Reset(&Scenario::unreachable_vanished);
     if (s_.fsync != usual.fsync) Reset(&Scenario::fsync);
     if (s_.thread_delay.us > 0) Reset(&Scenario::thread_delay);
     if (s_.loss.value > 0) Reset(&Scenario::loss);

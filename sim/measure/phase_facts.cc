@@ -403,12 +403,25 @@ void AddApplicationFacts(const ApplicationReport& report, RunFacts* facts) {
   if (app.state == ApplicationState::kStuck) facts->metric_notes["app-unrecovered"] = {app.problem};
   if (app.state == ApplicationState::kFailed)
     facts->metric_notes["app-failures"] = {.text = app.problem, .only_grows = true};
+}
+
+void AddProcessFacts(const ApplicationReport& report, RunFacts* facts) {
+  const ProcessReport& process = report.process;
+  const ApplicationOutcome& app = report.outcome;
+  if (app.http_requests > 0)
+    facts->metrics["app-http-errors"] = static_cast<int64_t>(app.http_errors);
+  if (process.is_supervised) facts->metrics["app-restarts"] = static_cast<int64_t>(app.restarts);
+  if (!process.has_output) {
+    facts->unjudged["output"] = "the application has printed nothing, and written no text file";
+    return;
+  }
   for (const auto& [text, matches] : report.matches) {
     EventCounts& counts = facts->output[text];
     counts.any = matches.count;
     if (matches.count == 0) continue;
-    counts.first_any = absl::StrCat(SecondsText(matches.first.at - Instant{}),
-                                    " s: ", EscapeBytes(matches.first.text));
+    const std::string file = matches.file.empty() ? "" : " in " + EscapeBytes(matches.file);
+    counts.first_any = absl::StrCat(SecondsText(matches.first.at - Instant{}), " s", file, ": ",
+                                    EscapeBytes(matches.first.text));
   }
 }
 
@@ -451,6 +464,7 @@ void AddRunValues(const RunReport& run, const Outcome& outcome, RunFacts* facts)
   if (!run.scenario.workload || !run.scenario.workload->initial_keys)
     facts->unjudged["lost-initial-keys"] = "it needs a workload with initial_keys";
   if (run.app) AddApplicationFacts(*run.app, facts);
+  if (run.app) AddProcessFacts(*run.app, facts);
   if (!run.rolling_restarts.empty()) {
     const RollingRestart& first = run.rolling_restarts.front();
     if (first.took && first.nodes > 0) {

@@ -218,16 +218,20 @@ void World::Impl::StartApplication(ByteStreams* streams) {
   const auto log = std::make_shared<app::ApplicationLog>();
   result.application = log;
   const auto hostname_of = [this](uint32_t i) { return hosts.host(i).options.announce_hostname; };
-  const auto on_output = [this](uint32_t copy, std::string_view line) {
-    for (Observer* o : observers) o->OnApplicationOutput(queue.now(), copy, line);
+  // These keep the observers, which are replaced after the end of the run.
+  const auto on_output = [this, all = observers](uint32_t copy, std::string_view line) {
+    for (Observer* o : all) o->OnApplicationOutput(queue.now(), copy, line);
+  };
+  const auto on_file = [all = observers](uint32_t copy, const auto& name, std::string_view bytes) {
+    for (Observer* o : all) o->OnApplicationFile(copy, name, bytes);
   };
   const auto abort = [this](const absl::Status& error) {
     result.error.Update(error);
     ends_early = true;
   };
-  application =
-      options.application->Start({&scenario, options.seed, &nodes, NodesOf(scenario.app->beside),
-                                  streams, &trace, log.get(), hostname_of, on_output, abort});
+  application = options.application->Start({&scenario, options.seed, &nodes,
+                                            NodesOf(scenario.app->beside), streams, &trace,
+                                            log.get(), hostname_of, on_output, abort, on_file});
 }
 
 void World::Impl::StartGuests() {
@@ -358,7 +362,7 @@ void World::Impl::MeasureMemory() {
 }
 
 void World::Impl::EndMeasurement() {
-  if (application) application->Stop();
+  if (application) application->EndMeasurement();
   hosts.DeliverRefusals();
   AddChecksum();
   MeasureMemory();
@@ -394,14 +398,19 @@ bool World::Impl::RunNodesUntil(Instant end) {
   return true;
 }
 
-// Nothing that measures or records the run sees the final read.
+// Nothing that measures or records the run sees the application's shutdown or the final read.
 void World::Impl::ReadAndJudge() {
   RunResult measured = result;
   std::vector<Observer*> all = std::exchange(observers, {&hazards, examination->observer()});
   hosts.FindLinkWatchers();
   network.DetachTap();
   trace = Trace(/*enabled=*/false);
-  examination->Finish(&timeline, std::bind_front(&Impl::RunNodesUntil, this), &measured);
+  const auto run_until = std::bind_front(&Impl::RunNodesUntil, this);
+  if (application) {
+    application->ShutDown(run_until);
+    application->Stop();
+  }
+  examination->Finish(&timeline, run_until, &measured);
   queue.SetClock(measured.ended_at);
   observers = std::move(all);
   for (size_t i = measured.program_failures.size(); i < result.program_failures.size(); ++i) {
@@ -452,6 +461,7 @@ RunResult World::Run() {
   if (w.examination) {
     const bool reads = w.options.final_read && !w.IsInterrupted() && w.result.error.ok() &&
                        w.result.end != RunEnd::kMaxEvents;
+    if (w.application && !reads) w.application->Stop();
     reads ? w.ReadAndJudge() : w.examination->FinishWithoutReading(&w.result);
     w.NotifyOfClients(*w.result.clients, /*final_read=*/true);
     if (w.scenario.workload->clients == 0) w.result.clients = nullptr;

@@ -44,6 +44,8 @@ gossamer_layer(sim_report
     audit/summary_text.h
     common/application_text.cc
     common/application_text.h
+    common/process_text.cc
+    common/process_text.h
     common/brief.cc
     common/brief.h
     common/headline.cc

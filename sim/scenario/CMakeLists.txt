@@ -48,6 +48,7 @@ gossamer_layer(sim_scenario
     layout/zones.cc
     load/keywords.h
     load/load_app.cc
+    load/load_app.h
     load/load_cluster.cc
     load/load_data.cc
     load/load_expect.cc

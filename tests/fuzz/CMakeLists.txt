@@ -92,6 +92,10 @@ gossamer_fuzz(app_traffic
   SOURCES app_traffic_fuzz.cc
   DEPS gossamer::sim_app)
 
+gossamer_fuzz(http_response
+  SOURCES http_response_fuzz.cc
+  DEPS gossamer::sim_app)
+
 gossamer_fuzz(snapshot
   SOURCES snapshot_fuzz.cc "${cluster_tests}/twin_cluster.cc"
   DEPS gossamer::cluster gossamer_input_log)

@@ -1,7 +1,22 @@
 # The user's own client program as a guest: gossamer-sim run --app.
 add_library(gossamer_guest_app STATIC load_application.h)
 if(TARGET gossamer_guest)
-  target_sources(gossamer_guest_app PRIVATE application_copy.cc application_copy.h load_application.cc)
+  target_sources(gossamer_guest_app PRIVATE
+    application_copy.cc
+    application_copy.h
+    cluster_names.cc
+    cluster_names.h
+    http_load.cc
+    http_load.h
+    load_application.cc
+    output_recorder.cc
+    output_recorder.h
+    unmet_needs.cc
+    unmet_needs.h
+    wire_tap.cc
+    wire_tap.h
+    written_files.cc
+    written_files.h)
   target_link_libraries(gossamer_guest_app PRIVATE gossamer_guest)
 else()
   target_sources(gossamer_guest_app PRIVATE no_application.cc)

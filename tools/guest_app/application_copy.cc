@@ -1,10 +1,10 @@
 #include "tools/guest_app/application_copy.h"
 
-#include <arpa/inet.h>
 #include <sys/wait.h>
 
 #include <algorithm>
 #include <chrono>
+#include <csignal>
 #include <cstring>
 #include <functional>
 #include <utility>
@@ -16,17 +16,14 @@
 #include "sim/clients/key_values.h"
 #include "sim/model/start/start.h"
 #include "sim/text/text_format.h"
+#include "tools/guest_app/written_files.h"
 
 namespace gossamer::guest {
 namespace {
 
-constexpr char kClusterName[] = "valkey";
 constexpr uint32_t kFirstClientIp = 0xc0000201;  // 192.0.2.1
-constexpr size_t kMaxLineBytes = 500;
 // A runtime may compile for seconds on a busy machine.
 constexpr std::chrono::seconds kCpuLimit(20);
-
-uint32_t IpOfText(const std::string& text) { return ntohl(inet_addr(text.c_str())); }
 
 std::string AddressText(uint32_t ip, uint16_t port) {
   return absl::StrCat(ip >> 24, ".", ip >> 16 & 255, ".", ip >> 8 & 255, ".", ip & 255, ":", port);
@@ -38,72 +35,138 @@ Machine::Options OptionsOf(const sim::ApplicationWorld& world, uint32_t copy) {
           .cpu_limit = kCpuLimit};
 }
 
-}  // namespace
-
-class ApplicationCopy::Tap final : public StreamTap {
- public:
-  Tap(ApplicationCopy* owner, std::string address)
-      : owner_(*owner), recorder_(&owner->recording_, std::move(address), owner->now()) {}
-  ~Tap() override {
-    if (!owner_.stopped_) recorder_.OnClosed(owner_.now());
-  }
-
-  void OnEstablished(const sim::Socket& socket) override {
-    owner_.has_connected_ = true;
-    recorder_.OnEstablished(socket.peer_machine());
-  }
-  void OnWritten(std::string_view bytes) override {
-    // A handshake record. SOURCE: https://www.rfc-editor.org/rfc/rfc8446#section-5.1
-    if (!std::exchange(has_written_, true) && bytes.starts_with("\x16\x03")) {
-      owner_.Abort(absl::StatusCode::kUnimplemented,
-                   "begins a TLS handshake, but TLS is not simulated; turn it off for this test");
-    }
-    recorder_.OnWritten(bytes, owner_.now());
-    if (owner_.log_.commands.size() * owner_.world_.log->copies.size() >
-        sim::app::ApplicationLog::kMaxCommands) {
-      owner_.Abort(absl::StatusCode::kInvalidArgument,
-                   "has sent 10 million commands, which is the limit of a run");
-    }
-  }
-  void OnRead(std::string_view bytes) override { recorder_.OnRead(bytes, owner_.now()); }
-  void OnEnded() override { recorder_.OnEndedByPeer(owner_.now()); }
-
- private:
-  ApplicationCopy& owner_;
-  sim::app::ConnectionRecorder recorder_;
-  bool has_written_ = false;
-};
-
-ApplicationCopy::ApplicationCopy(const sim::ApplicationWorld& world, uint32_t copy)
-    : world_(world),
-      copy_(copy),
-      log_(world.log->copies[copy]),
-      recording_{.log = &log_},
-      machine_(OptionsOf(world, copy), this) {
-  if (world.scenario->workload->clients > 0)
-    recording_.on_write = std::bind_front(&ApplicationCopy::OnWrite, this);
+// Returns "exits with code 1".
+std::string EndText(int wait_status) {
+  if (!WIFSIGNALED(wait_status)) return absl::StrCat("exits with code ", WEXITSTATUS(wait_status));
+  const char* const name = sigabbrev_np(WTERMSIG(wait_status));
+  return name != nullptr ? absl::StrCat("is killed by SIG", name)
+                         : absl::StrCat("is killed by signal ", WTERMSIG(wait_status));
 }
 
-void ApplicationCopy::Start(const Resolver& resolve) {
+// A shell, the JVM and .NET exit with 128 plus the number of the signal.
+bool IsCleanShutdown(int wait_status) {
+  if (WIFSIGNALED(wait_status)) return WTERMSIG(wait_status) == SIGTERM;
+  return WEXITSTATUS(wait_status) == 0 || WEXITSTATUS(wait_status) == 128 + SIGTERM;
+}
+
+bool HasAnswered(const sim::app::HttpLog& http) {
+  return std::ranges::any_of(http.requests, [](const sim::app::HttpRequest& request) {
+    return request.result == sim::app::HttpRequest::Result::kAnswered && !request.failed();
+  });
+}
+
+}  // namespace
+
+ApplicationCopy::ApplicationCopy(const sim::ApplicationWorld& world, const ClusterNames& names,
+                                 Resolver resolve, uint32_t copy)
+    : world_(world),
+      names_(names),
+      resolve_(std::move(resolve)),
+      copy_(copy),
+      log_(world.log->copies[copy]),
+      wire_{.recording = {.log = &log_},
+            .scheduler = &world.streams->scheduler(),
+            .copies = world.log->copies.size(),
+            .abort = std::bind_front(&ApplicationCopy::Abort, this)},
+      output_(&world.log->matches, &log_),
+      machine_(OptionsOf(world, copy), this) {
+  if (world.scenario->workload->clients > 0)
+    wire_.recording.on_write = std::bind_front(&ApplicationCopy::OnWrite, this);
+  log_.process.is_supervised = spec().restart != sim::AppSpec::Restart::kNo;
+  log_.process.checks_exit = spec().check_exit;
+  if (!spec().http) return;
+  const auto connect = [this] {
+    return machine_.ConnectTo(static_cast<uint16_t>(spec().http->port));
+  };
+  http_.emplace(*spec().http, &scheduler(), connect, &log_.process.http.emplace());
+}
+
+ApplicationCopy::~ApplicationCopy() {
+  // The world's observers may be gone.
+  takes_output_ = false;
+  Kill();
+}
+
+// ---- The supervisor ----
+
+void ApplicationCopy::Start() {
   std::vector<std::string> addresses;
   for (const sim::NodeInfo& info : *world_.nodes) {
     if (info.present) addresses.push_back(absl::StrCat(info.ip, ":", info.port));
   }
   log_.started = now();
-  const absl::StatusOr<Executable> executable = resolve(Joined(addresses, ","), copy_);
-  const absl::Status status =
-      executable.ok() ? machine_.Start(*executable, {}) : executable.status();
-  if (!status.ok()) Abort(status.code(), absl::StrCat("cannot start: ", status.message()));
+  absl::StatusOr<Executable> executable = resolve_(Joined(addresses, ","), copy_);
+  if (!executable.ok()) {
+    const absl::Status& status = executable.status();
+    return Abort(status.code(), absl::StrCat("cannot start: ", status.message()));
+  }
+  executable_ = *std::move(executable);
+  StartProcess();
+  if (http_) http_->Start();
   if (machine_.options().node != sim::kNoServer) WatchLinks();
 }
 
+void ApplicationCopy::StartProcess() {
+  if (phase_ != Phase::kMeasured) return;
+  log_.process.awaits_restart = false;
+  const absl::Status status = machine_.Start(*executable_, {});
+  if (!status.ok()) Abort(status.code(), absl::StrCat("cannot start: ", status.message()));
+}
+
+void ApplicationCopy::EndMeasurement() {
+  phase_ = Phase::kOver;
+  if (http_) http_->Stop();
+  const std::optional<std::string> service = needs_.LastService();
+  if (!service) return;
+  if (!wire_.has_connected) {
+    AbortExcused("has not reached the cluster", *service);
+  } else if (http_ && !HasAnswered(*log_.process.http)) {
+    AbortExcused("has served no HTTP request", *service);
+  }
+}
+
+void ApplicationCopy::SendSigterm() {
+  if (!machine_.running() || log_.end || log_.process.awaits_restart) return;
+  phase_ = Phase::kShutdown;
+  measured_log_.emplace(log_);
+  sigterm_at_ = now();
+  output_.OnSigterm();
+  machine_.Signal(SIGTERM);
+}
+
+void ApplicationCopy::EndShutdown(sim::app::Shutdown::Result result, const std::string& how) {
+  if (phase_ != Phase::kShutdown) return;
+  phase_ = Phase::kOver;
+  log_.process.shutdown = {result, how, now() - sigterm_at_};
+}
+
 void ApplicationCopy::Stop() {
-  stopped_ = true;
+  EndShutdown(sim::app::Shutdown::Result::kUnknown, "does not exit, and is killed");
+  Kill();
+  output_.EndLines(now());
+  if (measured_log_) {
+    measured_log_->process = std::move(log_.process);
+    log_ = *std::exchange(measured_log_, std::nullopt);
+  }
+  log_.last_output = output_.last_lines();
+  if (executable_) KeepFiles();
+}
+
+void ApplicationCopy::Kill() {
+  wire_.stopped = true;
   machine_.Kill();
 }
 
+void ApplicationCopy::KeepFiles() {
+  const std::string& directory = executable_->directory;
+  for (const WrittenFile& file : FilesToKeep(machine_.WrittenFiles(), directory)) {
+    log_.process.written_files.emplace_back(ShortPath(file.path, directory));
+    world_.on_file(copy_, StoredPath(file.path, directory), file.contents);
+  }
+}
+
 void ApplicationCopy::WatchLinks() {
-  if (stopped_ || log_.end) return;
+  if (phase_ != Phase::kMeasured || log_.end) return;
   const uint32_t own = machine_.options().node;
   log_.out_of_reach.clear();
   for (uint32_t i = 0; i < servers().size(); ++i) {
@@ -129,57 +192,53 @@ uint32_t ApplicationCopy::Resolve(uint32_t ip, uint16_t port) const {
   return servers().AddressOf(AddressText(ip, port));
 }
 
-std::vector<HostName> ApplicationCopy::HostNames() const {
-  std::vector<HostName> names;
-  std::vector<uint32_t> running;
-  for (const sim::NodeInfo& info : *world_.nodes) {
-    const bool is_stale =
-        !info.previous_ip.empty() && now() < info.moved_at + world_.scenario->dns_delay;
-    std::vector<uint32_t> ips;
-    if (info.present) ips.push_back(IpOfText(is_stale ? info.previous_ip : info.ip));
-    names.push_back({absl::StrCat("node-", info.index.value), ips});
-    if (std::string own = world_.hostname_of(info.index.value); !own.empty())
-      names.push_back({std::move(own), ips});
-    if (servers().node(info.index.value) != nullptr && !ips.empty() &&
-        std::ranges::count(running, ips.front()) == 0) {
-      running.push_back(ips.front());
-    }
-  }
-  names.push_back({kClusterName, running});
-  for (const std::string& name : world_.scenario->app->names) names.push_back({name, running});
-  return names;
-}
-
 // A library that has met the cluster may learn a wrong address from it, such as an empty one.
 bool ApplicationCopy::IsOtherService(uint32_t ip, uint16_t port) const {
   const uint32_t address = Resolve(ip, port);
   if (address != sim::kNoServer && servers().HolderOf(address) != sim::kNoServer) return false;
   return std::ranges::none_of(*world_.nodes, [&](const sim::NodeInfo& info) {
     const bool is_own_ip = IpOfText(info.ip) == ip || IpOfText(info.previous_ip) == ip;
-    return (info.port == port || port == 0) && (is_own_ip || has_connected_);
+    return (info.port == port || port == 0) && (is_own_ip || wire_.has_connected);
   });
+}
+
+Route ApplicationCopy::RouteTo(uint32_t ip, uint16_t port) const {
+  if (IsOtherService(ip, port)) return Route::kRefused;
+  if (!world_.scenario->unreachable_vanished) return Route::kNetwork;
+  const auto answers_arp = [&](const sim::NodeInfo& info) {
+    return IpOfText(info.ip) == ip && servers().host_up(info.index.value) &&
+           servers().NodeAt(absl::StrCat(info.ip, ":", info.port)) != sim::kNoServer;
+  };
+  return std::ranges::any_of(*world_.nodes, answers_arp) ? Route::kNetwork : Route::kUnreachable;
 }
 
 std::unique_ptr<StreamTap> ApplicationCopy::OnConnect(uint32_t /*machine*/, uint32_t ip,
                                                       uint16_t port) {
-  if (IsOtherService(ip, port)) {
-    Abort(absl::StatusCode::kUnimplemented,
-          absl::StrCat("connects to ", AddressText(ip, port),
-                       ", which is no node of the cluster, and other services are not simulated; "
-                       "the nodes are in $NODES, and at ",
-                       kClusterName, ":", world_.nodes->front().port));
-  }
-  return std::make_unique<Tap>(this, AddressText(ip, port));
+  const std::string address = AddressText(ip, port);
+  if (!IsOtherService(ip, port)) return std::make_unique<WireTap>(&wire_, address);
+  OnOtherService("connect to " + address,
+                 "connects to " + address + ", which is no node of the cluster");
+  return nullptr;
 }
 
 void ApplicationCopy::OnUnknownName(uint32_t /*machine*/, std::string_view name) {
   // CLUSTER SLOTS has this in place of a host name that a node does not know.
   if (name == "?") return;
-  Abort(
-      absl::StatusCode::kUnimplemented,
-      absl::StrCat("looks up the host ", Quoted(name),
-                   ", but other services are not simulated; if that is the cluster, use the name ",
-                   kClusterName, ", or list it in the scenario under app: {names: [...]}"));
+  OnOtherService("lookup of " + EscapeBytes(name),
+                 "looks up the host " + Quoted(name) +
+                     ", which is no name of the cluster unless the scenario lists it under app: "
+                     "{names: [...]}");
+}
+
+void ApplicationCopy::OnOtherService(const std::string& what, const std::string& explanation) {
+  // A program may try any number of addresses.
+  constexpr size_t kMostListed = 30;
+  if (world_.log->ignored_calls.size() < kMostListed) world_.log->ignored_calls.insert(what);
+  needs_.OnService(
+      absl::StrCat(explanation,
+                   "; other services are not simulated, and the nodes are in $NODES and at ",
+                   kClusterName, ":", world_.nodes->front().port),
+      now());
 }
 
 // The checkers would take such a change for a lost write.
@@ -199,50 +258,69 @@ void ApplicationCopy::OnCall(uint32_t /*machine*/, const CallRecord& call) {
 }
 
 void ApplicationCopy::OnIgnoredCall(uint32_t /*machine*/, std::string_view what) {
-  last_ignored_ = EscapeBytes(what);
-  last_ignored_at_ = now();
-  world_.log->ignored_calls.insert(last_ignored_);
+  needs_.OnCall(*world_.log->ignored_calls.insert(EscapeBytes(what)).first, now());
+}
+
+void ApplicationCopy::OnFileWrite(uint32_t /*machine*/, const std::string& path,
+                                  std::string_view bytes) {
+  const std::string& directory = executable_->directory;
+  if (!IsCacheFile(path, directory)) output_.OnWritten(ShortPath(path, directory), bytes, now());
 }
 
 void ApplicationCopy::OnLog(uint32_t /*machine*/, std::string_view line) {
-  if (stopped_) return;
+  if (!takes_output_) return;
   world_.on_output(copy_, line);
-  const sim::OutputLine kept{now(), std::string(line.substr(0, kMaxLineBytes))};
-  for (auto& [text, matches] : world_.log->matches) {
-    if (line.find(text) != std::string_view::npos && matches.count++ == 0) matches.first = kept;
-  }
-  if (!log_.last_output.empty() && log_.last_output.back().text == kept.text) {
-    ++log_.last_output.back().repeats;
-    log_.last_output.back().last_at = now();
-    return;
-  }
-  log_.last_output.push_back(kept);
-  if (log_.last_output.size() > sim::app::CopyLog::kOutputLines) log_.last_output.pop_front();
+  output_.OnPrinted(line, now());
 }
 
 void ApplicationCopy::OnExit(uint32_t /*machine*/, int wait_status) {
-  log_.end = {now(), ""};
-  if (WIFSIGNALED(wait_status)) {
-    const char* const name = sigabbrev_np(WTERMSIG(wait_status));
-    log_.end->failure = name != nullptr
-                            ? absl::StrCat("is killed by SIG", name)
-                            : absl::StrCat("is killed by signal ", WTERMSIG(wait_status));
-  } else if (WEXITSTATUS(wait_status) != 0) {
-    log_.end->failure = absl::StrCat("exits with code ", WEXITSTATUS(wait_status));
-  }
-  if (log_.end->failure.empty() || last_ignored_at_ != now()) return;
-  absl::StrAppend(&log_.end->failure, "; perhaps because this is not simulated: ", last_ignored_);
+  using Result = sim::app::Shutdown::Result;
+  output_.EndLines(now());
+  if (phase_ == Phase::kMeasured)
+    return OnEnded(wait_status == 0 ? "" : EndText(wait_status), /*can_restart=*/true);
+  if (IsCleanShutdown(wait_status)) return EndShutdown(Result::kClean, EndText(wait_status));
+  const std::optional<std::string> excuse = needs_.Excuse(log_, now());
+  EndShutdown(excuse ? Result::kUnknown : Result::kFailed,
+              EndText(wait_status) + (excuse ? ", perhaps because it " + *excuse + "," : ""));
 }
 
 void ApplicationCopy::OnFailure(uint32_t /*machine*/, const Failure& failure) {
+  using Result = sim::app::Shutdown::Result;
   const std::string what = failure.text.substr(0, failure.text.find('\n'));
-  if (failure.kind == Failure::Kind::kHang) {
-    log_.end = {now(), "hangs: " + what};
+  const bool hangs = failure.kind == Failure::Kind::kHang;
+  if (failure.kind == Failure::Kind::kHost) {
+    Abort(absl::StatusCode::kUnavailable, "cannot go on: " + what);
+  } else if (phase_ != Phase::kMeasured) {
+    hangs ? EndShutdown(Result::kFailed, "hangs: " + what)
+          : EndShutdown(Result::kUnknown, "cannot go on: " + what);
+  } else if (hangs) {
+    OnEnded("hangs: " + what, /*can_restart=*/false);
   } else {
-    Abort(failure.kind == Failure::Kind::kHost ? absl::StatusCode::kUnavailable
-                                               : absl::StatusCode::kUnimplemented,
-          "cannot go on: " + what);
+    Abort(absl::StatusCode::kUnimplemented, "cannot go on: " + what);
   }
+}
+
+void ApplicationCopy::OnEnded(const std::string& failure, bool can_restart) {
+  using Restart = sim::AppSpec::Restart;
+  if (!failure.empty()) {
+    if (const auto excuse = needs_.Excuse(log_, now())) AbortExcused(failure, *excuse);
+  }
+  const bool restarts = spec().restart == Restart::kAlways ||
+                        (spec().restart == Restart::kOnFailure && !failure.empty());
+  if (!restarts || !can_restart) {
+    log_.end = {now(), failure};
+    return;
+  }
+  log_.process.restarts.push_back({now(), failure});
+  log_.process.awaits_restart = true;
+  scheduler().At(now() + spec().restart_delay, [this] { StartProcess(); });
+}
+
+void ApplicationCopy::AbortExcused(const std::string& what, const std::string& excuse) {
+  std::string text = absl::StrCat(what, ", perhaps because it ", excuse);
+  if (!output_.last_lines().empty()) text += "\nIts last output:";
+  for (const sim::OutputLine& line : output_.last_lines()) text += "\n  " + EscapeBytes(line.text);
+  Abort(absl::StatusCode::kUnimplemented, text);
 }
 
 void ApplicationCopy::Abort(absl::StatusCode code, const std::string& why) {

@@ -26,18 +26,36 @@ constexpr char kSampleNodes[] =
 
 class Copies final : public sim::RunningApplication {
  public:
-  Copies(sim::ApplicationWorld world, ApplicationCopy::Resolver resolve)
-      : world_(std::move(world)), resolve_(std::move(resolve)) {
+  Copies(sim::ApplicationWorld world, const ApplicationCopy::Resolver& resolve)
+      : world_(std::move(world)), names_(world_) {
     world_.log->copies.resize(static_cast<size_t>(world_.scenario->app->copies));
-    for (uint32_t i = 0; i < world_.log->copies.size(); ++i) copies_.emplace_back(world_, i);
     for (const sim::Expectation& expected : world_.scenario->expect) {
       if (expected.kind == sim::ExpectKind::kOutput) world_.log->matches[expected.name] = {};
     }
+    for (uint32_t i = 0; i < world_.log->copies.size(); ++i)
+      copies_.emplace_back(world_, names_, resolve, i);
     StartWhenFormed();
   }
 
-  void Stop() override {
+  void EndMeasurement() override {
     stopped_ = true;
+    for (ApplicationCopy& copy : copies_) copy.EndMeasurement();
+  }
+
+  void ShutDown(const std::function<bool(Instant)>& run_until) override {
+    const Duration timeout = world_.scenario->app->stop_timeout;
+    if (timeout.us == 0) return;
+    for (ApplicationCopy& copy : copies_) copy.SendSigterm();
+    const Instant begin = world_.streams->scheduler().now();
+    // Most programs end at once, and the final read should then not be delayed.
+    Duration waited;
+    while (std::ranges::any_of(copies_, &ApplicationCopy::is_shutting_down) &&
+           run_until(begin + waited) && waited < timeout) {
+      waited = std::min(waited + std::max(waited / 8, Millis(1)), timeout);
+    }
+  }
+
+  void Stop() override {
     std::set<std::string> paths;
     for (ApplicationCopy& copy : copies_) {
       copy.Stop();
@@ -62,11 +80,11 @@ class Copies final : public sim::RunningApplication {
       sim::Scheduler& scheduler = world_.streams->scheduler();
       return scheduler.At(scheduler.now() + Millis(100), [this] { StartWhenFormed(); });
     }
-    for (ApplicationCopy& copy : copies_) copy.Start(resolve_);
+    for (ApplicationCopy& copy : copies_) copy.Start();
   }
 
   const sim::ApplicationWorld world_;
-  const ApplicationCopy::Resolver resolve_;
+  ClusterNames names_;
   CoreBinding core_;
   std::deque<ApplicationCopy> copies_;
   bool stopped_ = false;

@@ -33,12 +33,21 @@ struct ApplicationWorld {
   std::function<void(uint32_t copy, std::string_view line)> on_output;
   // Ends the run without a result; see RunResult::error.
   std::function<void(const absl::Status&)> abort;
+  // See Observer::OnApplicationFile.
+  std::function<void(uint32_t copy, const std::string& name, std::string_view bytes)> on_file;
 };
 
 class RunningApplication {
  public:
   virtual ~RunningApplication() = default;
-  // Kills its processes, and completes the log as of the moment before.
+  // These three are called once each, in this order; the second is optional.
+  // Ends the measured part of the run. The log will show the traffic as of this moment.
+  virtual void EndMeasurement() = 0;
+  // Sends SIGTERM, and lets the simulation go on until all processes have ended, or for
+  // AppSpec::stop_timeout. Their commands still reach the nodes. `run_until` returns false if the
+  // run has to end at once.
+  virtual void ShutDown(const std::function<bool(Instant)>& run_until) = 0;
+  // Kills the processes that are left, and completes the log.
   virtual void Stop() = 0;
 };
 

@@ -187,10 +187,15 @@ class Observer {
   // Reports a step of a node's data plane, in a run with a workload. Of real programs, only the
   // events that triggers can wait for are reported.
   virtual void OnDataEvent(Instant, NodeIndex, const DataEvent&) {}
-  // Reports a line that a copy of the application (RunOptions::application) has printed.
+  // Reports a line that a copy of the application (RunOptions::application) has printed. Those of
+  // its shutdown follow OnEnd.
   virtual void OnApplicationOutput(Instant, uint32_t /*copy*/, std::string_view /*line*/) {}
   // Reports that the node is about to start with damaged files.
   virtual void OnFileDamage(Instant, NodeIndex, const DamagedFiles&) {}
+  // Hands over a file that a copy of the application has written, after OnEnd. `name` is a relative
+  // path without "..".
+  virtual void OnApplicationFile(uint32_t /*copy*/, const std::string& /*name*/,
+                                 std::string_view /*bytes*/) {}
 };
 
 }  // namespace gossamer::sim

@@ -1,11 +1,11 @@
 #include "sim/report/common/application_text.h"
 
 #include "absl/strings/str_cat.h"
-#include "absl/strings/str_format.h"
 #include "core/base/utf8.h"
 #include "core/base/words.h"
 #include "sim/measure/outcome_text.h"
 #include "sim/model/common/application.h"
+#include "sim/report/common/process_text.h"
 #include "sim/text/text_format.h"
 
 namespace gossamer::sim {
@@ -14,11 +14,12 @@ std::string ApplicationClause(const ApplicationOutcome& outcome) {
   const Duration recovery = outcome.recovery.value_or(Duration{});
   switch (outcome.state) {
     case ApplicationState::kUnaffected:
-      return "the application is not affected";
+      return "the application is not affected" + ProcessClause(outcome);
     case ApplicationState::kRecovered:
-      return recovery == Duration{}
-                 ? "the application recovers with the cluster"
-                 : "the application recovers " + LengthText(recovery) + " after the cluster";
+      return (recovery == Duration{}
+                  ? "the application recovers with the cluster"
+                  : "the application recovers " + LengthText(recovery) + " after the cluster") +
+             ProcessClause(outcome);
     case ApplicationState::kFinished:
       return "the application exits with code 0";
     case ApplicationState::kWorksInPart:
@@ -47,6 +48,7 @@ std::vector<ClientLine> ApplicationLines(const RunReport& report) {
                        return absl::StrCat(one.first, " ", CountText(one.second));
                      })});
   }
+  AddProcessLines(app, &lines);
   for (const std::string& text : app.evidence) {
     if (!outcome.passes() || text.starts_with("it keeps")) lines.push_back({"evidence", text});
   }
@@ -58,17 +60,7 @@ std::vector<ClientLine> ApplicationLines(const RunReport& report) {
 }
 
 std::vector<std::string> ApplicationOutput(const RunReport& report) {
-  std::vector<std::string> lines;
-  if (!report.app) return lines;
-  for (const OutputLine& line : report.app->last_output) {
-    lines.push_back(
-        absl::StrFormat("%8s s  %s", SecondsText(line.at - Instant{}), EscapeBytes(line.text)));
-    if (line.repeats == 0) continue;
-    lines.push_back(absl::StrFormat("%8s s  (the same line %s more)",
-                                    SecondsText(line.last_at - Instant{}),
-                                    Plural(line.repeats, "time")));
-  }
-  return lines;
+  return report.app ? ProcessOutput(*report.app) : std::vector<std::string>();
 }
 
 std::string ApplicationSection(const RunReport& report, const Paint& paint) {
@@ -79,7 +71,7 @@ std::string ApplicationSection(const RunReport& report, const Paint& paint) {
                ? paint.First(Tone::kTitle, "Application", Wrap("Application: " + line.text, 0))
                : Wrap(absl::StrCat(line.name, ": ", line.text), 2);
   }
-  if (report.app->outcome.passes() || report.app->last_output.empty()) return out + "\n";
+  if (report.app->outcome.passes() || ApplicationOutput(report).empty()) return out + "\n";
   out += "  last output:\n";
   for (const std::string& line : ApplicationOutput(report)) absl::StrAppend(&out, "  ", line, "\n");
   return out + "\n";

@@ -20,6 +20,31 @@ void ProgramFailureFields(const ProgramFailure& failure, JsonFields& out) {
   out.Add("backtrace", failure.backtrace, "stack frames, innermost first");
 }
 
+void OutputLineFields(const OutputLine& line, JsonFields& out) {
+  out.Add("at_us", line.at, "time from the start of the run");
+  out.Add("text", EscapeBytes(line.text), "one line");
+  out.Add("repeats", line.repeats, "how often the same line followed");
+}
+
+void ProcessFields(const ApplicationReport& app, JsonFields& out) {
+  const ProcessReport& process = app.process;
+  out.Add("restarts", app.outcome.restarts, RunValueNamed("app-restarts").about);
+  out.Add("http_requests", app.outcome.http_requests, "requests of app.http that have ended");
+  out.Add("http_errors", app.outcome.http_errors, RunValueNamed("app-http-errors").about);
+  const std::vector<std::pair<std::string, uint64_t>> results(process.http_results.begin(),
+                                                              process.http_results.end());
+  out.List("http_results", results, "how they ended", [](const auto& kind, JsonFields& one) {
+    one.Add("result", kind.first, "a status, or timeout, refused, closed or malformed");
+    one.Add("count", kind.second, "number of requests");
+  });
+  out.Add("shutdown", process.shutdown, "how the worst copy ended after SIGTERM, if it got one");
+  out.List("shutdown_output", process.shutdown_output, "its last lines after SIGTERM",
+           OutputLineFields);
+  std::vector<std::string> files = process.written_files;
+  for (std::string& name : files) name = EscapeBytes(name);
+  out.Add("files_written", files, "by the worst copy, without caches");
+}
+
 void ApplicationFields(const RunReport& run, JsonFields& out) {
   const ApplicationReport app = run.app.value_or(ApplicationReport());
   const ApplicationOutcome& outcome = app.outcome;
@@ -47,16 +72,12 @@ void ApplicationFields(const RunReport& run, JsonFields& out) {
   });
   out.Add("ended_at_us", app.ended_at, "when the worst copy ended; null if it ran to the end");
   out.Add("evidence", app.evidence, "what the worst copy was doing at the end");
-  out.List("last_output", app.last_output, "of the worst copy",
-           [](const OutputLine& line, JsonFields& one) {
-             one.Add("at_us", line.at, "time from the start of the run");
-             one.Add("text", EscapeBytes(line.text), "one line");
-             one.Add("repeats", line.repeats, "how often the same line followed");
-           });
+  out.List("last_output", app.last_output, "of the worst copy", OutputLineFields);
   out.Add("not_simulated", app.ignored_calls,
           "system calls and options that failed or had no effect");
   out.Add("files", app.files.count, "files of the real machine that it has read");
   out.Add("files_hash", app.files.hash, "of their paths and contents");
+  ProcessFields(app, out);
 }
 
 }  // namespace

@@ -235,6 +235,10 @@ Judgement Judge(const Expectation& e, const Scenario& scenario, const RunFacts& 
       return JudgeMetric(e, facts);
     case ExpectKind::kOutput:
       if (facts.output.contains(e.name)) return JudgeEvent(e, facts);
+      if (facts.unjudged.contains("output")) {
+        return {Verdict::kInconclusive,
+                "output " + Quoted(e.name) + " cannot be judged: " + facts.unjudged.at("output")};
+      }
       return {Verdict::kInconclusive, "output " + Quoted(e.name) + " needs an application"};
     case ExpectKind::kInvariant:
       break;

@@ -182,6 +182,8 @@ Json KindsOfValue(const KeyInfo& row, Section section) {
   switch (row.type) {
     case ValueType::kText:
       return {{"type", "string"}};
+    case ValueType::kTexts:
+      return AnyOf({Json{{"type", "string"}}, ListOf(Json{{"type", "string"}})});
     case ValueType::kWord:
       return WordsOfRow(row);
     case ValueType::kMetric:

@@ -164,6 +164,7 @@ std::string SmallWords() {
                                {Section::kTimelineItem, "stop"},
                                {Section::kTimelineItem, "order"},
                                {Section::kNetwork, "vanished_address"},
+                               {Section::kApp, "restart"},
                                {Section::kExpectation, "about"}};
   std::string out = "## Words\n\n" + Head({"key", "word", "meaning"});
   for (const Place& place : kPlaces) {

@@ -304,6 +304,7 @@ std::string WorldText(const Scenario& s) {
   network.AddIf(s.loss.value > 0, "loss", FormatShare(s.loss));
   network.AddIf(s.bandwidth_bytes_per_s > 0, "bandwidth", FormatRate(s.bandwidth_bytes_per_s));
   network.AddIf(s.refuses_vanished, "vanished_address", "refuse");
+  network.AddIf(s.unreachable_vanished, "vanished_address", "unreachable");
   network.AddIf(s.dns_delay.us > 0, "dns_delay", FormatDuration(s.dns_delay));
   const ReplicationSpec standard;
   Map replication;
@@ -412,6 +413,19 @@ std::string WorkloadText(const Scenario& scenario) {
   return map.Braces();
 }
 
+std::string HttpText(const HttpSpec& http) {
+  const HttpSpec usual;
+  Map map;
+  map.Add("port", std::to_string(http.port));
+  map.AddIf(http.paths != usual.paths, "path", Names(http.paths));
+  map.AddIf(http.method != usual.method, "method", http.method);
+  if (!http.headers.empty()) map.Add("headers", Names(http.headers));
+  map.AddIf(!http.body.empty(), "body", InFlow(http.body));
+  map.AddIf(http.rate != usual.rate, "rate", std::to_string(http.rate));
+  map.AddIf(http.timeout != usual.timeout, "timeout", FormatDuration(http.timeout));
+  return map.Braces();
+}
+
 std::string AppText(const AppSpec& app) {
   const AppSpec usual;
   Map map;
@@ -419,6 +433,14 @@ std::string AppText(const AppSpec& app) {
   if (app.beside) map.Add("beside", TargetText(*app.beside));
   if (!app.names.empty()) map.Add("names", Names(app.names));
   map.AddIf(app.grace != usual.grace, "grace", FormatDuration(app.grace));
+  map.AddIf(app.stop_timeout != usual.stop_timeout, "stop_timeout",
+            FormatDuration(app.stop_timeout));
+  map.AddIf(app.check_exit, "check_exit", "true");
+  map.AddIf(app.restart != usual.restart, "restart", WordAt(Section::kApp, "restart", app.restart));
+  map.AddIf(app.restart_delay != usual.restart_delay, "restart_delay",
+            FormatDuration(app.restart_delay));
+  map.AddIf(app.dns_delay.us > 0, "dns_delay", FormatDuration(app.dns_delay));
+  if (app.http) map.Add("http", HttpText(*app.http));
   return map.Braces();
 }
 

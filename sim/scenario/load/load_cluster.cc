@@ -370,9 +370,18 @@ void LoadNetwork(const MapReader& root, LoadContext* context) {
     network.Read("latency", &scenario->latency);
     network.Read("loss", &scenario->loss);
     network.Read("bandwidth", &scenario->bandwidth_bytes_per_s);
-    ReadEnum(network, Section::kNetwork, "vanished_address", &scenario->refuses_vanished);
+    const bool has_application = root.Has("app") || context->has_application;
+    std::string vanished;
+    network.Read("vanished_address", &vanished);
+    scenario->refuses_vanished = vanished == "refuse";
+    scenario->unreachable_vanished = vanished == "unreachable";
+    if (scenario->unreachable_vanished && !has_application) {
+      ErrorAt(context->sink, network.KeyNode("vanished_address"),
+              "unreachable needs an application: nodes and built-in clients treat it as drop",
+              "add app: {copies: 1}, and run it with --app");
+    }
     network.Read("dns_delay", &scenario->dns_delay);
-    if (scenario->dns_delay.us > 0 && !root.Has("workload")) {
+    if (scenario->dns_delay.us > 0 && !root.Has("workload") && !has_application) {
       ErrorAt(context->sink, network.KeyNode("dns_delay"),
               "dns_delay needs a workload: only clients resolve host names",
               "add workload: {rate: 100}");

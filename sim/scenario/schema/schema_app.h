@@ -5,10 +5,18 @@
 #define GOSSAMER_SIM_SCENARIO_SCHEMA_SCHEMA_APP_H_
 
 #include <cstdint>
+#include <string_view>
+#include <vector>
 
 #include "sim/scenario/schema/schema_table.h"
 
 namespace gossamer::sim {
+
+// In the order of AppSpec::Restart.
+inline std::vector<std::string_view> AppRestartWords() { return {"no", "on-failure", "always"}; }
+inline std::vector<std::string_view> HttpMethodWords() {
+  return {"GET", "HEAD", "POST", "PUT", "PATCH", "DELETE"};
+}
 
 inline constexpr KeyInfo kAppKeys[] = {
     {.key = "copies",
@@ -32,6 +40,69 @@ inline constexpr KeyInfo kAppKeys[] = {
      .default_text = "10s",
      .min = 1'000'000,
      .max = int64_t{86'400} * 1'000'000},
+    {.key = "stop_timeout",
+     .type = ValueType::kDuration,
+     .about = "time from SIGTERM, at the end of the run, until a copy is killed; 0s: no SIGTERM",
+     .default_text = "10s",
+     .max = int64_t{3600} * 1'000'000},
+    {.key = "check_exit",
+     .type = ValueType::kBoolean,
+     .about = "a copy fails if it crashes after SIGTERM, or exits with another code than 0 or 143",
+     .default_text = "false"},
+    {.key = "restart",
+     .type = ValueType::kWord,
+     .about = "when a supervisor starts a copy again",
+     .default_text = "no",
+     .words = AppRestartWords},
+    {.key = "restart_delay",
+     .type = ValueType::kDuration,
+     .about = "time from an exit to the restart",
+     .default_text = "1s",
+     .min = 100'000,
+     .max = int64_t{3600} * 1'000'000},
+    {.key = "dns_delay",
+     .type = ValueType::kDuration,
+     .about = "time until `valkey` and `names` show that a node has stopped, started or moved",
+     .default_text = "0s",
+     .max = int64_t{3600} * 1'000'000},
+    {.key = "http",
+     .type = ValueType::kSection,
+     .about = "each copy gets a steady stream of HTTP requests, once it listens",
+     .child = Section::kHttp},
+};
+
+inline constexpr KeyInfo kHttpKeys[] = {
+    {.key = "port",
+     .type = ValueType::kInteger,
+     .about = "on which the application listens",
+     .required = true,
+     .min = 1,
+     .max = 65'535},
+    {.key = "path",
+     .type = ValueType::kTexts,
+     .about = "the paths, which are used in turn; by default /. Here, in headers and in the body, "
+              "`$N` is the number of the request"},
+    {.key = "method",
+     .type = ValueType::kWord,
+     .about = "of all requests",
+     .default_text = "GET",
+     .words = HttpMethodWords},
+    {.key = "headers",
+     .type = ValueType::kTexts,
+     .about = "further header lines, such as 'Content-Type: application/json'"},
+    {.key = "body", .type = ValueType::kText, .about = "of all requests"},
+    {.key = "rate",
+     .type = ValueType::kInteger,
+     .about = "requests per second to each copy, whether or not earlier ones have been answered",
+     .default_text = "20",
+     .min = 1,
+     .max = 1000},
+    {.key = "timeout",
+     .type = ValueType::kDuration,
+     .about = "a request fails if its response is not complete by then",
+     .default_text = "5s",
+     .min = 1000,
+     .max = int64_t{600} * 1'000'000},
 };
 
 }  // namespace gossamer::sim

@@ -29,7 +29,7 @@ Words PresetWords() { return {"none", "redis-7", "redis-7-debug", "gossamer"}; }
 Words StartWords() { return {"formed", "cold", "meet"}; }
 Words RoleWords() { return {"any", "primary", "replica"}; }
 Words OfWords() { return {"nodes", "primaries", "replicas", "shards"}; }
-Words VanishedWords() { return {"drop", "refuse"}; }
+Words VanishedWords() { return {"drop", "refuse", "unreachable"}; }
 Words AboutWords() { return {"any", "live", "victims", "survivors"}; }
 
 using enum ValueType;
@@ -340,7 +340,9 @@ constexpr KeyInfo kExpectationKeys[] = {
      .type = kWord,
      .about = "an invariant that must hold throughout, or all",
      .words = InvariantWords},
-    {.key = "output", .type = kText, .about = "a text in a line that the program of --app prints"},
+    {.key = "output",
+     .type = kText,
+     .about = "a text in a line that the program of --app prints or writes to a file"},
     {.key = "within",
      .type = kDuration,
      .about = "the state must hold within this time after `after`",
@@ -392,6 +394,7 @@ constexpr SectionInfo kSectionTable[] = {
     {"target", "selects nodes; all conditions must hold", kTargetKeys},
     {"expectation", "one condition for a pass", kExpectationKeys},
     {"app", "your own client program", kAppKeys},
+    {"http", "requests to an application that is a web service", kHttpKeys},
 };
 static_assert(std::size(kSectionTable) == kSectionCount);
 

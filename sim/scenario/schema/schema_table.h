@@ -53,6 +53,7 @@ enum class ValueType : uint8_t {
   kDirectives,     // directive of the server: value
   kHosts,          // a number within [min, max], or as kZones
   kSize,           // 4GB, within [min, max] bytes
+  kTexts,          // a text or a list of texts
 };
 // Names the type in a few words, for messages and documents: "a duration with its unit, such as
 // 15s".
@@ -77,8 +78,9 @@ enum class Section : uint8_t {
   kTarget,
   kExpectation,
   kApp,
+  kHttp,
 };
-inline constexpr size_t kSectionCount = static_cast<size_t>(Section::kApp) + 1;
+inline constexpr size_t kSectionCount = static_cast<size_t>(Section::kHttp) + 1;
 
 using WordList = std::vector<std::string_view> (*)();
 

@@ -122,6 +122,12 @@ constexpr WordRow kWords[] = {
      "links between distant nodes on a ring: each node reaches a different majority"},
     {"vanished_address", "drop", "packets get no reply"},
     {"vanished_address", "refuse", "connections are refused"},
+    {"vanished_address", "unreachable",
+     "as drop, but the connects of --app fail with EHOSTUNREACH after 3 s, also those to a lost "
+     "machine, as within one subnet"},
+    {"restart", "no", "a copy that has ended stays down"},
+    {"restart", "on-failure", "it starts again after a crash or an exit code other than 0"},
+    {"restart", "always", "it also starts again after exit code 0"},
     {"address", "same", "its own"},
     {"address", "new", "an address that no node has used"},
     {"address", "reused", "the address that another node released first, or else a new one"},
@@ -296,8 +302,9 @@ std::string_view ValueTypeText(ValueType type) {
       "a list of names, or a map {a: 10.1.0.0/16, b: [10.2.0.7, 10.2.0.8]}",
       "a map of directives",
       "a number, a list of names, or a map {worker-1: [10.0.0.1:6379, 10.0.0.2:6379]}",
-      "a size with its unit, such as 4GB or 256MiB"};
-  static_assert(std::size(kTexts) == static_cast<size_t>(ValueType::kSize) + 1);
+      "a size with its unit, such as 4GB or 256MiB",
+      "a text or a list of texts"};
+  static_assert(std::size(kTexts) == static_cast<size_t>(ValueType::kTexts) + 1);
   return kTexts[static_cast<size_t>(type)];
 }
 

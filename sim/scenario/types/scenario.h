@@ -451,12 +451,36 @@ struct WorkloadSpec {
   friend bool operator==(const WorkloadSpec&, const WorkloadSpec&) = default;
 };
 
+// An HttpSpec describes the requests that each copy of an application gets.
+struct HttpSpec {
+  // In a path, a header or the body, this stands for the number of the request.
+  static constexpr char kNumber[] = "$N";
+
+  int64_t port = 0;
+  std::vector<std::string> paths = {"/"};  // are used in turn; never empty
+  std::string method = "GET";
+  std::vector<std::string> headers;  // "Name: value"
+  std::string body;
+  int64_t rate = 20;  // requests per second
+  Duration timeout = Seconds(5);
+
+  friend bool operator==(const HttpSpec&, const HttpSpec&) = default;
+};
+
 // An AppSpec says how the user's own client program runs. Only the command line names the program.
 struct AppSpec {
+  enum class Restart : uint8_t { kNo, kOnFailure, kAlways };
+
   int64_t copies = 1;
   std::optional<Target> beside;
   std::vector<std::string> names;
   Duration grace = Seconds(10);
+  Duration stop_timeout = Seconds(10);  // from SIGTERM to the kill; 0: no SIGTERM
+  bool check_exit = false;              // the exit code after SIGTERM is a verdict
+  Restart restart = Restart::kNo;
+  Duration restart_delay = Seconds(1);
+  Duration dns_delay = {};  // until the cluster's names show a change
+  std::optional<HttpSpec> http = std::nullopt;
 
   friend bool operator==(const AppSpec&, const AppSpec&) = default;
 };
@@ -501,6 +525,8 @@ struct Scenario {
   std::optional<AppSpec> app = std::nullopt;  // only beside a workload, which may have no clients
   int64_t version = 1;                        // of the language
   Duration thread_delay = {};                 // the longest; only for real programs
+  // An application's connects to a lost machine or a vacant address fail with EHOSTUNREACH.
+  bool unreachable_vanished = false;
 
   // Counts the nodes of the start; added_nodes.h has the others.
   int64_t node_count() const {

@@ -22,6 +22,8 @@ timeline:
   - {at: 5s, for: 10s, fault: kill, target: {node: 0}}
   - {at: 30s, action: rolling-restart, target: {node: 5}})");
     run.app.emplace().outcome.recovery = Duration{};
+    run.app->outcome.http_requests = 1;
+    run.app->process.is_supervised = true;
     RunFacts facts;
     AddRunValues(run, OutcomeOf(run), &facts);
     for (const auto& [name, value] : facts.metrics) measured.insert(name.substr(0, name.find('.')));

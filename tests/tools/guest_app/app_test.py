@@ -22,7 +22,6 @@ EXAMPLES = HERE.parents[2] / "scenarios/apps"
 PYTHON = "/usr/bin/python3"
 HOST_LOSS = {"at": "5s", "fault": "host-loss", "target": {"node": 0}}
 KILL = {**HOST_LOSS, "fault": "kill"}
-SIM = ""
 
 
 def client(flaw=""):
@@ -34,6 +33,8 @@ def script(code):
 
 
 class Case(unittest.TestCase):
+    program = ""
+
     def setUp(self):
         directory = tempfile.TemporaryDirectory()
         self.addCleanup(directory.cleanup)
@@ -47,7 +48,7 @@ class Case(unittest.TestCase):
         (self.work / "s.json").write_text(json.dumps(text))
 
     def sim(self, *arguments, code=0):
-        done = subprocess.run([SIM, *map(str, arguments)], cwd=self.work, capture_output=True, text=True, timeout=280, check=False)
+        done = subprocess.run([self.program, *map(str, arguments)], cwd=self.work, capture_output=True, text=True, timeout=280, check=False)
         self.assertEqual(done.returncode, code, done.stdout + done.stderr)
         return done
 
@@ -140,9 +141,9 @@ nodes = [node.split(":")[0] for node in os.environ["NODES"].split(",")]
 assert ips("valkey") == ips("cache.internal") == sorted(nodes) and ips("node-1") == [nodes[1]]
 time.sleep(6)
 assert ips("valkey") == sorted(nodes[1:])
-print(os.environ["GIVEN"], os.environ["APP_COPY"], "\\x1b[31m")"""
+print(os.environ["GIVEN"], os.environ["APP_COPY"], "\\x1b[31m\\x01")"""
         app = self.application(script(code), "--app-env", "GIVEN=a b=c", code=3)
-        self.assertEqual(app["last_output"], [{"at_us": app["ended_at_us"], "text": "a b=c 0 \\x1b[31m", "repeats": 0}])
+        self.assertEqual(app["last_output"], [{"at_us": app["ended_at_us"], "text": "a b=c 0 \\x01", "repeats": 0}])
 
     def test_the_command_and_a_start_script_see_the_nodes(self):
         start = self.work / "start"
@@ -155,8 +156,8 @@ print(os.environ["GIVEN"], os.environ["APP_COPY"], "\\x1b[31m")"""
         self.assertIn("carriage return", self.refusal("./start"))
 
     def test_a_failure_after_a_call_that_is_not_simulated_names_it(self):
-        app = self.application(script("import subprocess\ntry: subprocess.run(['git'])\nexcept OSError: os._exit(1)"), code=1)
-        self.assertIn("not simulated: subprocess git", app["text"])
+        text = self.refusal(script("import subprocess\ntry: subprocess.run(['git'])\nexcept OSError: os._exit(1)"))
+        self.assertIn("not simulated: subprocess git", text)
 
     def test_other_services(self):
         self.assertIn("connects to 127.0.0.1:6379, which is no node", self.refusal(script("socket.create_connection(('localhost', 6379))")))
@@ -231,6 +232,10 @@ class Commands(Case):
         self.assertEqual([run["figures"]["app_unrecovered"] for run in runs], [0, 0])
 
 
-if __name__ == "__main__":
-    SIM = os.path.abspath(sys.argv.pop(1))
+def main():
+    Case.program = os.path.abspath(sys.argv.pop(1))
     unittest.main()
+
+
+if __name__ == "__main__":
+    main()

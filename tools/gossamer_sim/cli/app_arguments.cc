@@ -4,8 +4,11 @@
 #include <cstdlib>
 #include <string>
 #include <utility>
+#include <vector>
 
 #include "core/base/words.h"
+#include "sim/fuzz/draw_application.h"
+#include "sim/scenario/load/load_app.h"
 #include "tools/gossamer_sim/cli/command_line.h"
 #include "tools/guest_app/load_application.h"
 
@@ -42,6 +45,15 @@ std::string ReadVariable(const std::string& text) {
   return name + "=" + value;
 }
 
+sim::AppSpec ReadAppSettings(const std::string& text) {
+  sim::AppSpec spec = sim::FuzzedAppSpec();
+  std::vector<sim::Diagnostic> diagnostics;
+  if (sim::LoadAppSettings(text, "--app-settings", &diagnostics, &spec)) return spec;
+  const sim::Diagnostic& first = diagnostics.front();
+  throw UsageError("--app-settings: " + first.message + (first.help.empty() ? "" : "; ") +
+                   first.help);
+}
+
 }  // namespace
 
 void AddAppOptions(CLI::App* app, AppArguments* out) {
@@ -60,6 +72,12 @@ void AddAppOptions(CLI::App* app, AppArguments* out) {
     if (name == "explain") continue;
     for (CLI::Option* one : {option, variables})
       one->group(compares ? "What differs" : "What runs");
+    if (name != "fuzz") continue;
+    command
+        ->add_option("--app-settings", out->settings_text,
+                     "The section 'app' of all scenarios, such as '{http: {port: 8080}}'")
+        ->needs(option)
+        ->group("What runs");
   }
 }
 
@@ -67,6 +85,7 @@ void ReadApplications(Arguments* arguments) {
   AppArguments& app = arguments->app;
   if (app.commands.empty()) return;
   RefuseOtherOptions(*arguments);
+  if (!app.settings_text.empty()) app.settings = ReadAppSettings(app.settings_text);
   for (std::string& variable : app.variables) variable = ReadVariable(variable);
   for (size_t i = 0; i < app.commands.size(); ++i) {
     auto loaded = guest::LoadApplication(app.commands[i], app.variables);

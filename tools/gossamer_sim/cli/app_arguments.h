@@ -4,6 +4,7 @@
 
 #include <array>
 #include <memory>
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -20,6 +21,8 @@ struct Arguments;
 struct AppArguments {
   std::vector<std::string> commands;  // `compare` may have one for each side
   std::vector<std::string> variables;
+  std::string settings_text;  // of `fuzz`
+  std::optional<sim::AppSpec> settings;
   std::array<std::shared_ptr<const sim::Application>, 2> loaded;  // by side; null without --app
 };
 

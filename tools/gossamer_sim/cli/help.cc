@@ -150,6 +150,7 @@ constexpr std::pair<std::string_view, std::string_view> kValueNames[] = {
     {"--binary", "PROGRAM,..."},
     {"--app", "COMMAND"},
     {"--app-env", "NAME=VALUE"},
+    {"--app-settings", "MAP"},
     {"--gdb", "NODE@TIME"},
     {"--rows", "TEXT"},
     {"--config", "NAME=VALUE"},

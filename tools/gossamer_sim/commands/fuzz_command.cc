@@ -99,6 +99,8 @@ FuzzPlan PlanOf(const Arguments& arguments) {
   }
   if (const auto& application = arguments.app.loaded[0]) {
     plan.wishes.for_application = true;
+    plan.wishes.app = arguments.app.settings;
+    plan.application_settings = arguments.app.settings_text;
     plan.application = sim::ApplicationOptionsText(*application);
   }
   if (const auto& base = arguments.binary.base) {

@@ -113,6 +113,8 @@ ExitCode WriteFindingFolder(const FuzzPlan& plan, const Finding& finding, const 
       [&files](uint32_t copy, std::string_view text) {
         files[absl::StrCat("app-", copy, ".log")] += text;
       });
+  logs.set_keep_file(
+      [&files](const std::string& name, std::string_view bytes) { files[name] = bytes; });
   RunRequest request = SearchRequest(*scenario, programs);
   request.early_end = EarlyEnd::kNever;
   request.extras = {&logs};

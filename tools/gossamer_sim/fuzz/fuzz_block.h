@@ -93,8 +93,9 @@ struct FuzzPlan {
   // The same of --against, if that names programs.
   std::string base;
   std::string base_binary;
-  std::string application;        // see sim::ApplicationOptionsText
-  std::string application_files;  // the hash of those that it reads at its start
+  std::string application;           // see sim::ApplicationOptionsText
+  std::string application_files;     // the hash of those that it reads at its start
+  std::string application_settings;  // the argument of --app-settings
   std::string diff_path;
 
   bool HasEnd() const { return last_seed != UINT64_MAX; }

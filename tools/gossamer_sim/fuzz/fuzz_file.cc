@@ -44,6 +44,7 @@ Json PlanJson(const FuzzPlan& plan) {
   if (!plan.base.empty()) json.update({{"base", plan.base}, {"base_binary", plan.base_binary}});
   if (!plan.application.empty())
     json.update({{"app", EscapeBytes(plan.application)}, {"app_files", plan.application_files}});
+  if (!plan.application_settings.empty()) json["app_settings"] = plan.application_settings;
   if (plan.HasEnd()) json["last_seed"] = plan.last_seed;
   return json;
 }
@@ -73,6 +74,7 @@ bool ReadPlan(const Json& json, FuzzPlan* plan) {
   ReadField(json, "base_binary", &plan->base_binary);
   ReadField(json, "app", &plan->application);
   ReadField(json, "app_files", &plan->application_files);
+  ReadField(json, "app_settings", &plan->application_settings);
   ReadField(json, "last_seed", &plan->last_seed);
   return ReadField(json, "rules", &plan->wishes.rules) &&
          ReadField(json, "beyond", &plan->wishes.beyond) &&
@@ -296,9 +298,10 @@ std::string Difference(const FuzzPlan& plan, const FuzzPlan& expected) {
   const Json ours = PlanJson(plan);
   const Json theirs = PlanJson(expected);
   for (const char* key :
-       {"programs",  "app",       "app_files", "base",        "diff",       "rules",    "bugs",
-        "beyond",    "data",      "sync",      "protocol",    "procedures", "errors",   "against",
-        "fail_fast", "min_nodes", "max_nodes", "block_seeds", "first_seed", "last_seed"}) {
+       {"programs",   "app",       "app_files",   "base",      "diff",      "rules",
+        "bugs",       "beyond",    "data",        "sync",      "protocol",  "procedures",
+        "errors",     "against",   "fail_fast",   "min_nodes", "max_nodes", "block_seeds",
+        "first_seed", "last_seed", "app_settings"}) {
     Json absent = std::string_view(key) == "last_seed" ? "open" : "none";
     if (ours.value(key, theirs.value(key, absent)).is_boolean()) absent = false;
     const Json a = ours.value(key, absent);

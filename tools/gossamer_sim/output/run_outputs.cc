@@ -63,6 +63,12 @@ std::string SectionComment(const Arguments& arguments, const ScenarioFile& file,
   return text;
 }
 
+bool IsNumbered(std::string_view name, std::string_view prefix, std::string_view suffix) {
+  const size_t end = name.find_first_not_of("0123456789", prefix.size());
+  return name.starts_with(prefix) && end != std::string_view::npos && end > prefix.size() &&
+         name.substr(end) == suffix;
+}
+
 }  // namespace
 
 // ---- OutputStream ----
@@ -106,21 +112,28 @@ bool LogDirectory::Open(const std::string& path) {
   std::vector<fs::path> old;
   for (fs::directory_iterator it(path, error), end; !error && it != end; it.increment(error)) {
     const std::string name = it->path().filename().string();
-    const size_t number = name.find('-') + 1;
-    const bool log = (name.starts_with("node-") || name.starts_with("app-")) &&
-                     name.ends_with(".log") && number < name.size() - 4 &&
-                     name.find_first_not_of("0123456789", number) == name.size() - 4;
-    if (log) old.push_back(it->path());
+    if (IsNumbered(name, "node-", ".log") || IsNumbered(name, "app-", ".log") ||
+        IsNumbered(name, "app-", sim::NodeLog::kFilesSuffix)) {
+      old.push_back(it->path());
+    }
   }
   for (const fs::path& file : old) {
-    if (!error) fs::remove(file, error);
+    if (error) break;
+    file.extension() == ".log" ? fs::remove(file, error) : fs::remove_all(file, error);
   }
   return !error || Fail(path, error.message());
 }
 
 void LogDirectory::Append(std::string_view kind, uint32_t number, std::string_view text) {
+  AppendTo(std::string(kind) + "-" + std::to_string(number) + ".log", text);
+}
+
+void LogDirectory::AppendTo(const std::string& name, std::string_view text) {
   if (!good_) return;
-  const std::string path = path_ + "/" + std::string(kind) + "-" + std::to_string(number) + ".log";
+  const std::string path = path_ + "/" + name;
+  std::error_code ignored;
+  if (name.find('/') != std::string::npos)
+    std::filesystem::create_directories(std::filesystem::path(path).parent_path(), ignored);
   std::FILE* file = std::fopen(path.c_str(), "ab");
   if (file == nullptr) {
     Fail(path, std::strerror(errno));
@@ -161,13 +174,15 @@ ExitCode RunOutputs::Open(const Arguments& arguments, const ScenarioFile& file,
   }
   if (!arguments.trace.node_log.empty()) {
     if (!logs_.Open(arguments.trace.node_log)) return ExitCode::kEnvironment;
-    Add(std::make_unique<sim::NodeLog>(
-            *filter,
-            [this](sim::NodeIndex node, std::string_view text) {
-              logs_.Append("node", node.value, text);
-            },
-            [this](uint32_t copy, std::string_view text) { logs_.Append("app", copy, text); }),
-        request);
+    auto log = std::make_unique<sim::NodeLog>(
+        *filter,
+        [this](sim::NodeIndex node, std::string_view text) {
+          logs_.Append("node", node.value, text);
+        },
+        [this](uint32_t copy, std::string_view text) { logs_.Append("app", copy, text); });
+    log->set_keep_file(
+        [this](const std::string& name, std::string_view bytes) { logs_.AppendTo(name, bytes); });
+    Add(std::move(log), request);
   }
   const bool open =
       OpenCapture(arguments, file, *filter, request) && OpenRecording(arguments, file, request);

@@ -49,6 +49,8 @@ class LogDirectory {
   bool Open(const std::string& path);
   // `kind` is "node" or "app".
   void Append(std::string_view kind, uint32_t number, std::string_view text);
+  // `name` is a relative path.
+  void AppendTo(const std::string& name, std::string_view text);
   // Returns false when something could not be written; the first failure was named on stderr.
   bool good() const { return good_; }
 
