@@ -4,14 +4,12 @@
 #include <unistd.h>
 
 #include <algorithm>
-#include <fstream>
 #include <iterator>
 #include <utility>
 
 #include "absl/strings/str_cat.h"
 #include "core/base/check.h"
 #include "core/base/hash.h"
-#include "core/base/strings.h"
 #include "tools/guest/calls/call.h"
 #include "tools/guest/calls/injected_errors.h"
 #include "tools/guest/calls/ready_sockets.h"
@@ -24,13 +22,12 @@ bool WaitsForEvents(const Thread& thread) {
   return thread.channel->number == SYS_epoll_wait || thread.channel->number == SYS_epoll_pwait;
 }
 
-// An application's child process runs only until it names the program that it wants to execute.
-// Says whether the call shows that there is one with work of its own.
-bool RevealsFork(const Call& call, const Result& result) {
-  if (!call.kernel.is_application) return false;
-  const auto works = [](const Process& one) { return one.parent != 0 && !one.has_tried_exec; };
-  if (call.process.host == nullptr) return std::ranges::any_of(call.kernel.processes, works);
-  return works(call.process) && (!result || call.thread.channel->number == SYS_connect);
+// Returns for how long a thread that does not block lets others run. An application may also be
+// waiting for the clock, which moves by 5 s in a million calls.
+Duration PauseOf(const Thread& thread, bool is_application) {
+  constexpr Duration kShortest = Micros(200);
+  if (thread.polling_slices > 0) return std::min(kShortest * thread.polling_slices, Millis(5));
+  return is_application ? std::max(kShortest, Micros(thread.calls_since_wait / 200)) : kShortest;
 }
 
 }  // namespace
@@ -53,20 +50,11 @@ absl::Status Machine::Start(const Executable& executable, std::span<const std::s
     // As in a container. A program may close every descriptor up to the limit.
     process.open_files = {1 << 16, 1 << 16};
     process.directory = executable.directory;
-    kernel_.host_files_read.insert(executable.path);
-    NoteLoadedFiles();
+    kernel_.NoteProgram(&process, executable.path);
   }
   const FilePtr log = NewOutput();
   process.files = {NewNullDevice(), log, log};
   return absl::OkStatus();
-}
-
-void Machine::NoteLoadedFiles() {
-  const std::string map = MemoryMap();
-  for (const std::string_view line : SplitWords(map, "\n")) {
-    const std::string path(line.substr(std::min(line.find('/'), line.size())));
-    if (FindHostFile(path)) kernel_.host_files_read.insert(path);
-  }
 }
 
 bool Machine::StartCopyOf(const Machine& original, bool with_disk) {
@@ -80,6 +68,7 @@ bool Machine::StartCopyOf(const Machine& original, bool with_disk) {
 FilePtr Machine::NewOutput() {
   const auto on_line = [this](std::string_view line) {
     if (takes_backtrace_) return absl::StrAppend(&failure_->text, "\n", std::string(line));
+    kernel_.refusals.OnOutput(line, kernel_.now());
     kernel_.environment.OnLog(options_.node, line);
   };
   return kernel_.is_application ? NewTerminal(on_line) : NewLog(on_line);
@@ -87,7 +76,9 @@ FilePtr Machine::NewOutput() {
 
 void Machine::Signal(int signal) {
   GOSSAMER_CHECK(running());
-  kernel_.Signal(&kernel_.processes.front(), signal);
+  const PendingSignal from_init = {signal, SI_USER, 1};
+  kernel_.Signal(&kernel_.processes.front(),
+                 kernel_.is_application ? from_init : PendingSignal{signal});
 }
 
 std::vector<uint16_t> Machine::ListeningPorts() const {
@@ -151,8 +142,7 @@ std::optional<Instant> Machine::SleepsUntil() const {
 
 std::string Machine::MemoryMap() const {
   if (!running() || kernel_.processes.front().host == nullptr) return {};
-  std::ifstream file(absl::StrCat("/proc/", host_pid(), "/maps"));
-  return {std::istreambuf_iterator<char>(file), {}};
+  return kernel_.processes.front().host->MemoryMap();
 }
 
 Instant Machine::BlockedUntil() const {
@@ -189,32 +179,44 @@ void Machine::RunThreads() {
     if (!hangs_) Kill();
     return kernel_.environment.OnFailure(options_.node, *std::exchange(failure_, std::nullopt));
   }
-  if (program.host == nullptr) {
-    // As in a container, its child processes end with it.
-    const int wait_status = program.wait_status;
-    Kill();
-    return kernel_.environment.OnExit(options_.node, wait_status);
-  }
+  if (program.host == nullptr) return OnProgramEnded(program.wait_status);
   kernel_.threads.remove_if([](const Thread& thread) { return thread.ended(); });
   kernel_.processes.remove_if([](const Process& one) { return !one.host && one.parent == 0; });
   if (!wake_pending_ && !hangs_ && std::exchange(has_run_, false))
     kernel_.environment.OnBlocked(options_.node);
 }
 
-// A loop that makes calls may be waiting for another thread too.
+void Machine::OnProgramEnded(int wait_status) {
+  // As in a container, its child processes end with it.
+  Kill();
+  const std::optional<std::string> cause = kernel_.refusals.CauseOfFailure(kernel_.now());
+  if (wait_status == 0 || !cause) return kernel_.environment.OnExit(options_.node, wait_status);
+  kernel_.environment.OnFailure(options_.node, {Failure::Kind::kUnsupported,
+                                                absl::StrCat("it fails with the error of ", *cause,
+                                                             ", which is not simulated")});
+}
+
+// A loop that makes calls may be waiting for another thread too. One that keeps getting EAGAIN
+// polls for input, which an application may do forever, so its slices become short and rare.
 void Machine::RunSlice(Thread* thread) {
   constexpr int64_t kSliceCalls = 500;
+  constexpr int64_t kPollingSliceCalls = 50;
   if (kernel_.now() < thread->preempted_until || !thread->MayProceed(kernel_.now())) return;
-  while (!Run(thread, kSliceCalls)) {
-    thread->calls_since_wait += kSliceCalls;
+  for (;;) {
+    const int64_t calls = thread->polling_slices > 0 ? kPollingSliceCalls : kSliceCalls;
+    thread->empty_polls = 0;
+    if (Run(thread, calls)) break;
+    const bool polls = kernel_.is_application && thread->empty_polls >= calls / 10;
+    thread->polling_slices = polls ? thread->polling_slices + 1 : 0;
+    thread->calls_since_wait = polls ? 0 : thread->calls_since_wait + calls;
     if (thread->calls_since_wait >= options_.call_limit)
       return ReportHang(thread, "makes system calls but never blocks", /*in_call=*/true);
-    if (!OthersCanRun(*thread)) continue;
-    thread->preempted_until = kernel_.now() + Micros(200);
+    if (!kernel_.is_application && !OthersCanRun(*thread)) continue;
+    thread->preempted_until = kernel_.now() + PauseOf(*thread, kernel_.is_application);
     kernel_.environment.scheduler().At(*thread->preempted_until, kernel_.wake);
     return Wake();
   }
-  thread->calls_since_wait = 0;
+  thread->calls_since_wait = thread->polling_slices = 0;
 }
 
 bool Machine::Run(Thread* thread, int64_t most_calls) {
@@ -261,10 +263,6 @@ std::optional<int64_t> Machine::Execute(Thread* thread) {
   } else if (!result) {
     result = known->run(call);
   }
-  if (!call.failure() && RevealsFork(call, result)) {
-    call.Fail({Failure::Kind::kUnsupported,
-               "it starts a subprocess with fork; an application has to be a single process"});
-  }
   if (std::exchange(kernel_.has_torn_write, false)) call.Fail({Failure::Kind::kTornWrite, {}});
   if (call.failure() && !failure_) failure_ = call.failure();
   if (call.faulted()) result = -EFAULT;
@@ -276,6 +274,7 @@ std::optional<int64_t> Machine::Execute(Thread* thread) {
   // Where a hang is interrupted depends on real time.
   if (!takes_backtrace_) kernel_.environment.OnCall(options_.node, {channel.number, hash});
   ++calls_;
+  if (result == -EAGAIN) ++thread->empty_polls;
   return result;
 }
 
@@ -308,10 +307,7 @@ bool Machine::Attempt(Thread* thread) {
   channel.monotonic_ns = (now.mono + Kernel::kUptime).us * 1000;
   channel.wall_ns = now.wall.us * 1000;
   channel.pid = thread->process->pid;
-  const auto signal =
-      std::ranges::find_if(thread->signals, [&](int one) { return !thread->Blocks(one); });
-  channel.signal = signal == thread->signals.end() ? 0 : *signal;
-  if (channel.signal != 0) thread->signals.erase(signal);
+  channel.signal = thread->TakeSignal(~channel.blocked_signals);
   thread->wait.reset();
   DescribeReadySockets(kernel_, *thread, &thread->process->host->batch());
   return true;
@@ -319,7 +315,9 @@ bool Machine::Attempt(Thread* thread) {
 
 bool Machine::OthersCanRun(const Thread& thread) const {
   return std::ranges::any_of(kernel_.threads, [&](const Thread& other) {
-    if (&other == &thread || other.ended() || other.process != thread.process) return false;
+    if (&other == &thread || other.ended()) return false;
+    // The processes of an application can share memory.
+    if (other.process != thread.process && !kernel_.is_application) return false;
     if (!other.wait || other.yields()) return true;
     if (other.channel->number == SYS_futex) return other.wait->futex == 0;
     if (!WaitsForEvents(other)) return false;
@@ -360,7 +358,7 @@ void Machine::ReportHang(Thread* thread, std::string_view how, bool in_call) {
   if (kernel_.is_application) return kernel_.End(thread->process, 0);
   takes_backtrace_ = true;
   if (in_call) {
-    thread->signals.push_front(kBacktraceSignal);
+    thread->signals.push_front({kBacktraceSignal});
   } else {
     thread->process->host->RequestBacktrace(*thread->channel);
     Await(thread);

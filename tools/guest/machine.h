@@ -107,9 +107,8 @@ class Machine {
 
  private:
   FilePtr NewOutput();
-  // The dynamic loader has mapped these before the shim could see it.
-  void NoteLoadedFiles();
   void Wake();
+  void OnProgramEnded(int wait_status);
   void RunSlice(Thread* thread);
   // Runs the thread until it blocks or ends, or has made so many calls. Returns false in that case.
   bool Run(Thread* thread, int64_t most_calls);

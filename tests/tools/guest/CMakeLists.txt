@@ -13,7 +13,8 @@ gossamer_test_flags(portable_guest)
 
 gossamer_test(guest_test
   SOURCES application_test.cc command_test.cc executable_test.cc file_system_test.cc machine_test.cc observation_test.cc
-    changed_lines_test.cc output_checks_test.cc portable_test.cc self_description_test.cc scratch_directory.h test_world.h
+    changed_lines_test.cc linux_test.cc output_checks_test.cc portable_test.cc self_description_test.cc
+    python_test.h scratch_directory.h test_world.h
   DEPS gossamer_guest_cluster)
 target_compile_definitions(guest_test PRIVATE "TEST_GUEST=\"$<TARGET_FILE:test_guest>\""
   "PORTABLE_GUEST=\"$<TARGET_FILE:portable_guest>\"")

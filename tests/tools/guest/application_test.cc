@@ -10,9 +10,9 @@
 #include <string>
 #include <vector>
 
+#include "tests/tools/guest/python_test.h"
 #include "tests/tools/guest/scratch_directory.h"
 #include "tests/tools/guest/test_world.h"
-#include "tools/guest/host/core_binding.h"
 
 namespace gossamer::guest {
 namespace {
@@ -25,23 +25,6 @@ using ::testing::HasSubstr;
 using ::testing::IsEmpty;
 using ::testing::IsSupersetOf;
 using ::testing::Optional;
-
-// With its output and its digest, in a world of its own.
-std::string RecordOf(const std::string& command, uint64_t seed) {
-  TestWorld world(1, seed);
-  world.StartApplication(command);
-  world.RunFor(Seconds(100));
-  EXPECT_THAT(world.application_node.wait_status, Optional(0)) << world.application_node.log;
-  return world.application_node.log + std::to_string(world.digest);
-}
-
-void ExpectExactRepeats(const std::string& command, const std::string& part_of_output) {
-  const CoreBinding core;
-  const std::string first = RecordOf(command, 1);
-  EXPECT_THAT(first, HasSubstr(part_of_output));
-  EXPECT_EQ(RecordOf(command, 1), first);
-  EXPECT_NE(RecordOf(command, 2), first);
-}
 
 TEST(ApplicationTest, AStaticProgramRunsAndWritesEachLineAtOnce) {
 #ifdef STATIC_GUEST
@@ -71,46 +54,16 @@ const server = net.createServer((socket) => socket.pipe(socket)).listen(80, () =
   ExpectExactRepeats("node main.js", "10.1.0.0 at 2027-01-15T08:01:00");
 }
 
-class PythonTest : public testing::Test {
- protected:
-  void SetUp() override {
-    if (access(kPython, X_OK) != 0) GTEST_SKIP() << kPython << " is missing";
-  }
-
-  // Returns the command. `attempt` prints the result or the error of a call, and the seconds.
-  std::string Script(const std::string& text) {
-    directory_.Write("main.py", R"(import errno, os, sys, time
-from socket import *
-SERVER = "10.0.0.1", 7000
-def attempt(call, *arguments):
-    began = time.time()
-    try: result = call(*arguments)
-    except OSError as error: result = errno.errorcode.get(error.errno, type(error).__name__)
-    print(result, round(time.time() - began, 1))
-)" + text);
-    return std::string(kPython) + " -S main.py";
-  }
-  void Run(const std::string& text, Duration time = Seconds(100)) {
-    world_.StartApplication(Script(text));
-    world_.RunFor(time);
-  }
-  // Node 0 accepts `s`, and is cut off one second before the text goes on.
-  void RunInPartition(const std::string& options, const std::string& text) {
-    world_.Start(0, TEST_GUEST, {"receive"});
-    world_.StartApplication(
-        Script("s = socket()\n" + options + "\ns.connect(SERVER)\ntime.sleep(2)\n" + text), 1);
-    world_.RunFor(Seconds(1));
-    world_.isolated = {0};
-    world_.RunFor(Seconds(2000));
-  }
-  std::string failure() const { return result_.failure.value_or(Failure{}).text; }
-
-  static constexpr char kPython[] = "/usr/bin/python3";
-  const CoreBinding core_;
-  const ScratchDirectory directory_;
-  TestWorld world_{2};
-  const TestWorld::Node& result_ = world_.application_node;
-};
+TEST(ApplicationTest, NodeRaisesSigtermAgainFromItsHandler) {
+  if (!ResolveCommand("node", {}).ok()) GTEST_SKIP() << "node is not in PATH";
+  TestWorld world(1);
+  world.StartApplication("node -e 'console.log(1); setInterval(() => {}, 1000)'");
+  world.RunFor(Seconds(1));
+  world.application->Signal(SIGTERM);
+  world.RunFor(Millis(10));
+  EXPECT_EQ(world.application_node.log, "1\n");
+  EXPECT_THAT(world.application_node.wait_status, Optional(SIGTERM));
+}
 
 TEST_F(PythonTest, ThreadsRepeatExactly) {
   ExpectExactRepeats(Script(R"(
@@ -191,12 +144,12 @@ TEST_F(PythonTest, TheEnvironmentMayRefuseAConnectOrLeaveArpUnanswered) {
 
 TEST_F(PythonTest, TheHostConnectsToItsListener) {
   Run("s, peer = create_server(('', 80)).accept()\ns.send(s.recv(9) + peer[0].encode())",
-      Millis(1));
+      Millis(100));
   EXPECT_THAT(world_.application->ListeningPorts(), ElementsAre(80));
   EXPECT_EQ(world_.application->ConnectTo(81), nullptr);
   const sim::SocketPtr socket = world_.application->ConnectTo(80);
   socket->WriteAll("from ");
-  world_.RunFor(Millis(1));
+  world_.RunFor(Millis(100));
   EXPECT_EQ(socket->input(), "from 127.0.0.1");
   EXPECT_TRUE(socket->ended());
 }
@@ -290,30 +243,18 @@ os.write(writer, b"old")
   EXPECT_EQ(result_.log, "b'old' 2.0\n");
 }
 
-TEST_F(PythonTest, LibrariesMayProbeTheMachineButNoOtherSubprocessStarts) {
+TEST_F(PythonTest, ProgramsThatDescribeTheHostAreMissing) {
   Run(R"(
 import subprocess
-attempt(subprocess.run, ["uname", "-p"])
-print(os.system("ldconfig -p") >> 8)
+attempt(subprocess.run, ["git"])
+print(os.system("ldconfig -p 2>/dev/null") >> 8)
 socket().setsockopt(SOL_SOCKET, SO_RCVBUF, 1)
 socket(AF_INET, SOCK_DGRAM).sendto(b"x", ("10.0.0.1", 8125))
-subprocess.run(["touch", "made"])
 )");
   EXPECT_EQ(result_.log, "ENOENT 0.0\n127\n");
   EXPECT_THAT(result_.events,
-              IsSupersetOf({"ignored subprocess uname", "ignored subprocess ldconfig",
+              IsSupersetOf({"ignored subprocess git", "ignored subprocess ldconfig",
                             "ignored setsockopt with SO_RCVBUF", "ignored UDP to 10.0.0.1:8125"}));
-  EXPECT_THAT(failure(), HasSubstr("starts the subprocess 'touch'"));
-  EXPECT_FALSE(std::filesystem::exists("made"));
-}
-
-TEST_F(PythonTest, AForkStopsTheMachine) {
-  for (const std::string text : {"os.fork()", "os.fork(); time.sleep(1)"}) {
-    world_.application_node = {};
-    Run(text);
-    EXPECT_THAT(failure(), HasSubstr("with fork")) << text;
-    EXPECT_EQ(result_.wait_status, std::nullopt);
-  }
 }
 
 TEST_F(PythonTest, ACrashEndsWithItsSignal) {

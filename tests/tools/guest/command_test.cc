@@ -99,8 +99,8 @@ exec guest first "$@"
 }
 
 TEST_F(CommandTest, AWrapperChangesNothingOnTheHost) {
-  EXPECT_THAT(ErrorOf("sh -c 'touch made; exec guest'"), HasSubstr("starts touch as a subprocess"));
-  EXPECT_THAT(ErrorOf("sh -c 'echo > made; exec guest'"), HasSubstr("would change a file"));
+  for (const std::string script : {"touch made; exec guest", "echo > made; exec guest"})
+    EXPECT_THAT(Found("sh -c '" + script + "'").arguments, ElementsAre("sh", "-c", script));
   EXPECT_THAT(Found("sh -c 'exec touch made'").arguments, ElementsAre("touch", "made"));
   EXPECT_THAT(ErrorOf("sh -c 'exit 3'"), HasSubstr("exits with code 3"));
   EXPECT_FALSE(std::filesystem::exists("made"));

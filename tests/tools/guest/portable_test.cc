@@ -41,7 +41,7 @@ void ExpectOfApplication(const std::string& mode, const std::string& expected) {
 void ExpectOnBothKernels(const std::string& mode, const std::string& expected) {
   EXPECT_EQ(OutputOnLinux(mode), expected);
   if (mode != "unix" && mode != "links") ExpectOfServer(mode, expected);
-  if (mode != "fork") ExpectOfApplication(mode, expected);
+  ExpectOfApplication(mode, expected);
 }
 
 TEST(PortableTest, Contents) {

@@ -55,7 +55,9 @@ class TestWorld final : public Environment, private sim::Servers {
   void StartApplication(const std::string& command, uint32_t beside = sim::kNoServer) {
     const absl::StatusOr<Executable> executable = ResolveCommand(command, {});
     ASSERT_TRUE(executable.ok()) << executable.status();
-    application.emplace(Machine::Options{beside, seed_, std::chrono::seconds(60)}, &outside_);
+    application.emplace(
+        Machine::Options{beside, seed_, std::chrono::seconds(60), application_call_limit},
+        &outside_);
     const absl::Status status = application->Start(*executable, {});
     ASSERT_TRUE(status.ok()) << status;
   }
@@ -74,6 +76,7 @@ class TestWorld final : public Environment, private sim::Servers {
   std::vector<HostName> names;
   std::map<uint16_t, Route> routes;  // by port
   std::set<uint32_t> isolated;
+  int64_t application_call_limit = Machine::Options().call_limit;
   bool disks_full = false;
   sim::ErrorRates errors;
   uint64_t digest = 0;  // of all calls

@@ -3,56 +3,15 @@
 #include <sys/syscall.h>
 #include <sys/times.h>
 
-#include <algorithm>
-#include <filesystem>
 #include <string>
-#include <string_view>
-#include <vector>
 
-#include "absl/strings/str_cat.h"
-#include "absl/strings/str_replace.h"
-#include "core/base/strings.h"
-#include "core/base/words.h"
 #include "tools/guest/calls/call.h"
+#include "tools/guest/calls/paths.h"
+#include "tools/guest/kernel/devices.h"
 #include "tools/guest/kernel/system_files.h"
 
 namespace gossamer::guest {
 namespace {
-
-// Libraries run these to describe the machine, and do without them in a minimal container.
-constexpr std::string_view kOptionalPrograms[] = {
-    "arp",      "cc",   "file", "gcc",      "getconf", "git",         "hostname",
-    "ifconfig", "ip",   "ld",   "ldconfig", "ldd",     "lsb_release", "netstat",
-    "objdump",  "stty", "tput", "uname",    "which"};
-
-// Returns the name of the program that an execve starts, also through `sh -c`.
-std::string ProgramOf(Call& call) {
-  const auto argument = [&call](uint64_t i) {
-    const auto address = call.Load<uint64_t>(call.Word(1) + i * sizeof(uint64_t));
-    return address == 0 ? std::string() : call.LoadText(address);
-  };
-  std::filesystem::path path = call.LoadText(call.Word(0));
-  if (path.filename() == "sh" && !argument(0).empty() && argument(1) == "-c") {
-    const std::string script = argument(argument(2) == "--" ? 3 : 2);
-    if (const auto words = SplitWords(script); !words.empty())
-      path = absl::StrReplaceAll(std::string(words.front()), {{"'", ""}});
-  }
-  return path.filename();
-}
-
-Result ExecuteProgram(Call& call) {
-  const std::string program = ProgramOf(call);
-  const bool is_child = call.process.parent != 0;
-  call.process.has_tried_exec = true;
-  if (is_child && std::ranges::count(kOptionalPrograms, program) > 0) {
-    call.kernel.ReportIgnored("subprocess " + program);
-    return -ENOENT;
-  }
-  return call.Fail(
-      {Failure::Kind::kUnsupported,
-       absl::StrCat(is_child ? "it starts the subprocess " : "it executes ", Quoted(program),
-                    "; an application has to be a single program, so start that one directly")});
-}
 
 template <size_t kArgument, class T>
 Result StoreZero(Call& call) {
@@ -84,15 +43,33 @@ Result GetAllIds(Call& call) {
   return 0;
 }
 
-Result WithoutEffect(Call& call) {
-  Missing(call);
+// An ordinary user can only keep the IDs that it has.
+template <size_t kArguments>
+Result SetIds(Call& call) {
+  for (size_t i = 0; i < kArguments; ++i) {
+    if (call.Int(i) != -1 && call.Word(i) != kUser) return -EPERM;
+  }
   return 0;
+}
+
+Result WithoutEffect(Call& call) {
+  call.kernel.ReportIgnored(std::string(FindSystemCall(call.thread.channel->number)->name));
+  return 0;
+}
+
+// Each watch gets its own ID, and none ever reports a change.
+Result AddWatch(Call& call) {
+  if (call.kernel.disk.Find(PathIn(call, 1)) == nullptr) return -ENOENT;
+  WithoutEffect(call);
+  return ++call.kernel.watches;
 }
 
 Result NotSimulated(Call& call) {
   const std::string name(FindSystemCall(call.thread.channel->number)->name);
   return call.Fail({Failure::Kind::kUnsupported, "the system call " + name + " is not simulated"});
 }
+
+constexpr int64_t kFchmodat2 = 452;  // older headers lack it
 
 constexpr SystemCall kApplicationCalls[] = {
     {SYS_execve, "execve", ExecuteProgram},
@@ -102,27 +79,38 @@ constexpr SystemCall kApplicationCalls[] = {
     {SYS_getresuid, "getresuid", GetAllIds},
     {SYS_getresgid, "getresgid", GetAllIds},
     {SYS_getgroups, "getgroups", Always<0>},
-    {SYS_getpgrp, "getpgrp", Always<1>},
-    {SYS_getpgid, "getpgid", Always<1>},
-    {SYS_getsid, "getsid", Always<1>},
     {SYS_getpriority, "getpriority", Always<20>},
     {SYS_sched_getscheduler, "sched_getscheduler", Always<0>},
     {SYS_sched_getparam, "sched_getparam", StoreZero<1, int>},
     {SYS_sched_get_priority_min, "sched_get_priority_min", Always<0>},
     {SYS_sched_get_priority_max, "sched_get_priority_max", Always<0>},
     {SYS_pkey_alloc, "pkey_alloc", Always<-ENOSPC>},  // as on a processor without the keys
-    // These change nothing that a single process can see.
+    // These change nothing that a program can see.
     {SYS_sched_setscheduler, "sched_setscheduler", Always<0>},
-    {SYS_setsid, "setsid", Always<1>},
-    {SYS_setpgid, "setpgid", Always<0>},
     {SYS_mlock, "mlock", Always<0>},
     {SYS_munlock, "munlock", Always<0>},
     {SYS_msync, "msync", Always<0>},
-    // Files have no owners, times or attributes.
+    {SYS_setuid, "setuid", SetIds<1>},
+    {SYS_setgid, "setgid", SetIds<1>},
+    {SYS_setreuid, "setreuid", SetIds<2>},
+    {SYS_setregid, "setregid", SetIds<2>},
+    {SYS_setresuid, "setresuid", SetIds<3>},
+    {SYS_setresgid, "setresgid", SetIds<3>},
+    {SYS_setgroups, "setgroups", Always<-EPERM>},
+    {SYS_inotify_init, "inotify_init",
+     [](Call& c) -> Result { return c.Open(NewSilentFile(), 0); }},
+    {SYS_inotify_init1, "inotify_init1",
+     [](Call& c) -> Result { return c.Open(NewSilentFile(), c.Int(0)); }},
+    {SYS_inotify_add_watch, "inotify_add_watch", AddWatch},
+    {SYS_inotify_rm_watch, "inotify_rm_watch", Always<0>},
+    // Files have no owners or extended attributes.
+    {SYS_lchown, "lchown", WithoutEffect},
+    {SYS_setxattr, "setxattr", Always<-EOPNOTSUPP>},
+    {SYS_lsetxattr, "lsetxattr", Always<-EOPNOTSUPP>},
+    {SYS_fsetxattr, "fsetxattr", Always<-EOPNOTSUPP>},
     {SYS_chown, "chown", WithoutEffect},
     {SYS_fchown, "fchown", WithoutEffect},
     {SYS_fchownat, "fchownat", WithoutEffect},
-    {SYS_utimensat, "utimensat", WithoutEffect},
     {SYS_getxattr, "getxattr", Always<-ENODATA>},
     {SYS_lgetxattr, "lgetxattr", Always<-ENODATA>},
     {SYS_fgetxattr, "fgetxattr", Always<-ENODATA>},
@@ -131,11 +119,8 @@ constexpr SystemCall kApplicationCalls[] = {
     {SYS_flistxattr, "flistxattr", Always<0>},
     // A kernel may lack these, or a container forbid them.
     {SYS_epoll_pwait2, "epoll_pwait2", Missing},
-    {SYS_faccessat2, "faccessat2", Missing},
-    {SYS_fallocate, "fallocate", Missing},
+    {kFchmodat2, "fchmodat2", Missing},
     {SYS_get_mempolicy, "get_mempolicy", Missing},
-    {SYS_inotify_init, "inotify_init", Missing},
-    {SYS_inotify_init1, "inotify_init1", Missing},
     {SYS_io_uring_setup, "io_uring_setup", Missing},
     {SYS_mbind, "mbind", Missing},
     {SYS_membarrier, "membarrier", Missing},
@@ -144,28 +129,21 @@ constexpr SystemCall kApplicationCalls[] = {
     {SYS_openat2, "openat2", Missing},
     {SYS_perf_event_open, "perf_event_open", Missing},
     {SYS_pidfd_open, "pidfd_open", Missing},
+    {SYS_preadv2, "preadv2", Missing},
+    {SYS_pwritev2, "pwritev2", Missing},
     {SYS_recvmmsg, "recvmmsg", Missing},
     {SYS_renameat2, "renameat2", Missing},
     {SYS_splice, "splice", Missing},
-    {SYS_timer_create, "timer_create", Missing},
     // These are here for their names.
     {SYS_chroot, "chroot", NotSimulated},
     {SYS_execveat, "execveat", NotSimulated},
-    {SYS_mknodat, "mknodat", NotSimulated},
     {SYS_mq_open, "mq_open", NotSimulated},
     {SYS_msgget, "msgget", NotSimulated},
-    {SYS_preadv, "preadv", NotSimulated},
     {SYS_ptrace, "ptrace", NotSimulated},
-    {SYS_pwritev, "pwritev", NotSimulated},
-    {SYS_rt_sigsuspend, "rt_sigsuspend", NotSimulated},
-    {SYS_rt_sigtimedwait, "rt_sigtimedwait", NotSimulated},
     {SYS_semget, "semget", NotSimulated},
-    {SYS_setgid, "setgid", NotSimulated},
-    {SYS_setuid, "setuid", NotSimulated},
     {SYS_shmget, "shmget", NotSimulated},
     {SYS_signalfd4, "signalfd4", NotSimulated},
     {SYS_unshare, "unshare", NotSimulated},
-    {SYS_waitid, "waitid", NotSimulated},
 };
 
 }  // namespace

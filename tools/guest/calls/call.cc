@@ -1,7 +1,6 @@
 #include "tools/guest/calls/call.h"
 
 #include <algorithm>
-#include <climits>
 #include <map>
 
 #include "absl/strings/str_cat.h"
@@ -17,10 +16,10 @@ std::string Call::LoadBytes(uint64_t address, size_t bytes) {
 }
 
 // It reads by pages, since the one after the text may not be mapped.
-std::string Call::LoadText(uint64_t address) {
+std::string Call::LoadText(uint64_t address, size_t most_bytes) {
   constexpr size_t kPageBytes = 4096;
   std::string text;
-  while (!faulted_ && text.find('\0') == std::string::npos && text.size() < PATH_MAX) {
+  while (!faulted_ && text.find('\0') == std::string::npos && text.size() < most_bytes) {
     const uint64_t next = address + text.size();
     text += LoadBytes(next, kPageBytes - next % kPageBytes);
   }
@@ -29,6 +28,13 @@ std::string Call::LoadText(uint64_t address) {
 
 void Call::StoreBytes(uint64_t address, std::string_view bytes) {
   if (!process.host->Write(address, bytes)) faulted_ = true;
+}
+
+int Call::Open(FilePtr file, int flags, int lowest) {
+  file->flags |= flags & O_NONBLOCK;
+  const int fd = process.Open(std::move(file), lowest);
+  if (fd >= 0) process.SetClosesOnExec(fd, (flags & O_CLOEXEC) != 0);
+  return fd;
 }
 
 void Call::Record(std::string_view bytes) { hash_ = HashText(bytes, hash_); }
@@ -85,7 +91,7 @@ Result Call::Unsupported(const std::string& what) {
 Result Call::Ignored(const std::string& what, int64_t result) {
   if (!kernel.is_application) return Unsupported(what);
   const std::string name(FindSystemCall(thread.channel->number)->name);
-  kernel.ReportIgnored(absl::StrCat(name, " ", what));
+  kernel.ReportIgnored(absl::StrCat(name, " ", what), result < 0 ? static_cast<int>(-result) : 0);
   return result;
 }
 
@@ -100,11 +106,21 @@ Duration DurationOf(const timespec& time) {
          Micros((time.tv_nsec + 999) / 1000);
 }
 
+timespec TimespecOf(Duration length) {
+  return {length.us / 1'000'000, length.us % 1'000'000 * 1000};
+}
+
+Duration TimeUntil(Call& call, bool wall_clock, const timespec& time) {
+  const Now now = call.kernel.environment.NowOf(call.kernel.node);
+  return DurationOf(time) - Micros(wall_clock ? now.wall.us : (now.mono + Kernel::kUptime).us);
+}
+
 const SystemCall* FindSystemCall(int64_t number, bool of_application) {
   static const auto* const kByNumber = [] {
     auto* const all = new std::map<int64_t, const SystemCall*>;
-    for (const auto table : {DescriptorCalls(), FileCalls(), ProcessCalls(), SocketCalls(),
-                             SocketOptionCalls(), SystemInfoCalls()}) {
+    for (const auto table :
+         {DescriptorCalls(), FileCalls(), FileStatusCalls(), ProcessCalls(), SignalCalls(),
+          TimerCalls(), SocketCalls(), SocketOptionCalls(), SystemInfoCalls()}) {
       for (const SystemCall& call : table) all->emplace(call.number, &call);
     }
     return all;

@@ -6,6 +6,7 @@
 #include <sys/uio.h>
 
 #include <cerrno>
+#include <climits>
 #include <cstddef>
 #include <cstdint>
 #include <ctime>
@@ -28,7 +29,9 @@ using Result = std::optional<int64_t>;
 class Call {
  public:
   Call(Kernel* the_kernel, Thread* the_thread)
-      : kernel(*the_kernel), thread(*the_thread), process(*the_thread->process) {}
+      : kernel(*the_kernel), thread(*the_thread), process(*the_thread->process) {
+    kernel.caller = &process;
+  }
 
   // The arguments, as the kernel's prototype declares them.
   uint64_t Word(size_t i) const { return static_cast<uint64_t>(thread.channel->arguments[i]); }
@@ -45,7 +48,7 @@ class Call {
   // These copy from and to the guest's memory. After a bad address the result is EFAULT, whatever
   // the handler returns.
   std::string LoadBytes(uint64_t address, size_t bytes);
-  std::string LoadText(uint64_t address);
+  std::string LoadText(uint64_t address, size_t most_bytes = PATH_MAX);
   template <class T>
   T Load(uint64_t address) {
     T value = {};
@@ -62,6 +65,10 @@ class Call {
   void Store(uint64_t address, const T& value) {
     Store(address, std::span<const T>(&value, 1));
   }
+
+  // Returns a new descriptor for the file, or -EMFILE. Of `flags`, it applies O_NONBLOCK and
+  // O_CLOEXEC, which every call that opens a file spells with the same bits.
+  int Open(FilePtr file, int flags, int lowest = 0);
 
   // Blocks. Returns `expired` once the timeout has passed since the first attempt, and EINTR for a
   // signal.
@@ -98,6 +105,9 @@ class Call {
 };
 
 Duration DurationOf(const timespec& time);
+timespec TimespecOf(Duration length);
+// Returns how long it is until a clock shows that time.
+Duration TimeUntil(Call& call, bool wall_clock, const timespec& time);
 
 struct SystemCall {
   int64_t number = 0;
@@ -108,12 +118,20 @@ struct SystemCall {
 // A new call needs a row in one of these tables.
 std::span<const SystemCall> DescriptorCalls();
 std::span<const SystemCall> FileCalls();
+std::span<const SystemCall> FileStatusCalls();
 std::span<const SystemCall> ProcessCalls();
+std::span<const SystemCall> SignalCalls();
+std::span<const SystemCall> TimerCalls();
 std::span<const SystemCall> SocketCalls();
 std::span<const SystemCall> SocketOptionCalls();
 std::span<const SystemCall> SystemInfoCalls();
 // A server that makes one of these is stopped.
 std::span<const SystemCall> ApplicationCalls();
+
+// These have their rows in the tables of other files.
+Result ExecuteProgram(Call& call);
+Result LockWholeFile(Call& call);
+Result LockRecord(Call& call);  // for the commands of fcntl
 
 // Returns null if it is not simulated.
 const SystemCall* FindSystemCall(int64_t number, bool of_application = true);
@@ -126,7 +144,7 @@ Result Always(Call& /*call*/) {
 
 // For calls that a kernel may lack, so that their callers fall back.
 inline Result Missing(Call& call) {
-  call.kernel.ReportIgnored(std::string(FindSystemCall(call.thread.channel->number)->name));
+  call.kernel.ReportIgnored(std::string(FindSystemCall(call.thread.channel->number)->name), ENOSYS);
   return -ENOSYS;
 }
 
@@ -140,17 +158,20 @@ Result OnSocket(Call& call) {
 // Stores as much of the value as the length at the second address allows, and then its full length.
 Result StoreSized(Call& call, uint64_t address, uint64_t length_address, std::string_view value);
 // Opens both files, or neither, and stores their descriptors.
-Result OpenPair(Call& call, FilePtr first, FilePtr second, uint64_t address);
+Result OpenPair(Call& call, FilePtr first, FilePtr second, int flags, uint64_t address);
 
 // What read and write share with the socket calls. `dont_wait` is MSG_DONTWAIT, and without
 // `signals` a broken pipe raises no SIGPIPE.
 struct Transfer {
   bool dont_wait = false;
   bool signals = true;
-  bool peeks = false;  // only for a socket
+  bool peeks = false;          // only for a socket
+  bool waits_for_all = false;  // MSG_WAITALL
 };
 Result ReadInto(Call& call, File* file, std::span<const iovec> parts, Transfer how);
 Result WriteFrom(Call& call, File* file, std::span<const iovec> parts, Transfer how);
+// Stores the bytes in the parts, after the first `skipped` bytes of those.
+void StoreParts(Call& call, std::span<const iovec> parts, size_t skipped, std::string_view bytes);
 // Loads an array of iovec. Returns nothing if it is too long.
 std::optional<std::vector<iovec>> LoadParts(Call& call, uint64_t address, uint64_t count);
 

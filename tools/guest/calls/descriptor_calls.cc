@@ -17,6 +17,7 @@
 #include "tools/guest/calls/call.h"
 #include "tools/guest/kernel/devices.h"
 #include "tools/guest/kernel/event_poll.h"
+#include "tools/guest/kernel/pipe.h"
 
 namespace gossamer::guest {
 namespace {
@@ -79,32 +80,34 @@ Result Close(Call& call) {
   if (call.thread.wait) return Linger(call, socket);
   const bool lingers = socket.use_count() == 2 && socket->options().linger_s > 0;
   const Result result = lingers ? Linger(call, socket) : 0;
-  call.process.files[static_cast<size_t>(call.Int(0))] = nullptr;
+  call.process.Close(call.Int(0));
   return result;
 }
 
 Result CloseRange(Call& call) {
-  if ((call.Word(2) & CLOSE_RANGE_CLOEXEC) != 0) return 0;
-  std::vector<FilePtr>& files = call.process.files;
-  const size_t last = static_cast<uint32_t>(call.Int(1));
-  for (size_t fd = static_cast<uint32_t>(call.Int(0)); fd <= last && fd < files.size(); ++fd)
-    files[fd] = nullptr;
+  Process& process = call.process;
+  const int64_t last =
+      std::min<int64_t>(static_cast<uint32_t>(call.Int(1)), std::ssize(process.files) - 1);
+  for (int fd = call.Int(0); fd >= 0 && fd <= last; ++fd) {
+    if ((call.Word(2) & CLOSE_RANGE_CLOEXEC) == 0) process.Close(fd);
+    if (process.FileOf(fd) != nullptr) process.SetClosesOnExec(fd, true);
+  }
   return 0;
 }
 
 Result Duplicate(Call& call) {
   const FilePtr file = call.FileAt(0);
-  return file == nullptr ? -EBADF : call.process.Open(file);
+  return file == nullptr ? -EBADF : call.Open(file, 0);
 }
 
-Result DuplicateTo(Call& call) {
+Result DuplicateTo(Call& call, int flags) {
   const FilePtr file = call.FileAt(0);
   if (file == nullptr || call.Int(1) < 0) return -EBADF;
-  if (call.FileAt(1) != nullptr) call.process.files[static_cast<size_t>(call.Int(1))] = nullptr;
-  return call.process.Open(file, call.Int(1));
+  if (call.Int(0) == call.Int(1)) return call.Int(1);
+  call.process.Close(call.Int(1));
+  return call.Open(file, flags & O_CLOEXEC, call.Int(1));
 }
 
-// No guest can exec, so FD_CLOEXEC has no effect.
 Result ControlFile(Call& call) {
   constexpr int kSettable = O_NONBLOCK | O_APPEND;
   const FilePtr file = call.FileAt(0);
@@ -112,9 +115,14 @@ Result ControlFile(Call& call) {
   switch (call.Int(1)) {
     case F_DUPFD:
     case F_DUPFD_CLOEXEC:
-      return call.Int(2) < 0 ? -EINVAL : call.process.Open(file, call.Int(2));
+      if (call.Int(2) < 0) return -EINVAL;
+      return call.Open(file, call.Int(1) == F_DUPFD ? 0 : O_CLOEXEC, call.Int(2));
     case F_GETFD:
+      // A server cannot execute a program, so the flag means nothing to it.
+      if (!call.kernel.is_application) return 0;
+      return call.process.closed_on_exec.contains(call.Int(0)) ? FD_CLOEXEC : 0;
     case F_SETFD:
+      call.process.SetClosesOnExec(call.Int(0), (call.Int(2) & FD_CLOEXEC) != 0);
       return 0;
     case F_GETFL:
       return file->flags;
@@ -124,14 +132,13 @@ Result ControlFile(Call& call) {
     case F_GETLK:
     case F_SETLK:
     case F_SETLKW:
-      // Such a lock excludes only other processes, and an application has none.
-      if (!call.kernel.is_application) break;
-      if (call.Int(1) == F_GETLK) call.Store(call.Word(2), int16_t{F_UNLCK});  // flock::l_type
-      return 0;
+    case F_OFD_GETLK:
+    case F_OFD_SETLK:
+    case F_OFD_SETLKW:
+      return LockRecord(call);
     default:
-      break;
+      return call.Ignored(absl::StrCat("with command ", call.Int(1)), -EINVAL);
   }
-  return call.Ignored(absl::StrCat("with command ", call.Int(1)), -EINVAL);
 }
 
 // Returns nothing for a request that does not concern terminals. Settings have no effect.
@@ -164,7 +171,10 @@ Result ControlDevice(Call& call) {
   if (file == nullptr) return -EBADF;
   const auto request = static_cast<uint32_t>(call.Int(1));
   if (const Result result = ControlTerminal(call, *file, request)) return result;
-  if (request == FIOCLEX || request == FIONCLEX) return 0;
+  if (request == FIOCLEX || request == FIONCLEX) {
+    call.process.SetClosesOnExec(call.Int(0), request == FIOCLEX);
+    return 0;
+  }
   if (request == FIONREAD) {
     call.Store(call.Word(2), static_cast<int>(std::min<size_t>(file->unread_bytes(), INT_MAX)));
     return 0;
@@ -176,27 +186,25 @@ Result ControlDevice(Call& call) {
 
 Result MakePipe(Call& call, int flags) {
   if ((flags & ~(O_NONBLOCK | O_CLOEXEC)) != 0) return call.Unsupported("in packet mode");
-  const auto [reader, writer] = NewPipe(call.kernel.wake);
-  reader->flags |= flags & O_NONBLOCK;
-  writer->flags |= flags & O_NONBLOCK;
-  return OpenPair(call, reader, writer, call.Word(0));
+  const auto pipe = std::make_shared<Pipe>();
+  const FilePtr reader = std::make_shared<PipeEnd>(pipe, O_RDONLY, call.kernel.wake);
+  const FilePtr writer = std::make_shared<PipeEnd>(pipe, O_WRONLY, call.kernel.wake);
+  return OpenPair(call, reader, writer, flags, call.Word(0));
 }
 
-Result MakeEventCounter(Call& call) {
-  if ((call.Int(1) & EFD_SEMAPHORE) != 0) return call.Unsupported("with EFD_SEMAPHORE");
-  const FilePtr counter = NewEventCounter(static_cast<uint32_t>(call.Int(0)), call.kernel.wake);
-  counter->flags |= call.Int(1) & EFD_NONBLOCK;
-  return call.process.Open(counter);
+Result MakeEventCounter(Call& call, int flags) {
+  const auto value = static_cast<uint32_t>(call.Int(0));
+  return call.Open(NewEventCounter(value, (flags & EFD_SEMAPHORE) != 0, call.kernel.wake), flags);
 }
 
-// ---- Waiting ----
+// ---- Waiting. The shim applies the signal mask of a call. ----
 
 std::optional<Duration> TimeoutOf(int ms) {
   return ms < 0 ? std::nullopt : std::optional(Millis(ms));
 }
 
-Result MakeEventPoll(Call& call) {
-  return call.process.Open(std::make_shared<EventPoll>(call.kernel.wake));
+Result MakeEventPoll(Call& call, int flags) {
+  return call.Open(std::make_shared<EventPoll>(call.kernel.wake), flags);
 }
 
 Result ControlEventPoll(Call& call) {
@@ -221,10 +229,6 @@ Result AwaitEvents(Call& call) {
   return std::ssize(events);
 }
 
-Result AwaitEventsWithMask(Call& call) {
-  return call.Word(4) == 0 ? AwaitEvents(call) : call.Unsupported("with a signal mask");
-}
-
 Result Poll(Call& call, std::optional<Duration> timeout) {
   if (call.Word(1) > call.process.open_files.rlim_cur) return -EINVAL;
   std::vector<pollfd> entries(call.Word(1));
@@ -245,8 +249,7 @@ Result Poll(Call& call, std::optional<Duration> timeout) {
   return result;
 }
 
-Result PollWithMask(Call& call) {
-  if (call.Word(3) != 0) return call.Unsupported("with a signal mask");
+Result PollWithTimespec(Call& call) {
   if (call.Word(2) == 0) return Poll(call, std::nullopt);
   return Poll(call, DurationOf(call.Load<timespec>(call.Word(2))));
 }
@@ -281,8 +284,6 @@ Result AwaitSets(Call& call, std::optional<Duration> timeout) {
 // The timeout is a timeval or a timespec, and gets the time that is left.
 template <int64_t kUnitNs>
 Result Select(Call& call) {
-  if (kUnitNs == 1 && call.Word(5) != 0 && call.Load<uint64_t>(call.Word(5)) != 0)
-    return call.Unsupported("with a signal mask");
   if (call.Word(4) == 0) return AwaitSets(call, std::nullopt);
   const auto time = call.Load<timespec>(call.Word(4));
   if (time.tv_sec < 0 || time.tv_nsec < 0 || time.tv_nsec > INT32_MAX) return -EINVAL;
@@ -303,20 +304,22 @@ constexpr SystemCall kDescriptorCalls[] = {
     {SYS_close, "close", Close},
     {SYS_close_range, "close_range", CloseRange},
     {SYS_dup, "dup", Duplicate},
-    {SYS_dup2, "dup2", DuplicateTo},
-    {SYS_dup3, "dup3", DuplicateTo},
+    {SYS_dup2, "dup2", [](Call& call) { return DuplicateTo(call, 0); }},
+    {SYS_dup3, "dup3", [](Call& call) { return DuplicateTo(call, call.Int(2)); }},
     {SYS_fcntl, "fcntl", ControlFile},
     {SYS_ioctl, "ioctl", ControlDevice},
     {SYS_pipe, "pipe", [](Call& call) { return MakePipe(call, 0); }},
     {SYS_pipe2, "pipe2", [](Call& call) { return MakePipe(call, call.Int(1)); }},
-    {SYS_eventfd2, "eventfd2", MakeEventCounter},
-    {SYS_epoll_create, "epoll_create", MakeEventPoll},
-    {SYS_epoll_create1, "epoll_create1", MakeEventPoll},
+    {SYS_eventfd, "eventfd", [](Call& call) { return MakeEventCounter(call, 0); }},
+    {SYS_eventfd2, "eventfd2", [](Call& call) { return MakeEventCounter(call, call.Int(1)); }},
+    {SYS_epoll_create, "epoll_create", [](Call& call) { return MakeEventPoll(call, 0); }},
+    {SYS_epoll_create1, "epoll_create1",
+     [](Call& call) { return MakeEventPoll(call, call.Int(0)); }},
     {SYS_epoll_ctl, "epoll_ctl", ControlEventPoll},
     {SYS_epoll_wait, "epoll_wait", AwaitEvents},
-    {SYS_epoll_pwait, "epoll_pwait", AwaitEventsWithMask},
+    {SYS_epoll_pwait, "epoll_pwait", AwaitEvents},
     {SYS_poll, "poll", [](Call& call) { return Poll(call, TimeoutOf(call.Int(2))); }},
-    {SYS_ppoll, "ppoll", PollWithMask},
+    {SYS_ppoll, "ppoll", PollWithTimespec},
     {SYS_select, "select", Select<1000>},
     {SYS_pselect6, "pselect6", Select<1>},
 };
@@ -325,31 +328,50 @@ constexpr SystemCall kDescriptorCalls[] = {
 
 std::span<const SystemCall> DescriptorCalls() { return kDescriptorCalls; }
 
-Result OpenPair(Call& call, FilePtr first, FilePtr second, uint64_t address) {
-  const int fds[] = {call.process.Open(std::move(first)), call.process.Open(std::move(second))};
+Result OpenPair(Call& call, FilePtr first, FilePtr second, int flags, uint64_t address) {
+  const int fds[] = {call.Open(std::move(first), flags), call.Open(std::move(second), flags)};
   if (fds[1] < 0) {
-    if (fds[0] >= 0) call.process.files[static_cast<size_t>(fds[0])] = nullptr;
+    call.process.Close(fds[0]);
     return fds[1];
   }
   call.Store(address, fds);
   return 0;
 }
 
-Result ReadInto(Call& call, File* file, std::span<const iovec> parts, Transfer how) {
-  size_t bytes = 0;
-  for (const iovec& part : parts) bytes += std::min<size_t>(part.iov_len, INT_MAX);
-  if (file->type() != S_IFREG) bytes = std::min(bytes, kChunkBytes);
-  std::string read;
-  const int64_t result =
-      how.peeks ? static_cast<SocketFile*>(file)->Peek(bytes, &read) : file->Read(bytes, &read);
-  if (result == -EAGAIN && file->blocks() && !how.dont_wait)
-    return call.BlockOnFile(file->read_timeout, -EAGAIN);
-  std::string_view rest = read;
+void StoreParts(Call& call, std::span<const iovec> parts, size_t skipped, std::string_view bytes) {
   for (const iovec& part : parts) {
-    call.StoreBytes(reinterpret_cast<uint64_t>(part.iov_base), rest.substr(0, part.iov_len));
-    rest.remove_prefix(std::min(part.iov_len, rest.size()));
+    const size_t from = std::min(skipped, part.iov_len);
+    const std::string_view stored = bytes.substr(0, part.iov_len - from);
+    call.StoreBytes(reinterpret_cast<uint64_t>(part.iov_base) + from, stored);
+    skipped -= from;
+    bytes.remove_prefix(stored.size());
   }
-  return result;
+}
+
+Result ReadInto(Call& call, File* file, std::span<const iovec> parts, Transfer how) {
+  const bool may_block = file->blocks() && !how.dont_wait;
+  size_t wanted = 0;
+  for (const iovec& part : parts) wanted += std::min<size_t>(part.iov_len, INT_MAX);
+  size_t done = call.thread.wait && !how.peeks ? call.thread.wait->bytes : 0;
+  Result result;
+  do {
+    const size_t bytes = std::min(wanted - done, file->type() == S_IFREG ? SIZE_MAX : kChunkBytes);
+    std::string read;
+    result =
+        how.peeks ? static_cast<SocketFile*>(file)->Peek(bytes, &read) : file->Read(bytes, &read);
+    StoreParts(call, parts, done, read);
+    done += read.size();
+  } while (how.waits_for_all && !how.peeks && result > 0 && done < wanted);
+  const bool peeks_too_little = how.waits_for_all && how.peeks && result > 0 && done < wanted &&
+                                (file->Ready() & EPOLLRDHUP) == 0;
+  if (may_block && (result == -EAGAIN || peeks_too_little)) {
+    result = call.BlockOnFile(file->read_timeout, -EAGAIN);
+    if (!result) {
+      call.thread.wait->bytes = done;
+      return result;
+    }
+  }
+  return done != 0 ? static_cast<int64_t>(done) : result;
 }
 
 // A write that blocks returns only when it has written everything.
@@ -372,7 +394,7 @@ Result WriteFrom(Call& call, File* file, std::span<const iovec> parts, Transfer 
     }
   }
   if (written != 0) return static_cast<int64_t>(written);
-  if (result == -EPIPE && how.signals) call.kernel.Signal(&call.thread, SIGPIPE);
+  if (result == -EPIPE && how.signals) call.kernel.Signal(&call.thread, {SIGPIPE});
   return result;
 }
 

@@ -14,7 +14,7 @@ void DescribeReadySockets(const Kernel& kernel, const Thread& thread, Batch* bat
   constexpr size_t kMostInputBytes = sizeof batch->bytes / 2;
   batch->epoll_fd = thread.epoll_fd;
   batch->socket_count = batch->call_count = batch->used_bytes = 0;
-  if (thread.ready_fds.empty() || !thread.signals.empty() || kernel.error_rates().syscall_ppm != 0)
+  if (thread.ready_fds.empty() || thread.has_signal() || kernel.error_rates().syscall_ppm != 0)
     return;
   const auto* const poll = dynamic_cast<EventPoll*>(thread.process->FileOf(thread.epoll_fd).get());
   for (const int fd : thread.ready_fds) {

@@ -8,8 +8,11 @@
 
 #include <algorithm>
 #include <cstddef>
+#include <optional>
 #include <utility>
+#include <vector>
 
+#include "absl/cleanup/cleanup.h"
 #include "absl/strings/str_cat.h"
 #include "tools/guest/calls/call.h"
 #include "tools/guest/kernel/route_socket.h"
@@ -43,22 +46,26 @@ Result MakeSocket(Call& call) {
     socket = std::make_shared<RouteSocket>(&call.kernel);
   } else {
     // A machine without IPv6 is nothing unusual.
-    if (family != AF_INET6)
-      call.kernel.ReportIgnored(absl::StrCat("socket of family ", family, " and type ", type));
-    return family == AF_INET ? -ESOCKTNOSUPPORT : -EAFNOSUPPORT;
+    const int error = family == AF_INET ? ESOCKTNOSUPPORT : EAFNOSUPPORT;
+    if (family != AF_INET6) {
+      call.kernel.ReportIgnored(absl::StrCat("socket of family ", family, " and type ", type),
+                                error);
+    } else if (is_application) {
+      call.kernel.refusals.Add("IPv6", Refusals::TextsOf(error), call.kernel.now());
+    }
+    return -error;
   }
-  socket->flags |= call.Int(1) & SOCK_NONBLOCK;
-  return call.process.Open(std::move(socket));
+  return call.Open(std::move(socket), call.Int(1));
 }
 
 Result MakeSocketPair(Call& call) {
-  if (call.Int(0) != AF_UNIX || (call.Int(1) & ~kSocketFlags) != SOCK_STREAM)
-    return call.Unsupported("other than of Unix stream sockets");
-  const auto first = std::make_shared<UnixSocket>(&call.kernel);
-  const auto second = std::make_shared<UnixSocket>(&call.kernel);
+  const int type = call.Int(1) & ~kSocketFlags;
+  if (call.Int(0) != AF_UNIX) return -EOPNOTSUPP;
+  if (type != SOCK_STREAM && type != SOCK_DGRAM && type != SOCK_SEQPACKET) return -ESOCKTNOSUPPORT;
+  const auto first = std::make_shared<UnixSocket>(&call.kernel, type);
+  const auto second = std::make_shared<UnixSocket>(&call.kernel, type);
   first->Join(second.get());
-  first->flags = second->flags |= call.Int(1) & SOCK_NONBLOCK;
-  return OpenPair(call, first, second, call.Word(3));
+  return OpenPair(call, first, second, call.Int(1), call.Word(3));
 }
 
 Result Bind(Call& call, SocketFile& socket) {
@@ -83,9 +90,8 @@ Result Accept(Call& call, SocketFile& listener) {
   if (result == -EAGAIN && listener.blocks())
     return call.BlockOnFile(listener.read_timeout, -EAGAIN);
   if (result != 0) return result;
-  if (call.thread.channel->number == SYS_accept4) socket->flags |= call.Int(3) & SOCK_NONBLOCK;
   StoreSized(call, call.Word(1), call.Word(2), socket->peer_address());
-  return call.process.Open(std::move(socket));
+  return call.Open(std::move(socket), call.thread.channel->number == SYS_accept4 ? call.Int(3) : 0);
 }
 
 Result Shutdown(Call& call, SocketFile& socket) { return socket.Shutdown(call.Int(1)); }
@@ -103,8 +109,9 @@ Result GetPeerAddress(Call& call, SocketFile& socket) {
 
 Result Send(Call& call, SocketFile& socket, std::span<const iovec> parts, int flags,
             const SocketAddress& to) {
-  if ((flags & ~(MSG_DONTWAIT | MSG_NOSIGNAL)) != 0)
+  if ((flags & ~(MSG_DONTWAIT | MSG_NOSIGNAL | MSG_MORE | MSG_EOR)) != 0)
     return call.Unsupported(absl::StrCat("with flags 0x", absl::Hex(flags)));
+  if ((flags & MSG_MORE) != 0) call.kernel.ReportIgnored("MSG_MORE");
   if (auto* const udp = dynamic_cast<UdpSocket*>(&socket))
     udp->set_destination(InetAddress::From(to));
   return WriteFrom(call, &socket, parts,
@@ -117,9 +124,57 @@ Result SendTo(Call& call, SocketFile& socket) {
               call.Word(4) == 0 ? "" : LoadAddress(call, call.Word(4), call.Word(5)));
 }
 
+// Returns nothing unless the control data are one SCM_RIGHTS. A descriptor that is not open is
+// null.
+std::optional<std::vector<FilePtr>> LoadRights(Call& call, const msghdr& message) {
+  constexpr size_t kMostFiles = 253;  // SCM_MAX_FD
+  const auto address = reinterpret_cast<uint64_t>(message.msg_control);
+  const auto header = call.Load<cmsghdr>(address);
+  if (header.cmsg_level != SOL_SOCKET || header.cmsg_type != SCM_RIGHTS ||
+      header.cmsg_len > CMSG_LEN(kMostFiles * sizeof(int)) ||
+      message.msg_controllen > CMSG_ALIGN(header.cmsg_len)) {
+    return std::nullopt;
+  }
+  std::vector<FilePtr> files;
+  for (size_t at = CMSG_LEN(0); at + sizeof(int) <= header.cmsg_len; at += sizeof(int))
+    files.push_back(call.process.FileOf(call.Load<int>(address + at)));
+  return files;
+}
+
+// Opens the files that fit into the control data of the message at that address.
+void StoreRights(Call& call, uint64_t address, const msghdr& message, std::vector<FilePtr> files) {
+  std::vector<int> fds;
+  for (FilePtr& file : files) {
+    if (CMSG_LEN((fds.size() + 1) * sizeof(int)) > message.msg_controllen) break;
+    const int fd =
+        call.Open(std::move(file), (call.Int(2) & MSG_CMSG_CLOEXEC) != 0 ? O_CLOEXEC : 0);
+    if (fd >= 0) fds.push_back(fd);
+  }
+  call.Store<int>(address + offsetof(msghdr, msg_flags),
+                  fds.size() < files.size() ? MSG_CTRUNC : 0);
+  const size_t bytes = fds.size() * sizeof(int);
+  call.Store(address + offsetof(msghdr, msg_controllen),
+             fds.empty() ? 0 : std::min(CMSG_SPACE(bytes), message.msg_controllen));
+  if (fds.empty()) return;
+  const auto control = reinterpret_cast<uint64_t>(message.msg_control);
+  call.Store(control + offsetof(cmsghdr, cmsg_len), CMSG_LEN(bytes));
+  call.Store<int>(control + offsetof(cmsghdr, cmsg_level), SOL_SOCKET);
+  call.Store<int>(control + offsetof(cmsghdr, cmsg_type), SCM_RIGHTS);
+  call.Store<int>(control + CMSG_LEN(0), fds);
+}
+
 Result SendOne(Call& call, SocketFile& socket, int flags) {
   const auto message = call.Load<msghdr>(call.Word(1));
-  if (message.msg_controllen != 0) return call.Unsupported("with control data");
+  auto* const local = dynamic_cast<UnixSocket*>(&socket);
+  const absl::Cleanup drop_files = [local] {
+    if (local != nullptr) local->files_to_send.clear();
+  };
+  if (message.msg_controllen != 0 && (!call.thread.wait || call.thread.wait->bytes == 0)) {
+    auto files = LoadRights(call, message);
+    if (!files || local == nullptr) return call.Unsupported("with control data");
+    if (std::ranges::count(*files, nullptr) > 0) return -EBADF;
+    local->files_to_send = *std::move(files);
+  }
   const auto parts =
       LoadParts(call, reinterpret_cast<uint64_t>(message.msg_iov), message.msg_iovlen);
   if (!parts) return -EMSGSIZE;
@@ -142,11 +197,13 @@ Result SendMessages(Call& call, SocketFile& socket) {
 // The last two arguments are those of StoreSized, for the sender.
 Result Receive(Call& call, SocketFile& socket, std::span<const iovec> parts, int flags,
                uint64_t address, uint64_t length_address) {
-  if ((flags & ~(MSG_DONTWAIT | MSG_PEEK | MSG_NOSIGNAL | MSG_CMSG_CLOEXEC)) != 0)
+  if ((flags & ~(MSG_DONTWAIT | MSG_PEEK | MSG_NOSIGNAL | MSG_CMSG_CLOEXEC | MSG_WAITALL)) != 0)
     return call.Unsupported(absl::StrCat("with flags 0x", absl::Hex(flags)));
-  const Result result =
-      ReadInto(call, &socket, parts,
-               {.dont_wait = (flags & MSG_DONTWAIT) != 0, .peeks = (flags & MSG_PEEK) != 0});
+  const Result result = ReadInto(
+      call, &socket, parts,
+      {.dont_wait = (flags & MSG_DONTWAIT) != 0,
+       .peeks = (flags & MSG_PEEK) != 0,
+       .waits_for_all = (flags & MSG_WAITALL) != 0 && socket.socket_type() == SOCK_STREAM});
   if (result >= 0) StoreSized(call, address, length_address, socket.source_address());
   return result;
 }
@@ -162,10 +219,14 @@ Result ReceiveMessage(Call& call, SocketFile& socket) {
   const auto parts =
       LoadParts(call, reinterpret_cast<uint64_t>(message.msg_iov), message.msg_iovlen);
   if (!parts) return -EMSGSIZE;
-  call.Store(address + offsetof(msghdr, msg_controllen), size_t{0});
-  call.Store(address + offsetof(msghdr, msg_flags), 0);
-  return Receive(call, socket, *parts, call.Int(2), reinterpret_cast<uint64_t>(message.msg_name),
-                 address + offsetof(msghdr, msg_namelen));
+  const Result result =
+      Receive(call, socket, *parts, call.Int(2), reinterpret_cast<uint64_t>(message.msg_name),
+              address + offsetof(msghdr, msg_namelen));
+  if (!result || *result < 0) return result;
+  auto* const local = dynamic_cast<UnixSocket*>(&socket);
+  StoreRights(call, address, message,
+              local == nullptr ? std::vector<FilePtr>() : std::exchange(local->received_files, {}));
+  return result;
 }
 
 constexpr SystemCall kSocketCalls[] = {

@@ -7,6 +7,7 @@
 #include <sys/utsname.h>
 
 #include <algorithm>
+#include <csignal>
 #include <utility>
 
 #include "absl/strings/str_cat.h"
@@ -82,6 +83,10 @@ Result ControlProcess(Call& call) {
     case PR_SET_NAME:
     case PR_SET_VMA:
     case PR_SET_THP_DISABLE:
+      return 0;
+    case PR_SET_PDEATHSIG:
+      if (call.Word(1) >= NSIG) return -EINVAL;
+      call.process.parent_death_signal = call.Int(1);
       return 0;
     // The filter that traps a guest's calls is not the guest's own.
     case PR_GET_SECCOMP:

@@ -33,6 +33,7 @@ absl::StatusOr<Variables> EnvironmentWith(std::span<const std::string> variables
   Variables all = {{"HOME", "/tmp"},
                    {"LANG", "C.UTF-8"},
                    {"NO_COLOR", "1"},
+                   {"NPM_CONFIG_UPDATE_NOTIFIER", "false"},
                    {"PATH", "/usr/local/bin:/usr/bin:/bin"},
                    {"PWD", std::filesystem::current_path(error)},
                    {"PYTHONUNBUFFERED", "1"},

@@ -5,6 +5,7 @@
 
 #include <sys/types.h>
 
+#include <cstdint>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -23,6 +24,9 @@ struct Executable {
   bool is_application = false;
   std::string directory = {};  // in which an application starts
   bool is_static = false;      // only an application can be
+  // What the program inherits through execve, with bit 0 for signal 1.
+  uint64_t blocked_signals = 0;
+  uint64_t ignored_signals = 0;
 };
 
 // `path` is a dynamically linked x86-64 program, or a script that passes its arguments to one with

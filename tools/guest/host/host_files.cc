@@ -1,6 +1,7 @@
 #include "tools/guest/host/host_files.h"
 
 #include <fcntl.h>
+#include <sys/mman.h>
 #include <sys/stat.h>
 #include <unistd.h>
 
@@ -12,6 +13,7 @@
 #include <string_view>
 #include <tuple>
 
+#include "absl/strings/str_cat.h"
 #include "core/base/hash.h"
 
 namespace gossamer::guest {
@@ -79,6 +81,27 @@ int64_t ReadHostFile(const HostFile& file, size_t offset, size_t bytes, std::str
   to->resize(static_cast<size_t>(std::max<ssize_t>(result, 0)));
   return result;
 }
+
+std::unique_ptr<MemoryFile> MemoryFile::Create(std::string_view bytes) {
+  const int fd = memfd_create("gossamer-file", MFD_CLOEXEC);
+  if (fd < 0) return nullptr;
+  std::unique_ptr<MemoryFile> file(new MemoryFile(fd));
+  return file->Write(0, bytes) ? std::move(file) : nullptr;
+}
+
+MemoryFile::~MemoryFile() { close(fd_); }
+
+std::string MemoryFile::path() const { return absl::StrCat("/proc/", getpid(), "/fd/", fd_); }
+
+bool MemoryFile::Read(size_t offset, std::span<char> to) const {
+  return pread(fd_, to.data(), to.size(), static_cast<off_t>(offset)) == std::ssize(to);
+}
+
+bool MemoryFile::Write(size_t offset, std::string_view bytes) const {
+  return pwrite(fd_, bytes.data(), bytes.size(), static_cast<off_t>(offset)) == std::ssize(bytes);
+}
+
+bool MemoryFile::Resize(size_t size) const { return ftruncate(fd_, static_cast<off_t>(size)) == 0; }
 
 uint64_t HashHostFiles(std::span<const std::string> paths) {
   uint64_t hash = 0;

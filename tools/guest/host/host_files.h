@@ -8,9 +8,11 @@
 #include <cstddef>
 #include <cstdint>
 #include <ctime>
+#include <memory>
 #include <optional>
 #include <span>
 #include <string>
+#include <string_view>
 #include <vector>
 
 namespace gossamer::guest {
@@ -36,6 +38,27 @@ const std::vector<std::string>& ListHostDirectory(const std::string& path);
 
 // Sets *to to at most so many bytes. Returns their number, or a negative errno.
 int64_t ReadHostFile(const HostFile& file, size_t offset, size_t bytes, std::string* to);
+
+// A file in the host's memory, which guests can map through path(). Thread safety: none.
+class MemoryFile {
+ public:
+  // Returns null if the host has no room for it.
+  static std::unique_ptr<MemoryFile> Create(std::string_view bytes);
+  ~MemoryFile();
+  MemoryFile(const MemoryFile&) = delete;
+  MemoryFile& operator=(const MemoryFile&) = delete;
+
+  std::string path() const;
+  // These return false if the host has no room. REQUIRES for the first: the file has those bytes.
+  bool Read(size_t offset, std::span<char> to) const;
+  bool Write(size_t offset, std::string_view bytes) const;
+  bool Resize(size_t size) const;
+
+ private:
+  explicit MemoryFile(int fd) : fd_(fd) {}
+
+  const int fd_;
+};
 
 // Returns one hash of the paths and contents. A file is read again only if it has changed.
 uint64_t HashHostFiles(std::span<const std::string> paths);

@@ -13,6 +13,8 @@
 #include <csignal>
 #include <cstring>
 #include <ctime>
+#include <fstream>
+#include <iterator>
 #include <new>
 #include <utility>
 
@@ -94,6 +96,8 @@ absl::StatusOr<std::unique_ptr<HostProcess>> HostProcess::Launch(
   auto shared = std::make_shared<SharedChannels>(memory);
   Channel* const channel = shared->Take();
   channel->simulator_pid = getpid();
+  channel->blocked_signals = executable.blocked_signals;
+  channel->ignored_signals = executable.ignored_signals;
   shared->memory().is_application = executable.is_application;
   const absl::StatusOr<pid_t> pid = LaunchWithShim(executable, arguments, fd, seed);
   if (!pid.ok()) return pid.status();
@@ -157,6 +161,11 @@ void HostProcess::SharePath(std::string_view path) const {
   to[path.copy(to, sizeof to - 1)] = '\0';
 }
 
+std::string HostProcess::MemoryMap() const {
+  std::ifstream file(absl::StrCat("/proc/", pid(), "/maps"));
+  return {std::istreambuf_iterator<char>(file), {}};
+}
+
 void HostProcess::Resume(Channel* channel) {
   channel->turn = Channel::kGuestRuns;
   syscall(SYS_futex, &channel->turn, FUTEX_WAKE, 1);
@@ -204,7 +213,7 @@ HostProcess::Stop HostProcess::Await(Channel* channel, std::chrono::milliseconds
 
 // The host's kernel clears the thread's ID, for which pthread_join waits, just before it is gone.
 void HostProcess::EndThread(Channel* channel) {
-  channel->signal = 0;
+  channel->signal = {};
   Resume(channel);
   while (syscall(SYS_tgkill, pid(), channel->host_tid, 0) == 0) sched_yield();
   std::erase(channels_, channel);

@@ -51,6 +51,8 @@ class HostProcess {
   Batch& batch() const;
   // They stay valid after the process has ended.
   std::shared_ptr<Breakpoints> breakpoints() const;
+  // Returns its /proc/PID/maps.
+  std::string MemoryMap() const;
   // Sets SharedMemory::path.
   void SharePath(std::string_view path) const;
   // Returns the channel of a new thread, or null if there are too many. `parent` gets its number.

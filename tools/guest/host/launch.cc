@@ -124,6 +124,8 @@ bool PatchAuxiliaryVector(pid_t pid, size_t variables, uint64_t seed) {
   uint64_t entry = registers.rsp + kWord * (peek(registers.rsp) + variables + 3);
   for (errno = 0; peek(entry) != AT_NULL && errno == 0; entry += 2 * kWord) {
     if (peek(entry) == AT_SYSINFO_EHDR) ptrace(PTRACE_POKEDATA, pid, entry, uint64_t{AT_IGNORE});
+    // For a program with capabilities, the loader would ignore the shim.
+    if (peek(entry) == AT_SECURE && peek(entry + kWord) != 0) return false;
     if (peek(entry) != AT_RANDOM) continue;
     for (const uint64_t offset : {uint64_t{0}, kWord}) {
       ptrace(PTRACE_POKEDATA, pid, peek(entry + kWord) + offset, CombineHash(seed, offset));
@@ -191,7 +193,7 @@ absl::StatusOr<pid_t> LaunchWithShim(const Executable& executable,
   if (PatchAuxiliaryVector(pid, variables.size(), seed)) return pid;
   kill(pid, SIGKILL);
   waitpid(pid, nullptr, 0);
-  return Refused(executable, "change its memory (ptrace)");
+  return Refused(executable, "change its memory (ptrace), or it is privileged");
 }
 
 }  // namespace gossamer::guest

@@ -108,20 +108,12 @@ bool ChangesFile(pid_t pid) {
 
 absl::Status Refuse(const Executable& command, const std::string& why) {
   return absl::InvalidArgumentError(absl::StrCat(
-      command.path, " ", why, "; pass the program itself, or a script that only ends in `exec`"));
+      command.path, " ", why, "; pass the program itself, or a script that starts it"));
 }
 
-// Returns nothing if the process, which has just executed a program, may go on.
-std::optional<absl::StatusOr<Executable>> OnExecuted(const Executable& command, pid_t pid,
-                                                     bool is_first) {
+// Returns the program that the process has just executed.
+Executable ProgramOf(pid_t pid) {
   Executable found = ExecutableOf(pid);
-  const std::string name =
-      std::filesystem::path(found.arguments.empty() ? found.path : found.arguments[0]).filename();
-  if (std::ranges::count(kLaunchers, name) > 0) return std::nullopt;
-  if (!is_first) {
-    if (std::ranges::count(kUtilities, name) > 0) return std::nullopt;
-    return Refuse(command, "starts " + name + " as a subprocess");
-  }
   std::error_code error;
   found.directory = std::filesystem::read_symlink(absl::StrCat("/proc/", pid, "/cwd"), error);
   std::erase_if(found.environment, [](std::string_view variable) {
@@ -129,6 +121,12 @@ std::optional<absl::StatusOr<Executable>> OnExecuted(const Executable& command, 
     return set == "OLDPWD" || set == "SHLVL" || set == "_";
   });
   return found;
+}
+
+bool IsOneOf(std::span<const std::string_view> names, const Executable& program) {
+  const std::filesystem::path path =
+      program.arguments.empty() ? program.path : program.arguments[0];
+  return std::ranges::count(names, path.filename().string()) > 0;
 }
 
 absl::Status Ended(const Executable& command, bool was_executed, int status) {
@@ -145,7 +143,7 @@ absl::Status Ended(const Executable& command, bool was_executed, int status) {
 }
 
 absl::StatusOr<Executable> Trace(const Executable& command, pid_t first) {
-  bool was_executed = false;
+  std::optional<Executable> wrapper;  // the last program of the first process
   int status = 0;
   for (pid_t pid = 0; (pid = Await(-first, &status)) > 0;) {
     if (!WIFSTOPPED(status)) {
@@ -153,16 +151,17 @@ absl::StatusOr<Executable> Trace(const Executable& command, pid_t first) {
       continue;
     }
     const int event = status >> 16;
-    if (event == PTRACE_EVENT_SECCOMP && ChangesFile(pid))
-      return Refuse(command, "would change a file of this machine");
+    if (event == PTRACE_EVENT_SECCOMP && wrapper && ChangesFile(pid)) return *std::move(wrapper);
     if (event == PTRACE_EVENT_EXEC) {
-      was_executed = true;
-      if (auto result = OnExecuted(command, pid, pid == first)) return *std::move(result);
+      Executable program = ProgramOf(pid);
+      const bool launches = IsOneOf(kLaunchers, program);
+      if (pid == first) wrapper = program;
+      if (!launches && (pid == first || !IsOneOf(kUtilities, program))) return *std::move(wrapper);
     }
     const intptr_t signal = WSTOPSIG(status);
     ptrace(PTRACE_CONT, pid, nullptr, event != 0 || signal == SIGSTOP ? 0 : signal);
   }
-  return Ended(command, was_executed, status);
+  return Ended(command, wrapper.has_value(), status);
 }
 
 }  // namespace

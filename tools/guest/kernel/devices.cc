@@ -3,9 +3,9 @@
 #include <sys/sysmacros.h>
 
 #include <algorithm>
-#include <climits>
 #include <cstring>
 #include <memory>
+#include <utility>
 
 #include "tools/guest/kernel/file_copies.h"
 
@@ -17,6 +17,13 @@ class NullDevice : public File {
   int64_t Read(size_t /*bytes*/, std::string* /*to*/) override { return 0; }
   int64_t Write(std::string_view bytes) override { return std::ssize(bytes); }
   mode_t type() const override { return S_IFCHR; }
+};
+
+class ZeroDevice final : public NullDevice {
+ public:
+  int64_t Read(size_t bytes, std::string* to) override {
+    return std::ssize(to->assign(bytes, '\0'));
+  }
 };
 
 class RandomDevice final : public NullDevice {
@@ -110,15 +117,17 @@ class Terminal final : public Log {
 
 class EventCounter final : public File {
  public:
-  EventCounter(uint64_t value, Wake wake) : File(std::move(wake)), value_(value) {}
+  EventCounter(uint64_t value, bool is_semaphore, Wake wake)
+      : File(std::move(wake)), is_semaphore_(is_semaphore), value_(value) {}
 
   uint32_t Ready() const override { return EPOLLOUT | (value_ != 0 ? uint32_t{EPOLLIN} : 0); }
 
   int64_t Read(size_t bytes, std::string* to) override {
     if (bytes < sizeof value_) return -EINVAL;
     if (value_ == 0) return -EAGAIN;
-    to->assign(reinterpret_cast<const char*>(&value_), sizeof value_);
-    value_ = 0;
+    const uint64_t taken = is_semaphore_ ? 1 : value_;
+    to->assign(reinterpret_cast<const char*>(&taken), sizeof taken);
+    value_ -= taken;
     return sizeof value_;
   }
 
@@ -130,75 +139,25 @@ class EventCounter final : public File {
     Changed();
     return sizeof added;
   }
-  FilePtr Copy(FileCopies* copies) const override { return NewEventCounter(value_, copies->wake); }
+  FilePtr Copy(FileCopies* copies) const override {
+    return NewEventCounter(value_, is_semaphore_, copies->wake);
+  }
 
  private:
+  const bool is_semaphore_;
   uint64_t value_;
 };
 
-class PipeEnd final : public File {
+class SilentFile final : public File {
  public:
-  PipeEnd(int access, Wake wake) : File(std::move(wake)) { flags = access; }
-  ~PipeEnd() override {
-    if (other_ == nullptr) return;
-    other_->other_ = nullptr;
-    other_->Changed();
-  }
-
-  void Connect(PipeEnd* other) { other_ = other; }
-  size_t unread_bytes() const override { return buffer_.size(); }
-
-  uint32_t Ready() const override {
-    if (reads()) {
-      return (buffer_.empty() ? 0 : uint32_t{EPOLLIN}) | (other_ ? 0 : uint32_t{EPOLLHUP});
-    }
-    if (other_ == nullptr) return EPOLLOUT | EPOLLERR;
-    return other_->room() >= PIPE_BUF ? uint32_t{EPOLLOUT} : 0;
-  }
-
-  int64_t Read(size_t bytes, std::string* to) override {
-    if (!reads()) return -EBADF;
-    if (buffer_.empty()) return other_ == nullptr ? 0 : -EAGAIN;
-    *to = buffer_.substr(0, bytes);
-    buffer_.erase(0, bytes);
-    if (other_ != nullptr) other_->Changed();
-    return std::ssize(*to);
-  }
-
-  // Up to PIPE_BUF bytes are written whole or not at all.
-  int64_t Write(std::string_view bytes) override {
-    if (reads()) return -EBADF;
-    if (other_ == nullptr) return -EPIPE;
-    if (other_->room() < std::min<size_t>(bytes.size(), PIPE_BUF)) return -EAGAIN;
-    bytes = bytes.substr(0, other_->room());
-    other_->buffer_ += bytes;
-    other_->Changed();
-    return std::ssize(bytes);
-  }
-
-  FilePtr Copy(FileCopies* copies) const override {
-    auto copy = std::make_shared<PipeEnd>(flags, copies->wake);
-    copy->buffer_ = buffer_;
-    if (copies->Has(other_)) {
-      copy->Connect(static_cast<PipeEnd*>(copies->Of(*other_).get()));
-      copy->other_->Connect(copy.get());
-    }
-    return copy;
-  }
-
- private:
-  static constexpr size_t kCapacityBytes = size_t{1} << 16;
-
-  bool reads() const { return (flags & O_ACCMODE) == O_RDONLY; }
-  size_t room() const { return kCapacityBytes - buffer_.size(); }
-
-  PipeEnd* other_ = nullptr;
-  std::string buffer_;  // of the reading end
+  uint32_t Ready() const override { return 0; }
+  int64_t Read(size_t /*bytes*/, std::string* /*to*/) override { return -EAGAIN; }
 };
 
 }  // namespace
 
 FilePtr NewNullDevice() { return std::make_shared<NullDevice>(); }
+FilePtr NewZeroDevice() { return std::make_shared<ZeroDevice>(); }
 FilePtr NewRandomDevice(Rng* rng) { return std::make_shared<RandomDevice>(rng); }
 
 std::string RandomBytes(size_t bytes, Rng* rng) {
@@ -210,16 +169,10 @@ std::string RandomBytes(size_t bytes, Rng* rng) {
 FilePtr NewLog(LineHandler on_line) { return std::make_shared<Log>(std::move(on_line)); }
 FilePtr NewTerminal(LineHandler on_line) { return std::make_shared<Terminal>(std::move(on_line)); }
 
-FilePtr NewEventCounter(uint64_t value, File::Wake wake) {
-  return std::make_shared<EventCounter>(value, std::move(wake));
+FilePtr NewEventCounter(uint64_t value, bool is_semaphore, File::Wake wake) {
+  return std::make_shared<EventCounter>(value, is_semaphore, std::move(wake));
 }
 
-std::pair<FilePtr, FilePtr> NewPipe(const File::Wake& wake) {
-  const auto reader = std::make_shared<PipeEnd>(O_RDONLY, wake);
-  const auto writer = std::make_shared<PipeEnd>(O_WRONLY, wake);
-  reader->Connect(writer.get());
-  writer->Connect(reader.get());
-  return {reader, writer};
-}
+FilePtr NewSilentFile() { return std::make_shared<SilentFile>(); }
 
 }  // namespace gossamer::guest

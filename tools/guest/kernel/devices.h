@@ -7,7 +7,6 @@
 #include <functional>
 #include <string>
 #include <string_view>
-#include <utility>
 
 #include "core/base/rng.h"
 #include "tools/guest/kernel/file.h"
@@ -15,6 +14,7 @@
 namespace gossamer::guest {
 
 FilePtr NewNullDevice();
+FilePtr NewZeroDevice();
 // `rng` outlives it.
 FilePtr NewRandomDevice(Rng* rng);
 std::string RandomBytes(size_t bytes, Rng* rng);
@@ -24,9 +24,9 @@ FilePtr NewLog(LineHandler on_line);
 // The same as a terminal, to which runtimes write each line at once. It drops escape sequences,
 // such as colors, and a carriage return also ends a line.
 FilePtr NewTerminal(LineHandler on_line);
-FilePtr NewEventCounter(uint64_t value, File::Wake wake);
-// Returns the reading and the writing end.
-std::pair<FilePtr, FilePtr> NewPipe(const File::Wake& wake);
+FilePtr NewEventCounter(uint64_t value, bool is_semaphore, File::Wake wake);
+// Returns a file that never has input, for a watch on files that reports nothing.
+FilePtr NewSilentFile();
 
 }  // namespace gossamer::guest
 

@@ -9,6 +9,7 @@
 #include <string>
 #include <string_view>
 #include <utility>
+#include <vector>
 
 #include "tools/guest/kernel/file.h"
 #include "tools/guest/kernel/file_copies.h"
@@ -24,12 +25,22 @@ class DiskFile final : public File {
 
   DiskFile(std::string path, InodePtr inode, Kernel* kernel)
       : path_(std::move(path)), inode_(std::move(inode)), kernel_(*kernel) {}
+  ~DiskFile() override {
+    Unlock(&inode_->whole_file_locks, {.file = this});
+    Unlock(&inode_->record_locks, {.file = this});
+  }
 
   const std::string& path() const { return path_; }  // with which it was opened
   Inode& inode() const { return *inode_; }
   bool writable() const { return (flags & O_ACCMODE) != O_RDONLY; }
   mode_t type() const override { return inode_->is_directory() ? S_IFDIR : S_IFREG; }
   size_t unread_bytes() const override { return inode_->size() - std::min(offset, inode_->size()); }
+
+  // Releases the range, and wakes those who may wait for it.
+  void Unlock(FileLocks* locks, const FileLock& range) const {
+    if (locks->Release(range)) kernel_.wake();
+  }
+  void OnClosedBy(int pid) override { Unlock(&inode_->record_locks, {.pid = pid}); }
 
   FilePtr Copy(FileCopies* copies) const override {
     if (copies->disk_owner != nullptr) return CopyTo(copies->disk_owner);
@@ -72,6 +83,7 @@ class DiskFile final : public File {
     }
     inode_->Write(at, bytes);
     inode_->is_written = true;
+    inode_->Touch(kernel_.FileTime());
     return std::ssize(bytes);
   }
 
@@ -84,7 +96,8 @@ class DiskFile final : public File {
     return Advance(WriteAt(offset, bytes));
   }
 
-  size_t offset = 0;  // of a directory: the number of entries that were read
+  size_t offset = 0;               // of a directory: the number of entries that were read
+  std::vector<std::string> names;  // of a directory, when the first was read
 
  private:
   FilePtr CopyTo(Kernel* kernel) const {

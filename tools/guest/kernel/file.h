@@ -57,6 +57,8 @@ class File {
   virtual mode_t type() const { return S_IFIFO; }
   virtual dev_t device() const { return 0; }
   virtual bool is_terminal() const { return false; }
+  // The process has closed one of its descriptors for this file.
+  virtual void OnClosedBy(int /*pid*/) {}
   // Returns this file for a copy of its process, or null if it leads out of the process.
   virtual std::shared_ptr<File> Copy(FileCopies* /*copies*/) const { return nullptr; }
 

@@ -4,6 +4,7 @@
 #include <cerrno>
 #include <utility>
 
+#include "absl/strings/str_cat.h"
 #include "core/base/check.h"
 
 namespace gossamer::guest {
@@ -17,6 +18,7 @@ void Inode::BeforeChangeAt(size_t offset) {
 int64_t Inode::Read(size_t offset, size_t bytes, std::string* to) const {
   if (origin) return ReadHostFile(*origin, offset, bytes, to);
   if (offset < bytes_.size()) *to = bytes_.substr(offset, bytes);
+  if (shared_ != nullptr && !shared_->Read(offset, *to)) return -EIO;
   return std::ssize(*to);
 }
 
@@ -33,6 +35,7 @@ void Inode::Write(size_t offset, std::string_view bytes) {
   if (offset <= synced_bytes_ && offset + bytes.size() >= bytes_.size()) sync_failed_ = false;
   bytes_.resize(std::max(bytes_.size(), offset));
   bytes_.replace(offset, bytes.size(), bytes);
+  if (shared_ != nullptr) shared_->Write(offset, bytes);
 }
 
 void Inode::Resize(size_t size) {
@@ -40,6 +43,12 @@ void Inode::Resize(size_t size) {
   if (size < synced_bytes_) truncated_to_bytes_ = std::min(truncated_to_bytes_, size);
   if (size <= synced_bytes_) sync_failed_ = false;
   bytes_.resize(size);
+  if (shared_ != nullptr) shared_->Resize(size);
+}
+
+std::optional<std::string> Inode::Share() {
+  if (shared_ == nullptr) shared_ = MemoryFile::Create(bytes_);
+  return shared_ == nullptr ? std::nullopt : std::optional(shared_->path());
 }
 
 void Inode::Sync(size_t size) {
@@ -81,6 +90,8 @@ InodePtr FileSystem::FindOnHost(const std::string& path) const {
   if (std::optional<HostFile> file = is_new ? FindHostFile(path) : std::nullopt) {
     entry->second = std::make_shared<Inode>(++inodes_, S_ISDIR(file->mode));
     entry->second->link_target = file->link_target;
+    entry->second->permissions = file->mode & ALLPERMS;
+    entry->second->Touch(entry->second->accessed = file->modified);
     entry->second->origin = std::move(file);
   }
   return entry->second;
@@ -135,6 +146,10 @@ InodePtr FileSystem::Find(const std::string& path) const {
   return shows_host_ ? FindOnHost(path) : nullptr;
 }
 
+InodePtr FileSystem::FindParent(const std::string& path) const {
+  return Find(path.substr(0, std::max<size_t>(path.rfind('/'), 1)));
+}
+
 std::vector<std::string> FileSystem::List(const std::string& directory) const {
   const std::string prefix = directory == "/" ? directory : directory + "/";
   std::vector<std::string> list;
@@ -166,7 +181,7 @@ std::vector<WrittenFile> FileSystem::WrittenFiles() const {
 }
 
 int FileSystem::CheckParent(const std::string& path) const {
-  const InodePtr parent = Find(path.substr(0, std::max<size_t>(path.rfind('/'), 1)));
+  const InodePtr parent = FindParent(path);
   if (parent == nullptr) return -ENOENT;
   return parent->is_directory() ? 0 : -ENOTDIR;
 }
@@ -180,6 +195,8 @@ void FileSystem::Apply(const Names& changes) {
 }
 
 void FileSystem::Change(const Names& changes) {
+  // An application's names count as durable, so that a file which it has removed is freed.
+  if (shows_host_) return Apply(changes);
   Names& undo = unsynced_.emplace_back();
   for (const auto& [path, inode] : changes) undo[path] = Find(path);
   Apply(changes);
@@ -206,12 +223,31 @@ int FileSystem::Rename(const std::string& from, const std::string& to) {
   const InodePtr inode = Find(from);
   const InodePtr replaced = Find(to);
   if (inode == nullptr) return -ENOENT;
-  GOSSAMER_CHECK(!inode->is_directory());
   if (const int error = CheckParent(to)) return error;
+  if (inode->is_directory()) return replaced == inode ? 0 : RenameDirectory(from, to);
   if (replaced != nullptr && replaced->is_directory()) return -EISDIR;
   // SOURCE: https://man7.org/linux/man-pages/man5/ext4.5.html (auto_da_alloc)
   if (replaced != nullptr) inode->Sync(inode->bytes().size());
   if (replaced != inode) Change({{from, nullptr}, {to, inode}});
+  return 0;
+}
+
+int FileSystem::RenameDirectory(const std::string& from, const std::string& to) {
+  const InodePtr replaced = Find(to);
+  if (from == "/" || to.starts_with(from + "/")) return -EINVAL;
+  if (replaced != nullptr && !replaced->is_directory()) return -ENOTDIR;
+  if (replaced != nullptr && !List(to).empty()) return -ENOTEMPTY;
+  Names changes;
+  for (std::vector<std::string> rest = {""}; !rest.empty();) {
+    const std::string below = std::move(rest.back());
+    rest.pop_back();
+    const InodePtr inode = changes[to + below] = Find(from + below);
+    changes[from + below] = nullptr;
+    if (inode == nullptr || !inode->is_directory()) continue;
+    for (const std::string& name : List(from + below))
+      rest.push_back(absl::StrCat(below, "/", name));
+  }
+  Change(changes);
   return 0;
 }
 

@@ -15,6 +15,7 @@
 
 #include <cstddef>
 #include <cstdint>
+#include <ctime>
 #include <map>
 #include <memory>
 #include <optional>
@@ -25,6 +26,8 @@
 
 #include "core/base/rng.h"
 #include "tools/guest/host/host_files.h"
+#include "tools/guest/kernel/file_locks.h"
+#include "tools/guest/kernel/pipe.h"
 
 namespace gossamer::guest {
 
@@ -36,7 +39,7 @@ class Inode {
   bool is_directory() const { return is_directory_; }
   bool is_link() const { return !link_target.empty(); }
   size_t size() const { return origin ? origin->bytes : bytes_.size(); }
-  // Is empty while the bytes are on the host.
+  // Is empty while the bytes are on the host, and lacks what was written through a mapping.
   const std::string& bytes() const { return bytes_; }
   std::string durable_bytes() const { return on_disk_.value_or(bytes_.substr(0, synced_bytes_)); }
 
@@ -52,7 +55,21 @@ class Inode {
   void FailSync() { sync_failed_ = sync_failed_ || on_disk_ || synced_bytes_ < bytes_.size(); }
   void LosePower(Rng* rng);
 
-  std::weak_ptr<const void> lock_holder;  // of flock
+  // Returns the path under which the host has the bytes for shared mappings, or nothing if it has
+  // no room for them. REQUIRES: it has no origin.
+  std::optional<std::string> Share();
+  void Touch(const timespec& now) { modified = changed = now; }
+
+  FileLocks whole_file_locks;  // of flock
+  FileLocks record_locks;      // of fcntl
+  std::shared_ptr<Pipe> pipe;  // null unless it is a named pipe
+  bool is_socket = false;
+  // Only the files of an application have these.
+  std::optional<mode_t> permissions;
+  bool is_guarded = false;  // it has set the permissions itself, so they are enforced
+  timespec accessed = {};
+  timespec modified = {};
+  timespec changed = {};
   std::optional<HostFile> origin;
   std::string link_target;
   bool is_written = false;  // by a guest
@@ -63,6 +80,7 @@ class Inode {
   const uint64_t number_;
   const bool is_directory_;
   std::string bytes_;
+  std::unique_ptr<MemoryFile> shared_;  // may be null; has the same size
   size_t synced_bytes_ = 0;
   std::optional<std::string> on_disk_;    // only if it is no prefix of bytes_
   size_t truncated_to_bytes_ = SIZE_MAX;  // the least size since then
@@ -94,6 +112,7 @@ class FileSystem {
 
   // Returns null if there is no such file.
   InodePtr Find(const std::string& path) const;
+  InodePtr FindParent(const std::string& path) const;
   InodePtr FindInode(uint64_t number) const;
   // Returns what is left of the file after the worst power loss.
   std::string DurableBytes(const std::string& path) const;
@@ -104,7 +123,6 @@ class FileSystem {
 
   int Create(const std::string& path, bool is_directory);
   int Link(const std::string& from, const std::string& to);
-  // REQUIRES: `from` is no directory.
   int Rename(const std::string& from, const std::string& to);
   int Remove(const std::string& path, bool is_directory);
   // Creates or replaces a file, durably. REQUIRES: its directory exists.
@@ -125,6 +143,7 @@ class FileSystem {
 
   InodePtr FindOnHost(const std::string& path) const;
   int CheckParent(const std::string& path) const;
+  int RenameDirectory(const std::string& from, const std::string& to);
   int Add(const std::string& path, InodePtr inode);
   // Sets or, with null, removes names in one step.
   void Change(const Names& changes);

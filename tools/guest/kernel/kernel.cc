@@ -1,11 +1,13 @@
 #include "tools/guest/kernel/kernel.h"
 
 #include <sys/syscall.h>
+#include <sys/wait.h>
 
 #include <algorithm>
 #include <csignal>
 #include <utility>
 
+#include "core/base/strings.h"
 #include "tools/guest/kernel/file_copies.h"
 #include "tools/guest/kernel/system_files.h"
 
@@ -24,8 +26,40 @@ int Process::Open(FilePtr file, int lowest) {
   return static_cast<int>(fd);
 }
 
-bool Thread::has_signal() const {
-  return !std::ranges::all_of(signals, [this](int signal) { return Blocks(signal); });
+void Process::Close(int fd) {
+  if (FileOf(fd) == nullptr) return;
+  closed_on_exec.erase(fd);
+  std::exchange(files[static_cast<size_t>(fd)], nullptr)->OnClosedBy(pid);
+}
+
+void Process::SetClosesOnExec(int fd, bool closes) {
+  closed_on_exec.erase(fd);
+  if (closes) closed_on_exec.insert(fd);
+}
+
+PendingSignal SignalOfEnd(const Process& child) {
+  const int status = child.wait_status;
+  if (WIFSIGNALED(status)) return {SIGCHLD, CLD_KILLED, child.pid, WTERMSIG(status)};
+  return {SIGCHLD, CLD_EXITED, child.pid, WEXITSTATUS(status)};
+}
+
+uint64_t Thread::pending_signals() const {
+  uint64_t pending = 0;
+  for (const PendingSignal& signal : signals) pending |= BitOf(signal.number);
+  for (const PendingSignal& signal : process->signals) pending |= BitOf(signal.number);
+  return pending;
+}
+
+PendingSignal Thread::TakeSignal(uint64_t wanted) {
+  for (std::deque<PendingSignal>* pending : {&signals, &process->signals}) {
+    for (auto signal = pending->begin(); signal != pending->end(); ++signal) {
+      if ((wanted & BitOf(signal->number)) == 0) continue;
+      const PendingSignal taken = *signal;
+      pending->erase(signal);
+      return taken;
+    }
+  }
+  return {};
 }
 
 bool Thread::MayProceed(Instant now) const {
@@ -51,16 +85,53 @@ Kernel::Kernel(uint32_t the_node, uint64_t the_seed, Environment* the_environmen
 void Kernel::PrepareFor(const Executable& application) {
   is_application = tcp.of_application = true;
   disk.ShowHostFiles();
-  InstallSystemFiles(application, last_pid_ + 1, environment.IpOf(node), &disk);
+  InstallSystemFiles(application, environment.IpOf(node), &disk);
+  refusals = {};
 }
 
-void Kernel::ReportIgnored(const std::string& what) {
-  if (is_application && ignored_.insert(what).second) environment.OnIgnoredCall(node, what);
+void Kernel::NoteProgram(Process* process, const std::string& path) {
+  process->program = path;
+  pid_of_self_ = 0;
+  host_files_read.insert(path);
+  // The dynamic loader has mapped these before the shim could see it.
+  const std::string map = process->host->MemoryMap();
+  for (const std::string_view line : SplitWords(map, "\n")) {
+    const std::string file(line.substr(std::min(line.find('/'), line.size())));
+    if (FindHostFile(file)) host_files_read.insert(file);
+  }
+}
+
+void Kernel::ReplaceProgram(Process* process, std::unique_ptr<HostProcess> host,
+                            const std::string& path) {
+  EndThreads(process);
+  process->host = std::move(host);
+  process->has_executed = true;
+  for (const int fd : std::exchange(process->closed_on_exec, {})) process->Close(fd);
+  std::erase_if(process->timers, [](const auto& one) { return one.first != Process::kAlarm; });
+  NoteProgram(process, path);
+  AddThread(process, process->host->first_channel(), 0);
+}
+
+void Kernel::ShowAsSelf(const Process& process) {
+  if (is_application && std::exchange(pid_of_self_, process.pid) != process.pid)
+    InstallProcessFiles(process.pid, std::max(process.parent, 1), process.program, &disk);
+}
+
+void Kernel::ReportIgnored(const std::string& what, int error) {
+  if (!is_application) return;
+  if (error != 0) refusals.Add(what, Refusals::TextsOf(error), now());
+  if (ignored_.insert(what).second) environment.OnIgnoredCall(node, what);
+}
+
+timespec Kernel::FileTime() const {
+  const int64_t us = is_application ? environment.NowOf(node).wall.us : 0;
+  return {us / 1'000'000, us % 1'000'000 * 1000};
 }
 
 Process& Kernel::AddProcess(Process process) {
   Process& added = processes.emplace_back(std::move(process));
   added.pid = ++last_pid_;
+  if (added.parent == 0) added.group = added.session = added.pid;
   AddThread(&added, added.host->first_channel(), 0);
   return added;
 }
@@ -100,18 +171,28 @@ bool Kernel::AddCopyOf(const Kernel& original, bool with_disk) {
   return true;
 }
 
-void Kernel::End(Process* process, int wait_status) {
-  if (process->host == nullptr) return;
+void Kernel::EndThreads(Process* process) {
   for (Thread& thread : threads) {
     if (thread.process != process) continue;
     thread.channel = nullptr;
     thread.wait.reset();
   }
+}
+
+void Kernel::End(Process* process, int wait_status) {
+  if (process->host == nullptr) return;
+  EndThreads(process);
   process->host = nullptr;
   process->wait_status = wait_status;
-  for (FilePtr& file : process->files) file = nullptr;
-  const auto parent = std::ranges::find(processes, process->parent, &Process::pid);
-  if (parent != processes.end()) Signal(&*parent, SIGCHLD);
+  process->timers.clear();
+  for (int fd = 0; fd < std::ssize(process->files); ++fd) process->Close(fd);
+  for (Process& other : processes) {
+    if (other.pid == process->parent) Signal(&other, SignalOfEnd(*process));
+    if (other.parent != process->pid) continue;
+    other.parent = 0;
+    if (other.parent_death_signal != 0)
+      Signal(&other, {other.parent_death_signal, SI_USER, process->pid});
+  }
   wake();
 }
 
@@ -121,21 +202,45 @@ void Kernel::EndAll() {
   processes.clear();
 }
 
-void Kernel::Signal(Process* process, int signal) {
-  if (signal == SIGKILL) return End(process, signal);
-  Thread* chosen = nullptr;
+void Kernel::Signal(Process* process, const PendingSignal& signal) {
+  if (process->host == nullptr) return;
+  if (signal.number == SIGKILL) return End(process, SIGKILL);
   for (Thread& thread : threads) {
-    if (thread.process != process || thread.ended()) continue;
-    if (!thread.Blocks(signal)) return Signal(&thread, signal);
-    if (chosen == nullptr) chosen = &thread;
+    if (thread.process == process && !thread.ended() && !thread.Blocks(signal.number))
+      return Signal(&thread, signal);
   }
-  if (chosen != nullptr) Signal(chosen, signal);
+  Hold(&process->signals, signal);
 }
 
-void Kernel::Signal(Thread* thread, int signal) const {
-  if ((thread->process->ignored_signals & BitOf(signal)) != 0) return;
+void Kernel::Signal(Thread* thread, const PendingSignal& signal) {
+  if (signal.number == SIGKILL) return End(thread->process, SIGKILL);
+  if (thread->Blocks(signal.number)) return Hold(&thread->signals, signal);
+  if ((thread->process->ignored_signals & BitOf(signal.number)) != 0) return;
   thread->signals.push_back(signal);
   wake();
+}
+
+// A blocked signal is kept even if it is ignored, and only real-time signals queue up.
+void Kernel::Hold(std::deque<PendingSignal>* signals, const PendingSignal& signal) const {
+  constexpr int kFirstRealTimeSignal = 32;
+  if (signal.number >= kFirstRealTimeSignal ||
+      std::ranges::count(*signals, signal.number, &PendingSignal::number) == 0) {
+    signals->push_back(signal);
+  }
+  wake();
+}
+
+int Kernel::WakeSharedFutex(const Process& process, uint64_t address) {
+  constexpr uint64_t kPageBytes = 4096;
+  int woken = 0;
+  for (Thread& thread : threads) {
+    if (thread.process == &process || !thread.wait || !thread.wait->is_shared) continue;
+    if (thread.wait->futex == 0 || (thread.wait->futex - address) % kPageBytes != 0) continue;
+    thread.wait->futex = 0;
+    ++woken;
+    wake();
+  }
+  return woken;
 }
 
 int Kernel::WakeFutex(const Process& process, uint64_t address, int most) {

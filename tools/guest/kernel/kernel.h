@@ -8,6 +8,7 @@
 
 #include <cstddef>
 #include <cstdint>
+#include <ctime>
 #include <deque>
 #include <list>
 #include <map>
@@ -25,21 +26,28 @@
 #include "tools/guest/kernel/error_source.h"
 #include "tools/guest/kernel/file.h"
 #include "tools/guest/kernel/file_system.h"
+#include "tools/guest/kernel/refusals.h"
 #include "tools/guest/kernel/tcp_socket.h"
+#include "tools/guest/kernel/timer.h"
 
 namespace gossamer::guest {
 
 class UnixSocket;
 
 struct Process {
+  static constexpr int kAlarm = -1;  // in `timers`
+
   // Returns null for a descriptor that is not open.
   FilePtr FileOf(int fd) const;
   // Returns the lowest free descriptor from `lowest` on, or -EMFILE.
   int Open(FilePtr file, int lowest = 0);
   bool HasFreeDescriptor() { return Open(nullptr) >= 0; }
+  // Does nothing for a descriptor that is not open.
+  void Close(int fd);
+  void SetClosesOnExec(int fd, bool closes);
 
   int pid = 0;
-  int parent = 0;                     // 0 for the machine's program, and once it has been reaped
+  int parent = 0;  // 0 for the machine's program, for an orphan, and once it has been reaped
   std::unique_ptr<HostProcess> host;  // null once it has ended
   int wait_status = 0;                // from then on
   std::string directory = FileSystem::kHome;
@@ -47,10 +55,19 @@ struct Process {
   rlimit open_files = {1024, 1 << 20};
   mode_t umask = 022;
   uint64_t ignored_signals = 0;
-  Instant alarm = kNever;  // of SIGALRM
-  Duration alarm_interval = {};
-  bool has_tried_exec = false;
+  std::set<int> closed_on_exec = {};
+  std::string program = {};  // its path, in an application
+  int group = 0;
+  int session = 0;
+  // A child inherits none of the following.
+  std::deque<PendingSignal> signals = {};  // that all its threads block
+  std::map<int, Timer> timers = {};        // by the IDs of timer_create
+  int parent_death_signal = 0;
+  bool has_executed = false;
 };
+
+// Returns the SIGCHLD for a process that has ended.
+PendingSignal SignalOfEnd(const Process& child);
 
 struct Thread {
   // What a call keeps between its attempts, from the moment it first blocks.
@@ -63,6 +80,7 @@ struct Thread {
     std::vector<std::pair<FilePtr, uint64_t>> files = {};
     bool on_first_argument = false;  // the one file is that of this descriptor
     bool on_futex = false;
+    bool is_shared = false;    // another process may wake the futex
     bool on_anything = false;  // it is attempted whenever the machine wakes
   };
 
@@ -73,7 +91,11 @@ struct Thread {
            channel->number == kIdlePoll || channel->number == kClockLoop;
   }
   bool Blocks(int signal) const { return (channel->blocked_signals & BitOf(signal)) != 0; }
-  bool has_signal() const;
+  // Returns the signals that wait for it or for its process; see BitOf.
+  uint64_t pending_signals() const;
+  bool has_signal() const { return (pending_signals() & ~channel->blocked_signals) != 0; }
+  // Removes the oldest of these signals. Its number is 0 if none is pending.
+  PendingSignal TakeSignal(uint64_t wanted);
   // Returns false if another attempt of its call would certainly block again.
   bool MayProceed(Instant now) const;
 
@@ -81,13 +103,15 @@ struct Thread {
   Channel* channel = nullptr;
   uint64_t exit_futex = 0;  // is woken when the thread has ended
   std::optional<Wait> wait = {};
-  std::deque<int> signals = {};
+  std::deque<PendingSignal> signals = {};
   Instant alarm = kNever;       // when the scheduler wakes the machine for this thread
   bool has_event_loop = false;  // it has waited in epoll_wait
   // The argument and the result of its last epoll_wait.
   int epoll_fd = -1;
   std::vector<int> ready_fds = {};
   int64_t calls_since_wait = 0;
+  int64_t empty_polls = 0;     // calls of this slice that have failed with EAGAIN
+  int64_t polling_slices = 0;  // in a row
   std::optional<Instant> preempted_until = {};
   // See Machine::SetLongestDelay.
   uint64_t calls_per_delay = 0;  // on average; 0 until it has been drawn
@@ -121,6 +145,9 @@ class Kernel {
     return environment.IsOnIdealDisk(path) ? now() : std::max(now(), environment.SyncedAt(node));
   }
 
+  // Returns what the times of a file become if it changes now. Those of a server stay 0.
+  timespec FileTime() const;
+
   // Adds a process with its first thread.
   Process& AddProcess(Process process);
   void AddThread(Process* process, Channel* channel, uint64_t exit_futex);
@@ -129,15 +156,24 @@ class Kernel {
   bool AddCopyOf(const Kernel& original, bool with_disk);
   // Makes it the machine of that application. REQUIRES: no process runs.
   void PrepareFor(const Executable& application);
-  // Notifies the environment, once for each text.
-  void ReportIgnored(const std::string& what);
+  // The process has begun to run that program of an application.
+  void NoteProgram(Process* process, const std::string& path);
+  // Does the rest of execve: the process goes on as `host`.
+  void ReplaceProgram(Process* process, std::unique_ptr<HostProcess> host, const std::string& path);
+  // Makes /proc/self describe the process.
+  void ShowAsSelf(const Process& process);
+  // Notifies the environment, once for each text. `error` is the errno that the call gets, or 0.
+  void ReportIgnored(const std::string& what, int error = 0);
   void End(Process* process, int wait_status);
   void EndAll();
   // Sends it to the first thread that does not block it.
-  void Signal(Process* process, int signal);
-  void Signal(Thread* thread, int signal) const;
+  void Signal(Process* process, const PendingSignal& signal);
+  void Signal(Thread* thread, const PendingSignal& signal);
   // Returns how many of the waiting threads it has woken, the longest waiting first.
   int WakeFutex(const Process& process, uint64_t address, int most);
+  // The same for other processes, which may have the futex at another address. It wakes all that
+  // may be waiting for it, since a waiter has to expect a wake for no reason.
+  int WakeSharedFutex(const Process& process, uint64_t address);
 
   const uint32_t node;
   const uint64_t seed;
@@ -152,17 +188,24 @@ class Kernel {
   bool is_application = false;
   std::map<std::string, UnixSocket*> unix_listeners;  // by name
   std::set<std::string> host_files_read;
+  Refusals refusals;
   std::map<std::string, InodePtr> libraries;  // of the host, by path
   std::list<Process> processes;               // the first one is the machine's program
   std::list<Thread> threads;
+  const Process* caller = nullptr;  // during a system call
   uint64_t tickets = 0;
   uint64_t last_activity = 0;  // a ticket from the last call other than kIdlePoll
   uint64_t reboots = 0;
+  int watches = 0;              // of inotify, so far
   bool last_write_fit = false;  // so a disk that is full now has become so within this write
   bool has_torn_write = false;  // the current call must not return
 
  private:
+  void EndThreads(Process* process);
+  void Hold(std::deque<PendingSignal>* signals, const PendingSignal& signal) const;
+
   int last_pid_ = 99;
+  int pid_of_self_ = 0;
   std::set<std::string> ignored_;
 };
 

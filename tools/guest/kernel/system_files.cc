@@ -4,6 +4,7 @@
 #include <string_view>
 #include <utility>
 
+#include "absl/strings/ascii.h"
 #include "absl/strings/str_cat.h"
 #include "tools/guest/kernel/name_server.h"
 #include "tools/guest/kernel/socket_file.h"
@@ -16,6 +17,7 @@ constexpr const char* kDirectories[] = {"/etc",
                                         "/dev/shm",
                                         "/proc",
                                         "/proc/self",
+                                        "/proc/self/fd",
                                         "/proc/sys",
                                         "/proc/sys/kernel",
                                         "/sys",
@@ -39,6 +41,8 @@ constexpr std::pair<const char*, std::string_view> kFixedFiles[] = {
     {"/tmp/hsperfdata_user", ""},
     // These exist only to be found. Opening one gives the device.
     {"/dev/null", ""},
+    {"/dev/zero", ""},
+    {"/dev/stdin", ""},
     {"/dev/random", ""},
     {"/dev/urandom", ""},
     {"/dev/stdout", ""},
@@ -54,7 +58,7 @@ std::string HomeOf(const Executable& application) {
 
 }  // namespace
 
-void InstallSystemFiles(const Executable& application, int pid, uint32_t ip, FileSystem* disk) {
+void InstallSystemFiles(const Executable& application, uint32_t ip, FileSystem* disk) {
   for (const char* path : kDirectories) disk->InstallDirectory(path);
   for (const auto& [path, bytes] : kFixedFiles) disk->Install(path, bytes);
   disk->Install("/etc/hostname", absl::StrCat(kMachineName, "\n"));
@@ -66,11 +70,19 @@ void InstallSystemFiles(const Executable& application, int pid, uint32_t ip, Fil
   disk->Install("/etc/passwd", absl::StrCat("root:x:0:0::/root:/bin/sh\nuser:x:", kUser, ":", kUser,
                                             "::", HomeOf(application), ":/bin/sh\n"));
   disk->Install("/etc/group", absl::StrCat("root:x:0:\nuser:x:", kUser, ":\n"));
-  disk->Install(
-      "/proc/self/stat",
-      absl::StrCat(pid, " (application) R 1 1 1 0 -1 0 0 0 0 0 0 0 0 0 20 0 1 0 0 67108864 ",
-                   "16384 0 0 0 0 0 0 0 0 0 0 0 0 0 17 0 0 0 0 0 0 0 0 0 0 0 0 0 0\n"));
-  disk->InstallLink("/proc/self/exe", application.path);
+  disk->InstallLink("/dev/fd", "/proc/self/fd");
+}
+
+void InstallProcessFiles(int pid, int parent, const std::string& program, FileSystem* disk) {
+  for (const std::string& name : disk->List("/proc")) {
+    if (absl::ascii_isdigit(static_cast<unsigned char>(name.front())))
+      disk->Remove("/proc/" + name, /*is_directory=*/false);
+  }
+  disk->Install("/proc/self/stat",
+                absl::StrCat(pid, " (application) R ", parent,
+                             " 1 1 0 -1 0 0 0 0 0 0 0 0 0 20 0 1 0 0 67108864 ",
+                             "16384 0 0 0 0 0 0 0 0 0 0 0 0 0 17 0 0 0 0 0 0 0 0 0 0 0 0 0 0\n"));
+  disk->InstallLink("/proc/self/exe", program);
   disk->InstallLink(absl::StrCat("/proc/", pid), "self");
 }
 

@@ -4,6 +4,7 @@
 #define GOSSAMER_TOOLS_GUEST_KERNEL_SYSTEM_FILES_H_
 
 #include <cstdint>
+#include <string>
 
 #include "tools/guest/host/executable.h"
 #include "tools/guest/kernel/file_system.h"
@@ -14,7 +15,9 @@ inline constexpr char kMachineName[] = "guest";
 inline constexpr int kUser = 1000;  // also its group
 
 // `ip` is the machine's, in host byte order.
-void InstallSystemFiles(const Executable& application, int pid, uint32_t ip, FileSystem* disk);
+void InstallSystemFiles(const Executable& application, uint32_t ip, FileSystem* disk);
+// Makes /proc/self describe that process, which is the only one in /proc.
+void InstallProcessFiles(int pid, int parent, const std::string& program, FileSystem* disk);
 
 }  // namespace gossamer::guest
 

@@ -1,5 +1,6 @@
 #include "tools/guest/kernel/unix_socket.h"
 
+#include <algorithm>
 #include <filesystem>
 #include <utility>
 
@@ -30,7 +31,7 @@ std::string UnixSocket::NameIn(const SocketAddress& address) const {
   if (!address.starts_with(AddressOf(""))) return "";
   std::string name = address.substr(sizeof(sa_family_t));
   if (name.empty() || name.front() == '\0') return name;
-  const std::filesystem::path directory = kernel_.processes.front().directory;
+  const std::filesystem::path directory = kernel_.caller->directory;
   return kernel_.disk.Canonical(directory / name.substr(0, name.find('\0')), /*follows_last=*/true);
 }
 
@@ -47,6 +48,7 @@ int64_t UnixSocket::Bind(const SocketAddress& address) {
   if (name.empty() || !name_.empty()) return -EINVAL;
   const int error = name.starts_with('/') ? kernel_.disk.Create(name, /*is_directory=*/false) : 0;
   if (error != 0) return error == -EEXIST ? -EADDRINUSE : error;
+  if (name.starts_with('/')) kernel_.disk.Find(name)->is_socket = true;
   name_ = name;
   return 0;
 }
@@ -100,13 +102,22 @@ int64_t UnixSocket::Shutdown(int how) {
 int64_t UnixSocket::Peek(size_t bytes, std::string* to) {
   if (!connected_) return -EINVAL;
   if (input_.empty()) return input_ended_ ? 0 : -EAGAIN;
+  if (!boundaries_.empty()) bytes = std::min(bytes, boundaries_.front().end - consumed_bytes_);
   return std::ssize(*to = input_.substr(0, bytes));
 }
 
 int64_t UnixSocket::Read(size_t bytes, std::string* to) {
   const int64_t result = Peek(bytes, to);
-  const bool was_full = input_.size() == kUnixBufferBytes;
-  input_.erase(0, to->size());
+  const bool was_full = input_.size() >= kUnixBufferBytes;
+  size_t taken = to->size();
+  received_files.clear();
+  if (!boundaries_.empty() && boundaries_.front().begin < consumed_bytes_ + taken) {
+    if (type_ != SOCK_STREAM) taken = boundaries_.front().end - consumed_bytes_;
+    received_files = std::move(boundaries_.front().files);
+    boundaries_.pop_front();
+  }
+  input_.erase(0, taken);
+  consumed_bytes_ += taken;
   if (was_full && peer_ != nullptr) peer_->Changed();
   return result;
 }
@@ -114,8 +125,12 @@ int64_t UnixSocket::Read(size_t bytes, std::string* to) {
 int64_t UnixSocket::Write(std::string_view bytes) {
   if (!connected_) return -ENOTCONN;
   if (output_ended_) return -EPIPE;
-  bytes = bytes.substr(0, kUnixBufferBytes - peer_->input_.size());
-  if (bytes.empty()) return -EAGAIN;
+  if (peer_->input_.size() >= kUnixBufferBytes) return -EAGAIN;
+  if (type_ == SOCK_STREAM) bytes = bytes.substr(0, kUnixBufferBytes - peer_->input_.size());
+  if (type_ != SOCK_STREAM || !files_to_send.empty()) {
+    const size_t begin = peer_->consumed_bytes_ + peer_->input_.size();
+    peer_->boundaries_.push_back({begin, begin + bytes.size(), std::exchange(files_to_send, {})});
+  }
   peer_->input_ += bytes;
   peer_->Changed();
   return std::ssize(bytes);

@@ -1,5 +1,5 @@
-// A UnixSocket is a stream socket between the threads of an application. It never reaches a socket
-// of the host. Thread safety: none.
+// A UnixSocket is a socket between the threads and processes of an application. It never reaches a
+// socket of the host. Thread safety: none.
 #ifndef GOSSAMER_TOOLS_GUEST_KERNEL_UNIX_SOCKET_H_
 #define GOSSAMER_TOOLS_GUEST_KERNEL_UNIX_SOCKET_H_
 
@@ -9,6 +9,7 @@
 #include <memory>
 #include <string>
 #include <string_view>
+#include <vector>
 
 #include "tools/guest/kernel/kernel.h"
 #include "tools/guest/kernel/socket_file.h"
@@ -17,7 +18,9 @@ namespace gossamer::guest {
 
 class UnixSocket final : public SocketFile {
  public:
-  explicit UnixSocket(Kernel* kernel) : SocketFile(kernel->wake), kernel_(*kernel) {}
+  // Any other type than SOCK_STREAM keeps the boundaries of messages, and needs Join.
+  explicit UnixSocket(Kernel* kernel, int type = SOCK_STREAM)
+      : SocketFile(kernel->wake), kernel_(*kernel), type_(type) {}
   ~UnixSocket() override;
 
   // Connects the two with each other.
@@ -37,14 +40,27 @@ class UnixSocket final : public SocketFile {
   SocketAddress own_address() const override { return AddressOf(name_); }
   SocketAddress peer_address() const override { return AddressOf(peer_name_); }
   int family() const override { return AF_UNIX; }
+  int socket_type() const override { return type_; }
+
+  // Of SCM_RIGHTS: the files that go with the next Write, and that came with the last Read.
+  std::vector<FilePtr> files_to_send;
+  std::vector<FilePtr> received_files;
 
  private:
+  // The end of a write, beyond which no read goes.
+  struct Boundary {
+    size_t begin = 0;  // in all bytes that have arrived
+    size_t end = 0;
+    std::vector<FilePtr> files;
+  };
+
   static SocketAddress AddressOf(const std::string& name);
   // Returns an absolute path, or an abstract name with its leading zero byte.
   std::string NameIn(const SocketAddress& address) const;
   void End(bool input, bool output);
 
   Kernel& kernel_;
+  const int type_;
   std::string name_;
   std::string peer_name_;
   bool listening_ = false;
@@ -54,6 +70,8 @@ class UnixSocket final : public SocketFile {
   UnixSocket* peer_ = nullptr;  // null once it is closed
   std::deque<std::shared_ptr<UnixSocket>> backlog_;
   std::string input_;
+  size_t consumed_bytes_ = 0;
+  std::deque<Boundary> boundaries_;
 };
 
 }  // namespace gossamer::guest

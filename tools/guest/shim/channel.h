@@ -7,6 +7,7 @@
 #include <sys/epoll.h>
 
 #include <atomic>
+#include <csignal>
 #include <cstddef>
 #include <cstdint>
 
@@ -29,10 +30,32 @@ inline constexpr int64_t kCloneFailed = 1002;  // the host has no room for a thr
 inline constexpr int64_t kSignalsUnblocked = 1003;
 inline constexpr int64_t kBusyWait = 1004;  // the thread polls memory that another one writes
 inline constexpr int64_t kIdlePoll = 1005;  // a worker polls for work, and has found none
-// Returns 0, with the path in SharedMemory::path, if the descriptor is of a file of the host.
+// Sets SharedMemory::path to a file of the host that can be mapped in place of a descriptor.
+// Returns 0 if the mapping has to be private, 1 if it is shared, and -ENODEV if there is no such
+// file.
 inline constexpr int64_t kHostPathOf = 1006;
+inline constexpr int64_t kAwaitExec = 1007;  // waits until the child of a vfork executes or ends
 
 constexpr uint64_t BitOf(int signal) { return uint64_t{1} << (signal - 1); }
+
+struct PendingSignal {
+  siginfo_t InfoFor(int32_t receiver) const {
+    siginfo_t info = {};
+    info.si_signo = number;
+    info.si_code = code;
+    // pthread_cancel checks the sender.
+    info.si_pid = code == SI_TKILL ? receiver : sender;
+    info.si_value.sival_ptr = reinterpret_cast<void*>(value);
+    return info;
+  }
+
+  int32_t number = 0;
+  int32_t code = SI_TKILL;
+  int32_t sender = 0;  // a process or a timer
+  int64_t value = 0;   // of a timer, or the status of a child
+};
+
+struct SignalActions;
 
 struct alignas(64) Channel {
   enum Turn : uint32_t { kGuestRuns, kSimulatorRuns };
@@ -45,7 +68,7 @@ struct alignas(64) Channel {
   int64_t number;
   int64_t arguments[6];
   uint64_t blocked_signals;  // by the thread; see BitOf
-  uint64_t ignored_signals;  // by its process
+  uint64_t ignored_signals;  // by its process. The first thread starts with these two.
 
   // The reply.
   int64_t result;  // a negative errno for an error
@@ -54,7 +77,7 @@ struct alignas(64) Channel {
   std::atomic<uint32_t> clock_reads;  // since its time last changed
   int32_t pid;
   int32_t tid;            // virtual, or 0 in a server, which sees `host_tid`
-  int32_t signal;         // to be raised before the call returns, unless 0
+  PendingSignal signal;   // to be raised before the call returns, unless its number is 0
   int32_t child_channel;  // of clone
   int32_t simulator_pid;
 
@@ -66,6 +89,7 @@ struct alignas(64) Channel {
   void* context[5];
   int64_t stack;
   void* tls;
+  SignalActions* actions;  // null unless its process shares the memory of its parent
 
   epoll_event events[256];  // for the arguments and results of epoll calls
 };

@@ -6,7 +6,6 @@
 #include "tools/guest/shim/shim.h"
 
 #include <asm/prctl.h>
-#include <execinfo.h>
 #include <fcntl.h>
 #include <linux/futex.h>
 #include <sched.h>
@@ -28,6 +27,7 @@
 #include "tools/guest/shim/batch.h"
 #include "tools/guest/shim/breakpoints.h"
 #include "tools/guest/shim/channel.h"
+#include "tools/guest/shim/signals.h"
 #include "tools/guest/shim/spin_check.h"
 
 #pragma GCC visibility push(hidden)
@@ -36,7 +36,6 @@ extern "C" {
 void AfterHostCall();
 // A new thread returns from HostCall to here, and from here into the C library's clone().
 void ThreadEntry();
-void ReturnFromSignal();
 void Attach(int64_t channel);
 // A thread of a copy returns from HostCall to here.
 void CopyEntry();
@@ -49,8 +48,8 @@ void StartStaticProgram(int64_t* stack);
 // Debuggers and unwinders recognize a signal frame by the name and the bytes of __restore_rt.
 asm(R"(
   .text
-  .globl HostCall, ProgramEntry
-  .hidden HostCall, ProgramEntry
+  .globl HostCall, ProgramEntry, ReturnFromSignal
+  .hidden HostCall, ProgramEntry, ReturnFromSignal
 HostCall:
   .cfi_startproc
   mov %rdi, %rax
@@ -98,26 +97,6 @@ constexpr uint32_t kClockReadsPerInstant = 5000;
 // A worker thread that does so is polling for work, and the main thread will poll for its results.
 // From then on, the threads of the process take turns sooner.
 constexpr uint32_t kClockReadsPerPoll = 50;
-constexpr uint64_t kRestorerFlag = 0x04000000;  // SA_RESTORER
-
-// The shim writes a backtrace for these, and then calls the guest's handler.
-constexpr uint64_t kCrashSignals =
-    BitOf(SIGILL) | BitOf(SIGABRT) | BitOf(SIGBUS) | BitOf(SIGFPE) | BitOf(SIGSEGV);
-// A guest cannot block these.
-constexpr uint64_t kOwnSignals = BitOf(SIGSYS) | BitOf(SIGTRAP) | BitOf(kSpinCheckSignal) |
-                                 BitOf(kBacktraceSignal) | kCrashSignals;
-constexpr uint64_t kIgnoredByDefault =
-    BitOf(SIGCHLD) | BitOf(SIGCONT) | BitOf(SIGURG) | BitOf(SIGWINCH);
-
-using Handler = void (*)(int, siginfo_t*, void*);
-
-// The kernel's struct sigaction. The handlers 0 and 1 are SIG_DFL and SIG_IGN.
-struct Action {
-  uintptr_t handler;
-  uint64_t flags;
-  void (*restorer)();
-  uint64_t mask;
-};
 
 struct ThreadState {
   ThreadState* self;
@@ -131,8 +110,6 @@ Channel* channels;
 Batch* batch;
 int32_t simulator_pid;
 int32_t polling_pid = -1;  // of this process once its threads poll; a child process has another
-Action guest_crash_actions[SIGSEGV + 1];  // by signal
-uint64_t ignored_signals = kIgnoredByDefault;
 ThreadState thread_states[kChannels];  // by channel
 
 // Go and static programs set FS themselves, so the shim cannot use thread-local variables.
@@ -141,8 +118,6 @@ ThreadState& State() {
   asm volatile("mov %%gs:0, %0" : "=r"(state) : : "memory");
   return *state;
 }
-
-Channel* Own() { return State().channel; }
 
 // ---- The simulator ----
 
@@ -198,45 +173,6 @@ void ForkCopy() {
   }
 }
 
-// pthread_cancel checks the sender.
-void Raise(int signal) {
-  siginfo_t info = {};
-  info.si_code = SI_TKILL;
-  info.si_pid = Own()->pid;
-  HostCall(SYS_rt_tgsigqueueinfo, Own()->host_pid, Own()->host_tid, signal, AddressOf(&info));
-}
-
-// Says whether Linux would repeat a call that the signal has interrupted.
-// SOURCE: https://man7.org/linux/man-pages/man7/signal.7.html
-bool Restarts(const Request& request, int signal) {
-  Action action = {};
-  HostCall(SYS_rt_sigaction, signal, 0, AddressOf(&action), sizeof action.mask);
-  const int64_t number = request.number;
-  const bool sleeps = number == SYS_poll || number == SYS_epoll_wait || number == SYS_epoll_pwait ||
-                      number == SYS_select || number == SYS_pselect6 || number == SYS_nanosleep ||
-                      number == SYS_clock_nanosleep || number == SYS_pause || number == SYS_ppoll;
-  return (action.flags & SA_RESTART) != 0 && !sleeps;
-}
-
-int64_t Ask(const Request& request) {
-  for (;;) {
-    const int64_t before_ns = Own()->monotonic_ns;
-    State().reads_since_request = 0;
-    Own()->number = request.number;
-    Own()->ignored_signals = ignored_signals;
-    for (size_t i = 0; i < std::size(Own()->arguments); ++i)
-      Own()->arguments[i] = request.arguments[i];
-    AwaitReply();
-    if (Own()->monotonic_ns != before_ns) Own()->clock_reads = 0;
-    const int64_t result = Own()->result;
-    const int signal = Own()->signal;
-    if (signal == 0) return result;
-    const bool again = result == -EINTR && Restarts(request, signal);
-    Raise(signal);
-    if (!again) return result;
-  }
-}
-
 // ---- Clocks ----
 
 void PauseClockLoop() {
@@ -278,80 +214,6 @@ time_t GetSeconds(time_t* to) {
 }
 
 // ---- Signals ----
-
-void Handle(int signal, Handler handler) {
-  const Action action = {reinterpret_cast<uintptr_t>(handler),
-                         SA_SIGINFO | SA_NODEFER | kRestorerFlag, ReturnFromSignal, 0};
-  HostCall(SYS_rt_sigaction, signal, AddressOf(&action), 0, sizeof action.mask);
-}
-
-// A runtime with small stacks, such as Go, wants all handlers on the alternate stack.
-void SetHandlerStack(int signal, uint64_t flags) {
-  Action action = {};
-  HostCall(SYS_rt_sigaction, signal, 0, AddressOf(&action), sizeof action.mask);
-  action.flags = (action.flags & ~uint64_t{SA_ONSTACK}) | (flags & SA_ONSTACK);
-  HostCall(SYS_rt_sigaction, signal, AddressOf(&action), 0, sizeof action.mask);
-}
-
-int64_t SetAction(int signal, const Action* wanted, Action* old) {
-  Action action = wanted == nullptr ? Action{} : *wanted;
-  action.mask &= ~kOwnSignals;
-  if (signal < 1 || signal > kBacktraceSignal) return -EINVAL;
-  const uint64_t bit = BitOf(signal);
-  if ((bit & kOwnSignals) == 0) {
-    const int64_t result =
-        HostCall(SYS_rt_sigaction, signal, wanted == nullptr ? 0 : AddressOf(&action),
-                 AddressOf(old), sizeof action.mask);
-    if (result != 0 || wanted == nullptr) return result;
-    const bool ignores =
-        action.handler == 1 || (action.handler == 0 && (bit & kIgnoredByDefault) != 0);
-    ignored_signals = ignores ? ignored_signals | bit : ignored_signals & ~bit;
-    return 0;
-  }
-  const bool crash = (bit & kCrashSignals) != 0;
-  if (old != nullptr) *old = crash ? guest_crash_actions[signal] : Action{};
-  if (wanted != nullptr && crash) guest_crash_actions[signal] = action;
-  if (wanted != nullptr && shared->is_application) SetHandlerStack(signal, action.flags);
-  return 0;
-}
-
-// The mask takes effect when the trap handler returns.
-int64_t SetMask(int how, const uint64_t* wanted, uint64_t* old, ucontext_t* context) {
-  auto& mask = context->uc_sigmask.__val[0];
-  const uint64_t before = mask;
-  if (wanted != nullptr) {
-    if (how != SIG_BLOCK && how != SIG_UNBLOCK && how != SIG_SETMASK) return -EINVAL;
-    mask = how == SIG_BLOCK ? before | *wanted : how == SIG_UNBLOCK ? before & ~*wanted : *wanted;
-    mask &= ~kOwnSignals;
-    Own()->blocked_signals = mask;
-  }
-  if (old != nullptr) *old = before;
-  // The simulator holds a signal back while it is blocked.
-  return (before & ~mask) == 0 ? 0 : Ask({kSignalsUnblocked});
-}
-
-void WriteBacktrace() {
-  constexpr int kStandardError = 2;
-  void* frames[32];
-  backtrace_symbols_fd(frames, backtrace(frames, std::size(frames)), kStandardError);
-}
-
-void OnBacktraceSignal(int /*signal*/, siginfo_t* /*info*/, void* /*context*/) {
-  WriteBacktrace();
-  for (;;) Ask({SYS_pause});
-}
-
-void OnCrash(int signal, siginfo_t* info, void* context) {
-  const Action action = guest_crash_actions[signal];
-  if ((action.flags & SA_RESETHAND) != 0) guest_crash_actions[signal] = {};
-  // The stack may be too damaged to unwind, and a guest's handler ends with another signal.
-  static bool has_crashed = false;
-  // Virtual machines use SIGSEGV routinely, and write their own backtraces.
-  if (!shared->is_application && !std::exchange(has_crashed, true)) WriteBacktrace();
-  if (action.handler > 1) return reinterpret_cast<Handler>(action.handler)(signal, info, context);
-  Handle(signal, nullptr);
-  Raise(signal);
-}
 
 void OnSpinCheckSignal(int /*signal*/, siginfo_t* /*info*/, void* context) {
   if (Own()->turn == Channel::kGuestRuns)
@@ -405,10 +267,18 @@ int64_t Clone(const Request& request, greg_t* registers) {
   const int32_t tid = channels[child].tid;
   channels[child].blocked_signals = Own()->blocked_signals;
   const bool thread = (flags & CLONE_THREAD) != 0;
-  int64_t* const frame = thread ? NewThreadFrame(stack, child, registers) : nullptr;
+  // The child of posix_spawn has its own stack, and reports errors through the shared memory.
+  const bool spawns = !thread && (flags & CLONE_VM) != 0 && stack != 0;
+  SignalActions child_actions;
+  if (spawns) {
+    CopyBytes(AddressOf(&child_actions), AddressOf(&OwnActions()), sizeof child_actions);
+    channels[child].actions = &child_actions;
+  }
+  int64_t* const frame = thread || spawns ? NewThreadFrame(stack, child, registers) : nullptr;
   // Every process is the simulator's child, so that it can be reaped and dies with the simulator.
-  // A vfork becomes a fork, since the parent has to go on answering.
-  const int64_t host_flags = thread ? flags : (flags & ~(CLONE_VM | CLONE_VFORK)) | CLONE_PARENT;
+  // Any other vfork becomes a fork, since the child would overwrite the frame of this handler.
+  const int64_t dropped = spawns ? CLONE_VFORK : CLONE_VFORK | CLONE_VM;
+  const int64_t host_flags = thread ? flags : (flags & ~dropped) | CLONE_PARENT;
   const int64_t id = HostCall(SYS_clone, host_flags, AddressOf(frame), parent_tid, child_tid, tls);
   if (id == 0) {
     if (stack != 0) registers[REG_RSP] = stack;
@@ -420,16 +290,19 @@ int64_t Clone(const Request& request, greg_t* registers) {
   AwaitTurn(&channels[child], Channel::kSimulatorRuns);
   if (tid == 0) return thread ? id : pid;
   if ((flags & CLONE_PARENT_SETTID) != 0) *PointerTo<int32_t>(parent_tid) = tid;
+  if ((flags & CLONE_VFORK) != 0) Ask({kAwaitExec, {pid}});
   return tid;
 }
 
-// The mapping is private, so the file cannot change.
-int64_t MapHostFile(const Request& request) {
+// Unless the simulator has made the file for this, the mapping is private, so it cannot change.
+int64_t MapHostFile(const Request& request, bool is_shared) {
   const auto [address, bytes, protection, flags, fd, offset] = request.arguments;
-  const int64_t host_fd = HostCall(SYS_open, AddressOf(shared->path), O_RDONLY);
+  const int64_t host_fd =
+      HostCall(SYS_open, AddressOf(shared->path), is_shared ? O_RDWR : O_RDONLY);
   if (host_fd < 0) return host_fd;
-  const int64_t mapped = HostCall(SYS_mmap, address, bytes, protection,
-                                  (flags & ~MAP_TYPE) | MAP_PRIVATE, host_fd, offset);
+  const int64_t mapped =
+      HostCall(SYS_mmap, address, bytes, protection,
+               is_shared ? flags : (flags & ~MAP_TYPE) | MAP_PRIVATE, host_fd, offset);
   HostCall(SYS_close, host_fd);
   return mapped;
 }
@@ -437,8 +310,9 @@ int64_t MapHostFile(const Request& request) {
 // The simulator copies any other file into anonymous memory.
 int64_t MapFile(Request request) {
   const auto [address, bytes, protection, flags, fd, offset] = request.arguments;
-  if (shared->is_application && Ask({kHostPathOf, {fd, protection, flags}}) == 0)
-    return MapHostFile(request);
+  const int64_t kind =
+      shared->is_application ? Ask({kHostPathOf, {fd, protection, flags}}) : -ENODEV;
+  if (kind != -ENODEV) return kind < 0 ? kind : MapHostFile(request, /*is_shared=*/kind == 1);
   const int64_t mapped = HostCall(SYS_mmap, address, bytes, PROT_READ | PROT_WRITE,
                                   (flags & MAP_FIXED) | MAP_PRIVATE | MAP_ANONYMOUS, -1);
   if (mapped < 0) return mapped;
@@ -474,11 +348,20 @@ int64_t Execute(const Request& request, ucontext_t* context) {
       return SetAction(first, PointerTo<Action>(a[1]), PointerTo<Action>(a[2]));
     case SYS_rt_sigprocmask:
       return SetMask(first, PointerTo<uint64_t>(a[1]), PointerTo<uint64_t>(a[2]), context);
+    case SYS_rt_sigsuspend:
+      return AskWithMask(request, PointerTo<uint64_t>(a[0]));
+    case SYS_ppoll:
+      return AskWithMask(request, PointerTo<uint64_t>(a[3]));
+    case SYS_epoll_pwait:
+      return AskWithMask(request, PointerTo<uint64_t>(a[4]));
+    case SYS_pselect6:
+      return AskWithMask(request, a[5] == 0 ? nullptr : *PointerTo<uint64_t*>(a[5]));
     case SYS_clone:
       return Clone(request, context->uc_mcontext.gregs);
     case SYS_fork:
-    case SYS_vfork:
       return Clone({SYS_clone, {SIGCHLD}}, context->uc_mcontext.gregs);
+    case SYS_vfork:
+      return Clone({SYS_clone, {CLONE_VFORK | SIGCHLD}}, context->uc_mcontext.gregs);
     case SYS_gettid:
       return Own()->tid;
     case SYS_set_tid_address:
@@ -534,12 +417,35 @@ void HideFirstThreadId() {
       !InstallFilter(AddressOf(&AfterHostCall), shared->is_application)) {
     HostCall(SYS_exit_group, 1);
   }
+  InheritSignals(channels[0].blocked_signals, channels[0].ignored_signals);
   Attach(0);
   if (!SetBreakpoints(&shared->breakpoints)) HostCall(SYS_exit_group, 1);
   if (shared->is_application) HideFirstThreadId();
 }
 
 }  // namespace
+
+Channel* Own() { return State().channel; }
+bool IsApplication() { return shared->is_application; }
+
+int64_t Ask(const Request& request) {
+  for (;;) {
+    const int64_t before_ns = Own()->monotonic_ns;
+    State().reads_since_request = 0;
+    Own()->number = request.number;
+    Own()->ignored_signals = OwnActions().ignored;
+    for (size_t i = 0; i < std::size(Own()->arguments); ++i)
+      Own()->arguments[i] = request.arguments[i];
+    AwaitReply();
+    if (Own()->monotonic_ns != before_ns) Own()->clock_reads = 0;
+    const int64_t result = Own()->result;
+    const PendingSignal signal = Own()->signal;
+    if (signal.number == 0) return result;
+    const bool again = result == -EINTR && Restarts(request, signal.number);
+    Raise(signal);
+    if (!again) return result;
+  }
+}
 
 std::optional<int64_t> QueueCall(const Request& request) { return AddToBatch(request, batch); }
 

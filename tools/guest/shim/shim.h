@@ -38,6 +38,13 @@ bool InstallFilter(int64_t host_call, bool traps_gettid);
 // as a program, with its own name as the first argument.
 [[noreturn]] void RunStaticProgram(const char* path, int64_t* stack);
 
+// Returns the channel of this thread.
+Channel* Own();
+bool IsApplication();
+// Passes the request to the simulator, delivers the signal that comes with the reply, and returns
+// the result.
+int64_t Ask(const Request& request);
+
 // Both return a negative errno for an error. The first returns nothing, and has no effect, if the
 // call needs the simulator now.
 std::optional<int64_t> QueueCall(const Request& request);
