@@ -18,7 +18,7 @@ std::string ExitText(const ProgramEnd& end) {
 }
 
 std::string ShutdownText(const Shutdown& shutdown) {
-  if (shutdown.took == Duration{}) return shutdown.how;
+  if (shutdown.took < Millis(1)) return shutdown.how;
   return shutdown.how + " after " + SecondsText(shutdown.took) + " s";
 }
 

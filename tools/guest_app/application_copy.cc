@@ -117,7 +117,8 @@ void ApplicationCopy::EndMeasurement() {
   phase_ = Phase::kOver;
   if (http_) http_->Stop();
   const std::optional<std::string> service = needs_.LastService();
-  if (!service) return;
+  // A run that is cut short may only have ended before the program gave up on that service.
+  if (!service || now() < Instant{} + world_.scenario->duration) return;
   if (!wire_.has_connected) {
     AbortExcused("has not reached the cluster", *service);
   } else if (http_ && !HasAnswered(*log_.process.http)) {

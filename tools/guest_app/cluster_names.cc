@@ -11,8 +11,8 @@ namespace gossamer::guest {
 
 uint32_t IpOfText(const std::string& text) { return ntohl(inet_addr(text.c_str())); }
 
-ClusterNames::ClusterNames(const sim::ApplicationWorld& world) : world_(world) {
-  if (world.scenario->app->dns_delay.us > 0) Watch();
+void ClusterNames::Start() {
+  if (world_.scenario->app->dns_delay.us > 0) Watch();
 }
 
 std::vector<HostName> ClusterNames::All() const {

@@ -23,7 +23,10 @@ uint32_t IpOfText(const std::string& text);
 class ClusterNames {
  public:
   // `world` outlives it, and its scheduler runs no task afterwards.
-  explicit ClusterNames(const sim::ApplicationWorld& world);
+  explicit ClusterNames(const sim::ApplicationWorld& world) : world_(world) {}
+
+  // The names are up to date at this moment, and follow with their delay from now on.
+  void Start();
 
   std::vector<HostName> All() const;
 

@@ -80,6 +80,7 @@ class Copies final : public sim::RunningApplication {
       sim::Scheduler& scheduler = world_.streams->scheduler();
       return scheduler.At(scheduler.now() + Millis(100), [this] { StartWhenFormed(); });
     }
+    names_.Start();
     for (ApplicationCopy& copy : copies_) copy.Start();
   }
 

@@ -1,5 +1,6 @@
 #include "tools/gossamer_sim/run/trial_start.h"
 
+#include <algorithm>
 #include <utility>
 
 namespace gossamer::tool {
@@ -7,8 +8,10 @@ namespace gossamer::tool {
 RunOutcome TryApplication(sim::Scenario scenario, const Programs& programs) {
   scenario.timeline.clear();
   scenario.expect.clear();
-  scenario.duration = Millis(5000);
+  constexpr Duration kLength = Millis(5000);
+  scenario.duration = std::max(scenario.duration, kLength);
   RunRequest request;
+  request.options.stop_at = kLength;
   request.scenario = &scenario;
   request.checks_repeatability = false;
   request.generated = true;
