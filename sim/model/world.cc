@@ -405,12 +405,9 @@ void World::Impl::ReadAndJudge() {
   hosts.FindLinkWatchers();
   network.DetachTap();
   trace = Trace(/*enabled=*/false);
-  const auto run_until = std::bind_front(&Impl::RunNodesUntil, this);
-  if (application) {
-    application->ShutDown(run_until);
-    application->Stop();
-  }
-  examination->Finish(&timeline, run_until, &measured);
+  if (application) application->BeginShutdown();
+  examination->Finish(&timeline, std::bind_front(&Impl::RunNodesUntil, this), &measured);
+  if (application) application->Stop();
   queue.SetClock(measured.ended_at);
   observers = std::move(all);
   for (size_t i = measured.program_failures.size(); i < result.program_failures.size(); ++i) {
@@ -436,7 +433,10 @@ RunResult World::Run() {
   if (w.guests) w.guests->Begin(w.NodesBesideClients());
   if (w.scenario.workload) {
     ClientSide side = w.guests ? w.guests->client_side() : w.workload->client_side();
-    if (w.options.application) w.StartApplication(side.streams);
+    if (w.options.application) {
+      w.StartApplication(side.streams);
+      side.application_runs = [&w] { return w.application->IsShuttingDown(); };
+    }
     w.examination.emplace(w.scenario, w.nodes, w.hosts, std::move(side), hazards());
     w.observers.push_back(w.examination->observer());
   }

@@ -126,13 +126,14 @@ void ApplicationCopy::EndMeasurement() {
   }
 }
 
-void ApplicationCopy::SendSigterm() {
-  if (!machine_.running() || log_.end || log_.process.awaits_restart) return;
+void ApplicationCopy::BeginShutdown() {
+  if (!machine_.running() || log_.end || spec().stop_timeout.us == 0) return Kill();
   phase_ = Phase::kShutdown;
   measured_log_.emplace(log_);
   sigterm_at_ = now();
   output_.OnSigterm();
   machine_.Signal(SIGTERM);
+  scheduler().At(now() + spec().stop_timeout, [this] { Kill(); });
 }
 
 void ApplicationCopy::EndShutdown(sim::app::Shutdown::Result result, const std::string& how) {
@@ -142,7 +143,6 @@ void ApplicationCopy::EndShutdown(sim::app::Shutdown::Result result, const std::
 }
 
 void ApplicationCopy::Stop() {
-  EndShutdown(sim::app::Shutdown::Result::kUnknown, "does not exit, and is killed");
   Kill();
   output_.EndLines(now());
   if (measured_log_) {
@@ -154,6 +154,7 @@ void ApplicationCopy::Stop() {
 }
 
 void ApplicationCopy::Kill() {
+  EndShutdown(sim::app::Shutdown::Result::kUnknown, "does not exit, and is killed");
   wire_.stopped = true;
   machine_.Kill();
 }

@@ -38,7 +38,7 @@ class ApplicationCopy final : private Environment {
   void Start();
   // See sim::RunningApplication for these three.
   void EndMeasurement();
-  void SendSigterm();
+  void BeginShutdown();
   void Stop();
 
   // Says whether a process has got SIGTERM, and has not ended yet.

@@ -33,7 +33,7 @@ void HttpLoad::Start() {
 
 void HttpLoad::Stop() {
   stopped_ = true;
-  connections_.clear();
+  std::erase_if(connections_, [](const auto& one) { return !one.second->request; });
 }
 
 void HttpLoad::OnTick() {
@@ -112,7 +112,7 @@ void HttpLoad::Receive(uint64_t id) {
     } else {
       Conclude(request, parser.state() == State::kMalformed ? Result::kMalformed : Result::kClosed);
     }
-    if (parser.state() == State::kComplete && parser.keeps_alive()) {
+    if (parser.state() == State::kComplete && parser.keeps_alive() && !stopped_) {
       connection.request.reset();
       connection.is_reused = true;
       idle_.push_back(id);
@@ -129,6 +129,7 @@ void HttpLoad::OnTimeout(uint64_t id, size_t request) {
 }
 
 void HttpLoad::Conclude(size_t request, Result result, uint16_t status) {
+  if (stopped_) return;
   sim::app::HttpRequest& entry = log_.requests[request];
   entry.ended = now();
   entry.result = result;

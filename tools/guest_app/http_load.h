@@ -35,7 +35,8 @@ class HttpLoad {
            sim::app::HttpLog* log);
 
   void Start();
-  // Closes its connections. Requests without a response stay pending in the log.
+  // Completes the log, in which requests without a response stay pending. Their connections are
+  // closed once the program has answered, so that it can shut down without an error.
   void Stop();
 
  private:

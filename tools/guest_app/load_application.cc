@@ -42,17 +42,12 @@ class Copies final : public sim::RunningApplication {
     for (ApplicationCopy& copy : copies_) copy.EndMeasurement();
   }
 
-  void ShutDown(const std::function<bool(Instant)>& run_until) override {
-    const Duration timeout = world_.scenario->app->stop_timeout;
-    if (timeout.us == 0) return;
-    for (ApplicationCopy& copy : copies_) copy.SendSigterm();
-    const Instant begin = world_.streams->scheduler().now();
-    // Most programs end at once, and the final read should then not be delayed.
-    Duration waited;
-    while (std::ranges::any_of(copies_, &ApplicationCopy::is_shutting_down) &&
-           run_until(begin + waited) && waited < timeout) {
-      waited = std::min(waited + std::max(waited / 8, Millis(1)), timeout);
-    }
+  void BeginShutdown() override {
+    for (ApplicationCopy& copy : copies_) copy.BeginShutdown();
+  }
+
+  bool IsShuttingDown() const override {
+    return std::ranges::any_of(copies_, &ApplicationCopy::is_shutting_down);
   }
 
   void Stop() override {

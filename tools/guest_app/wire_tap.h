@@ -1,8 +1,9 @@
 // A WireTap records one connection of an application to the cluster.
 //
 // It goes on recording while the process shuts down after the end of the run, since those commands
-// still change keys before the final read. ApplicationCopy then restores the CopyLog as it was at
-// the end. Thread safety: none. Errors: TLS and too many commands abort the run.
+// still change keys, until FinalRead reads them for the last time. ApplicationCopy then restores
+// the CopyLog as it was at the end. Thread safety: none. Errors: TLS and too many commands abort
+// the run.
 #ifndef GOSSAMER_TOOLS_GUEST_APP_WIRE_TAP_H_
 #define GOSSAMER_TOOLS_GUEST_APP_WIRE_TAP_H_
 

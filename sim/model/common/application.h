@@ -43,12 +43,13 @@ class RunningApplication {
   // These three are called once each, in this order; the second is optional.
   // Ends the measured part of the run. The log will show the traffic as of this moment.
   virtual void EndMeasurement() = 0;
-  // Sends SIGTERM, and lets the simulation go on until all processes have ended, or for
-  // AppSpec::stop_timeout. Their commands still reach the nodes. `run_until` returns false if the
-  // run has to end at once.
-  virtual void ShutDown(const std::function<bool(Instant)>& run_until) = 0;
+  // Sends SIGTERM. The processes go on beside the final read, for AppSpec::stop_timeout at most.
+  virtual void BeginShutdown() = 0;
   // Kills the processes that are left, and completes the log.
   virtual void Stop() = 0;
+
+  // Says whether a process that got SIGTERM still runs.
+  virtual bool IsShuttingDown() const = 0;
 };
 
 class Application {

@@ -51,6 +51,8 @@ struct ClientSide {
   std::function<void()> disconnect = nullptr;
   // Says whether a running node has not finished loading its files. May be null.
   std::function<bool()> is_loading = nullptr;
+  // Says whether the application is still shutting down, and so may change keys. May be null.
+  std::function<bool()> application_runs = nullptr;
 };
 
 }  // namespace gossamer::sim

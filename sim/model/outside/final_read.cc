@@ -187,6 +187,7 @@ void FinalRead::AwaitReplicas() {
 judge::Readings FinalRead::ReadKeys() {
   side_.streams->set_buffer_bytes(ByteStreams::kDefaultBufferBytes);
   const size_t changes = logger_.log().changes().size();
+  const bool shuts_down = side_.application_runs && side_.application_runs();
   const bool served = ReadFromOwners(&readings_.at_end);
   readings_.healed = readings_.at_end;
   const bool healed = timeline_.EndFaults();
@@ -196,7 +197,9 @@ judge::Readings FinalRead::ReadKeys() {
   if (healed) Await(ReplyLimit(), [] { return false; });
   if (!served) ReadPatiently(keys_.size());
   AwaitReplicas();
-  if (!served || healed || logger_.log().changes().size() != changes) ReadAgain();
+  // Waiting for the application before the faults have ended could lose further writes.
+  if (shuts_down) Await(scenario_.app->stop_timeout, [this] { return !side_.application_runs(); });
+  if (!served || healed || shuts_down || logger_.log().changes().size() != changes) ReadAgain();
   // A read can make a node evict keys.
   if (logger_.log().settings().Ever(&NodeSettings::evicts_any_key)) logger_.SampleAll(now());
   readings_.conclusive = !aborted_;

@@ -5,7 +5,6 @@ usage: http_test.py <gossamer-sim>
 """
 
 import json
-import re
 import shlex
 
 import app_test
@@ -65,12 +64,13 @@ class Http(Case):
             self.assertIn(text, app["text"])
             self.assertEqual([one["result"] for one in app["http_results"]], [result] if result else [])
 
-    def test_a_finding_and_its_shrunk_form_keep_the_requests(self):
-        settings = {"copies": 1, "grace": "3s", "http": {**HTTP, "rate": 5, "headers": "A: b"}}
-        found = self.sim("fuzz", "--app", service("caches-errors"), "--app-settings", json.dumps({**settings, "grace": "2s"}),
-                         "--seeds", "1..4", "--fail-fast", "--jobs", 1, code=1).stdout
-        self.sim(*shlex.split(re.search(r"^  gossamer-sim (shrink .*)", found, re.MULTILINE)[1]), "--out", "small.yaml", code=1)
-        self.assertEqual(yaml.safe_load((self.work / "small.yaml").read_text())["app"]["http"], settings["http"])
+    def test_a_finding_keeps_the_settings_and_the_files(self):
+        settings = {"copies": 1, "grace": "1s", "stop_timeout": "2s", "http": {**HTTP, "rate": 2, "headers": "A: b"}}
+        command = script("open('a.log', 'w').write('kept'); time.sleep(6); sys.exit(1)")
+        self.sim("fuzz", "--app", command, "--app-settings", json.dumps(settings), "--seeds", "1..1", code=1)
+        finding = next((self.work / "findings").glob("*.yaml"))
+        self.assertEqual(yaml.safe_load(finding.read_text())["app"], settings)
+        self.assertEqual((finding.with_suffix("") / "app-0.files/a.log").read_text(), "kept")
 
     def test_wrong_settings(self):
         for settings, text in (("{http: {}}", "port"), ("{http: {port: 1, path: [x]}}", "such as /orders"),

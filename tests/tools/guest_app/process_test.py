@@ -59,6 +59,11 @@ class Shutdown(Calm):
         for key in ("state", "commands", "connects", "ended_at_us", "last_output"):
             self.assertEqual(app[key], killed["application"][key])
 
+    def test_a_slow_shutdown_does_not_prolong_a_fault(self):
+        self.scenario({**KILL, "at": "3500ms", "fault": "partition"}, duration="4s", workload={"rate": 100}, expect=[{"invariant": "all"}])
+        report = self.report(at_sigterm("pass"))
+        self.assertEqual((report["application"]["shutdown"], report["clients"]["lost"]), ("does not exit, and is killed after 10.000 s", 0))
+
     def test_check_exit_makes_it_a_checker(self):
         self.calm(app={"check_exit": True, "stop_timeout": "1s"})
         self.assertIn("fails at SIGTERM; it exits with code 1", self.application(at_sigterm("sys.exit(1)"), code=1)["text"])
