@@ -304,8 +304,10 @@ void ApplicationCopy::OnFailure(uint32_t /*machine*/, const Failure& failure) {
 
 void ApplicationCopy::OnEnded(const std::string& failure, bool can_restart) {
   using Restart = sim::AppSpec::Restart;
-  if (!failure.empty()) {
-    if (const auto excuse = needs_.Excuse(log_, now())) AbortExcused(failure, *excuse);
+  // Some programs exit with code 0 although they could not start.
+  if (!failure.empty() || !wire_.has_connected) {
+    if (const auto excuse = needs_.Excuse(log_, now()))
+      AbortExcused(failure.empty() ? "exits before it has reached the cluster" : failure, *excuse);
   }
   const bool restarts = spec().restart == Restart::kAlways ||
                         (spec().restart == Restart::kOnFailure && !failure.empty());

@@ -120,6 +120,7 @@ work(99)"""))
     def test_a_failure_right_after_a_call_that_is_not_simulated(self):
         call = "try: socket.socket(socket.AF_PACKET, socket.SOCK_RAW)\nexcept OSError: pass\n"
         self.assertIn("not simulated: socket of family 17", self.refusal(program(call + "sys.exit(1)")))
+        self.assertIn("exits before it has reached the cluster", self.refusal(program(call)))
         self.assertEqual(self.application(program(call + "work(3); sys.exit(1)"), code=1)["state"], "failed")
 
 
