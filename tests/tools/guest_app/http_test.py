@@ -19,6 +19,10 @@ def service(flaw=""):
     return shlex.join([PYTHON, "-S", str(HERE / "service.py"), flaw])
 
 
+def results_of(app):
+    return {one["result"]: one["count"] for one in app["http_results"]}
+
+
 class Http(Case):
     def serve(self, command, *timeline, code=0, http=None, expect=(), **app):
         more = {"expect": expect} if expect else {}
@@ -31,7 +35,7 @@ class Http(Case):
         app, outage = report["application"], report["outages"][0]
         self.assertEqual((app["state"], app["http_requests"]), ("recovered", 149))
         self.assertAlmostEqual(app["http_errors"], (outage["until_us"] - 5e6) / 1e5, delta=2)
-        self.assertEqual({one["result"]: one["count"] for one in app["http_results"]}, {"200": 149 - app["http_errors"], "503": app["http_errors"]})
+        self.assertEqual(results_of(app), {"200": 149 - app["http_errors"], "503": app["http_errors"]})
         self.assertIn(f"app-http-errors is {app['http_errors']}", report["expectations"][0]["reason"])
         self.assertEqual(self.report(service(), code=1)["digest"], report["digest"])
 
@@ -49,7 +53,7 @@ class Http(Case):
 
     def test_a_restart_closes_and_refuses_connections(self):
         app = self.serve(service("raises"), KILL, restart="on-failure")["application"]
-        results = {one["result"]: one["count"] for one in app["http_results"]}
+        results = results_of(app)
         self.assertEqual((app["restarts"], results["closed"]), (1, 1))
         self.assertAlmostEqual(results["refused"], 10, delta=1)
 

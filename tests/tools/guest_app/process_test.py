@@ -126,7 +126,8 @@ work(99)"""))
 
 class Restarts(Case):
     def test_a_supervisor_brings_it_back(self):
-        self.scenario({**KILL, "for": "1s"}, app={"restart": "on-failure", "restart_delay": "3s"}, expect=[{"metric": "app-restarts", "min": 1, "max": 1}])
+        self.scenario({**KILL, "for": "1s"}, app={"restart": "on-failure", "restart_delay": "3s"},
+                      expect=[{"metric": "app-restarts", "min": 1, "max": 1}])
         app = self.application(client("raises"))
         self.assertEqual((app["state"], app["restarts"], app["failures"]), ("recovered", 1, 0))
         self.assertGreater(app["recovery_us"], 0)
