@@ -59,7 +59,11 @@ void ReadHttp(const MapReader& http, HttpSpec* spec) {
   http.Read("port", &spec->port);
   ReadTexts(http, "path", IsHttpPath, "write a path without blanks, such as /orders/$N",
             &spec->paths);
-  http.Read("method", &spec->method);
+  if (http.Read("method", &spec->method) &&
+      (spec->method.empty() || !std::ranges::all_of(spec->method, absl::ascii_isupper))) {
+    ErrorAt(http.sink(), *http.Value("method"), Quoted(spec->method) + " is no HTTP method",
+            "write it in capitals, such as POST");
+  }
   ReadTexts(http, "headers", IsHeaderLine,
             "write 'Name: value' in quotes, but neither Content-Length nor Transfer-Encoding",
             &spec->headers);

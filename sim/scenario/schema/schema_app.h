@@ -14,9 +14,6 @@ namespace gossamer::sim {
 
 // In the order of AppSpec::Restart.
 inline std::vector<std::string_view> AppRestartWords() { return {"no", "on-failure", "always"}; }
-inline std::vector<std::string_view> HttpMethodWords() {
-  return {"GET", "HEAD", "POST", "PUT", "PATCH", "DELETE"};
-}
 
 inline constexpr KeyInfo kAppKeys[] = {
     {.key = "copies",
@@ -82,11 +79,7 @@ inline constexpr KeyInfo kHttpKeys[] = {
      .type = ValueType::kTexts,
      .about = "the paths, which are used in turn; by default /. Here, in headers and in the body, "
               "`$N` is the number of the request"},
-    {.key = "method",
-     .type = ValueType::kWord,
-     .about = "of all requests",
-     .default_text = "GET",
-     .words = HttpMethodWords},
+    {.key = "method", .type = ValueType::kText, .about = "of all requests; by default GET"},
     {.key = "headers",
      .type = ValueType::kTexts,
      .about = "further header lines, such as 'Content-Type: application/json'"},

@@ -79,6 +79,7 @@ class Http(Case):
     def test_wrong_settings(self):
         for settings, text in (("{http: {}}", "port"), ("{http: {port: 1, path: [x]}}", "such as /orders"),
                                ('{http: {port: 1, headers: "A: b\\nc"}}', "Name: value"), ("{beside: {node: 0}}", "beside needs"),
+                               ("{http: {port: 1, method: get}}", "no HTTP method"),
                                ("{restart_delay: 2s}", "without restart"), ("{check_exit: true, stop_timeout: 0s}", "no effect")):
             self.assertIn(text, self.sim("fuzz", "--app", service(), "--app-settings", settings, code=2).stderr)
 
