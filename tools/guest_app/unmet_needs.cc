@@ -15,11 +15,11 @@ constexpr Duration kProofTime = Seconds(1);
 // Runtimes try these at every start, or get a success, so they explain no failure.
 bool IsRoutine(std::string_view call) {
   constexpr std::string_view kPrefixes[] = {"io_uring_setup",
-                                            "timer_create",
+
                                             "membarrier",
                                             "get_mempolicy",
                                             "mbind",
-                                            "faccessat2",
+
                                             "openat2",
                                             "epoll_pwait2",
                                             "perf_event_open",
