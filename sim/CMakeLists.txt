@@ -6,9 +6,9 @@ gossamer_subdirectories(
   scenario
   node
   clients
-  app
   judge
   history
+  app
   model
   check
   measure
@@ -25,9 +25,9 @@ gossamer_umbrella(sim
   sim_scenario
   sim_node
   sim_clients
-  sim_app
   sim_judge
   sim_history
+  sim_app
   sim_model
   sim_check
   sim_measure

@@ -17,6 +17,7 @@
 #include "core/slots/slot_set.h"
 #include "sim/app/application_report.h"
 #include "sim/app/process_log.h"
+#include "sim/app/source_log.h"
 
 namespace gossamer::sim::app {
 
@@ -25,15 +26,18 @@ struct Connection {
   Instant began;
   std::optional<uint32_t> node = std::nullopt;  // once it is established
   Instant ended = kNever;
-  bool ended_by_peer = false;  // which includes a refusal and a timeout of the kernel
+  bool ended_by_peer = false;       // which includes a refusal and a timeout of the kernel
+  bool has_waiting_thread = false;  // at the end, a thread is blocked in a read of it
 
   bool failed() const { return !node && ended != kNever; }
 };
 
-// A command with a key, a PUBLISH, or a message that a subscriber has received. The commands of a
+// A command on data, a PUBLISH, or a message that a subscriber has received. The commands of a
 // transaction are one, its EXEC.
 struct SentCommand {
-  static constexpr Slot kNoSlot = kSlots;                  // of Pub/Sub
+  static constexpr Slot kNoSlot = kSlots;        // of Pub/Sub
+  static constexpr Slot kNodeSlot = kSlots + 1;  // of a command on all keys of a node, such as SCAN
+  static constexpr uint32_t kNoSource = UINT32_MAX;
   static constexpr std::string_view kMessage = "message";  // the name of one that was received
 
   enum class Result : uint8_t {
@@ -52,8 +56,9 @@ struct SentCommand {
   Slot slot = 0;
   uint16_t error = 0;  // of kError and kRedirected: an index into CopyLog::errors
   Result result = Result::kUnanswered;
-  bool blocks = false;   // such as BLPOP
-  bool retried = false;  // the same command succeeded later, or followed its redirection
+  bool blocks = false;          // such as BLPOP
+  bool retried = false;         // the same command succeeded later, or followed its redirection
+  uint32_t source = kNoSource;  // from which it takes a message: an index into CopyLog::sources
 };
 
 // Returns one name for commands that libraries use in place of each other.
@@ -81,6 +86,7 @@ struct CopyLog {
   std::set<uint32_t> out_of_reach;  // the nodes that its machine cannot reach at the end
   std::optional<ProgramEnd> end;
   ProcessLog process;
+  std::vector<Source> sources;
 };
 
 struct ApplicationLog {

@@ -1,5 +1,5 @@
 // An ApplicationReport says how the user's own program (--app) came through a run, and gives the
-// evidence. SOURCE: tools/manual/simulator/applications.md. Thread safety: values.
+// evidence. SOURCE: tools/manual/simulator/application_verdicts.md. Thread safety: values.
 #ifndef GOSSAMER_SIM_APP_APPLICATION_REPORT_H_
 #define GOSSAMER_SIM_APP_APPLICATION_REPORT_H_
 
@@ -14,6 +14,7 @@
 
 #include "core/base/time.h"
 #include "sim/app/process_report.h"
+#include "sim/clients/client_result.h"
 #include "sim/clients/request_series.h"
 
 namespace gossamer::sim {
@@ -25,7 +26,7 @@ enum class ApplicationState : uint8_t {
   kFinished,     // it has used the cluster after the faults, and exited with code 0
   kWorksInPart,  // shards are down at the end, and it works with the others
   kUndecided,
-  kStuck,   // it never recovers, although every slot is served
+  kStuck,   // it has not recovered, although every slot has been served for long
   kFailed,  // it crashed, hung, or exited with another code than 0
 };
 inline constexpr std::array<std::string_view, 7> kApplicationStateNames = {
@@ -43,7 +44,7 @@ struct ApplicationOutcome {
   // The longest time in which every slot was served, but the application was not back yet. Empty
   // unless it has recovered from every outage.
   std::optional<Duration> recovery;
-  // These count commands with a key, and Pub/Sub. A client library may have retried one that
+  // These count commands on data, and Pub/Sub. A client library may have retried one that
   // failed.
   uint64_t commands = 0;
   uint64_t failed = 0;   // by an error, a lost connection, or a redirection that was not followed
@@ -51,6 +52,15 @@ struct ApplicationOutcome {
   uint64_t restarts = 0;
   uint64_t http_requests = 0;  // that have ended
   uint64_t http_errors = 0;
+  ApplicationWrites writes = {};
+  uint64_t missed_messages = 0;  // of Pub/Sub, and those that wait for a consumer that has stopped
+};
+
+// A queue or a subscription that has stopped, or has missed messages.
+struct ConsumerReport {
+  std::string source;  // "the shard channel 'room'"
+  uint64_t missed = 0;
+  bool stopped = false;
 };
 
 struct OutputMatches {
@@ -89,6 +99,7 @@ struct ApplicationReport {
   std::vector<std::string> ignored_calls;
   HostFiles files;
   ProcessReport process = {};
+  std::vector<ConsumerReport> consumers = {};  // of all copies, the worst first
 };
 
 }  // namespace gossamer::sim

@@ -92,7 +92,9 @@ Circumstances::Circumstances(const CopyLog& copy, const ServiceTimes& times)
 }
 
 int64_t Circumstances::ShardOf(const SentCommand& command) const {
-  return command.slot == SentCommand::kNoSlot ? kAllShards : service.shard_of_slot[command.slot];
+  if (command.slot < kSlots) return service.shard_of_slot[command.slot];
+  const std::optional<uint32_t> node = log.connections[command.connection].node;
+  return command.slot == SentCommand::kNodeSlot && node ? service.shard_of_node[*node] : kAllShards;
 }
 
 bool Circumstances::WentWrong(const SentCommand& command) const {

@@ -1,6 +1,7 @@
 #include "sim/app/connection_recorder.h"
 
 #include <algorithm>
+#include <span>
 #include <utility>
 
 #include "absl/strings/numbers.h"
@@ -17,9 +18,9 @@ using Result = SentCommand::Result;
 constexpr size_t kMaxErrorKinds = 100;
 
 // Returns the timeout of a blocking command, where 0 stands for none.
-std::optional<uint32_t> BlockLimitMs(const Command& command,
-                                     std::span<const std::string_view> arguments) {
+std::optional<uint32_t> BlockLimitMs(const WireCommand& command) {
   if (!command.Has(CommandFlag::kBlocking)) return std::nullopt;
+  const std::span<const std::string_view> arguments = command.arguments;
   std::string_view limit = command.name.ends_with("mpop") ? arguments[1] : arguments.back();
   double unit_ms = 1000;
   if (command.name.starts_with("xread")) {
@@ -40,9 +41,13 @@ void MarkRetried(uint64_t hash, std::map<uint64_t, std::vector<size_t>>* entries
   for (const size_t entry : earlier.mapped()) log->commands[entry].retried = true;
 }
 
-// After these, replies no longer correspond to commands.
-bool EndsPairing(std::string_view name) {
-  return name == "monitor" || name == "client|reply" || name == "sync" || name == "psync";
+// Returns nothing for a command that libraries also send for themselves, such as PING.
+std::optional<Slot> SlotOf(const WireCommand& command) {
+  if (command.name.ends_with("subscribe")) return std::nullopt;
+  if (!command.keys.empty()) return KeySlot(command.arguments[command.keys.front().at]);
+  if (command.name == "publish") return SentCommand::kNoSlot;
+  if (command.may_write() || command.Has(CommandFlag::kReadOnly)) return SentCommand::kNodeSlot;
+  return std::nullopt;
 }
 
 }  // namespace
@@ -55,99 +60,89 @@ ConnectionRecorder::ConnectionRecorder(RecorderContext* context, std::string add
 void ConnectionRecorder::OnEstablished(uint32_t node) { connection().node = node; }
 
 void ConnectionRecorder::OnWritten(std::string_view bytes, Instant now) {
-  if (follows_) requests_.Feed(bytes);
-  while (follows_) {
-    const RequestParser::Result result = requests_.Next(/*authenticated=*/true);
-    if (result == RequestParser::Result::kError) return StopFollowing();
-    if (result != RequestParser::Result::kRequest) return;
-    const std::vector<std::string_view> arguments(requests_.words().begin(),
-                                                  requests_.words().end());
-    OnCommand(arguments, now);
-  }
-}
-
-void ConnectionRecorder::OnCommand(std::span<const std::string_view> arguments, Instant now) {
-  Pending& pending = pending_.emplace_back();
-  const Command* const command = context_.table.FindCalled(arguments);
-  // The commands of modules, such as JSON.SET, nearly all have their key first.
-  const bool of_module = command == nullptr && arguments.size() > 1 &&
-                         arguments[0].find('.') != std::string_view::npos;
-  if (!of_module && (command == nullptr || !command->Fits(arguments.size()))) return;
-  const std::string_view name = of_module ? "module command" : command->name;
-  if (EndsPairing(name)) return StopFollowing();
-  pending.subscribes = name.ends_with("subscribe");
-  has_subscribed_ = has_subscribed_ || pending.subscribes;
-  std::optional<Slot> slot = of_module ? KeySlot(arguments[1]) : InspectKeys(*command, arguments);
-  if (name == "publish" && !in_transaction_) slot = SentCommand::kNoSlot;
-  if (name == "exec" || name == "discard" || name == "reset") {
-    slot = name == "exec" ? transaction_slot_ : std::nullopt;
-    transaction_slot_.reset();
-    in_transaction_ = false;
-  } else if (in_transaction_ || name == "multi") {
-    if (slot) transaction_slot_ = slot;
-    in_transaction_ = true;
-    return;
-  }
-  if (!slot || pending.subscribes) return;
-  pending.hash = HashText(OperationOf(name), *slot);
-  // A retry may have the script in place of its hash.
-  for (const std::string_view argument : arguments.subspan(OperationOf(name) == "eval" ? 2 : 1))
-    pending.hash = HashText(argument, pending.hash);
-  pending.entry = context_.log->commands.size();
-  const auto block_limit_ms = of_module ? std::nullopt : BlockLimitMs(*command, arguments);
-  context_.log->commands.push_back({.sent = now,
-                                    .name = name,
-                                    .connection = connection_,
-                                    .block_limit_ms = block_limit_ms.value_or(0),
-                                    .slot = *slot,
-                                    .blocks = block_limit_ms.has_value()});
-}
-
-std::optional<Slot> ConnectionRecorder::InspectKeys(const Command& command,
-                                                    std::span<const std::string_view> arguments) {
-  std::vector<FoundKey> keys;
-  if (command.has_keys() && !FindKeys(command, arguments, &keys)) keys.clear();
-  if (context_.on_write && command.Has(CommandFlag::kWrite) && keys.empty())
-    context_.on_write(command.name, std::nullopt);
-  for (const FoundKey& key : keys) {
-    if (context_.on_write && !HasUse(key.use, KeyUse::kRead | KeyUse::kNotKey))
-      context_.on_write(command.name, arguments[key.at]);
-  }
-  return keys.empty() ? std::nullopt : std::optional(KeySlot(arguments[keys.front().at]));
+  now_ = now;
+  if (conversation_.is_paired()) conversation_.OnRequestBytes(bytes);
 }
 
 void ConnectionRecorder::OnRead(std::string_view bytes, Instant now) {
-  while (follows_) {
-    const ReplyScanner::Result result = replies_.Scan(&bytes);
-    if (result == ReplyScanner::Result::kError) return StopFollowing();
-    if (result == ReplyScanner::Result::kNeedMore) return;
-    OnReply(replies_.reply(), now);
+  now_ = now;
+  conversation_.OnReplyBytes(bytes);
+}
+
+void ConnectionRecorder::OnCommand(const WireCommand& command) {
+  if (!conversation_.is_paired()) return;
+  ReportWrites(command);
+  Pending& pending = pending_.emplace_back();
+  const std::string_view name = command.name;
+  if (name == "exec" || name == "discard" || name == "reset") {
+    if (name == "exec" && transaction_) pending = *std::move(transaction_);
+    transaction_.reset();
+  } else if (name == "multi" && !transaction_) {
+    transaction_.emplace();
+  }
+  Pending& whole = transaction_ ? *transaction_ : pending;
+  sources_.OnCommand(command, now_, &whole.effects);
+  // A key says best where a transaction belongs.
+  if (const std::optional<Slot> slot = SlotOf(command))
+    whole.slot = std::min(*slot, whole.slot.value_or(*slot));
+  if (pending.slot) Enter(command, &pending);
+}
+
+void ConnectionRecorder::ReportWrites(const WireCommand& command) const {
+  if (!context_.on_write) return;
+  if (command.Has(CommandFlag::kWrite) && command.keys.empty())
+    context_.on_write(command.name, std::nullopt);
+  for (const FoundKey& key : command.keys) {
+    if (!HasUse(key.use, KeyUse::kRead | KeyUse::kNotKey))
+      context_.on_write(command.name, command.arguments[key.at]);
   }
 }
 
-void ConnectionRecorder::OnReply(const ScannedReply& reply, Instant now) {
-  const bool confirms = reply.text.ends_with("subscribe");
-  const bool is_push = reply.type == '>' || (reply.type == '*' && has_subscribed_ &&
-                                             (confirms || reply.text.ends_with("message")));
-  const uint16_t error = reply.is_error() ? CountError(reply.text) : 0;
-  if (is_push && reply.text.ends_with("message")) {
-    context_.log->commands.push_back({.sent = now,
-                                      .ended = now,
-                                      .name = SentCommand::kMessage,
-                                      .connection = connection_,
-                                      .slot = SentCommand::kNoSlot,
-                                      .result = Result::kOk});
-  }
-  if (pending_.empty() || (is_push && !(confirms && pending_.front().subscribes))) return;
-  const Pending pending = pending_.front();
+void ConnectionRecorder::Enter(const WireCommand& command, Pending* pending) {
+  const std::string_view operation = OperationOf(command.name);
+  pending->hash = HashText(operation, *pending->slot);
+  // A retry may have the script in place of its hash.
+  for (const std::string_view argument : command.arguments.subspan(operation == "eval" ? 2 : 1))
+    pending->hash = HashText(argument, pending->hash);
+  pending->entry = context_.log->commands.size();
+  const std::optional<uint32_t> block_limit_ms = BlockLimitMs(command);
+  context_.log->commands.push_back({.sent = now_,
+                                    .name = command.name,
+                                    .connection = connection_,
+                                    .block_limit_ms = block_limit_ms.value_or(0),
+                                    .slot = *pending->slot,
+                                    .blocks = block_limit_ms.has_value()});
+  sources_.OnLogged(pending->effects, *pending->entry);
+}
+
+void ConnectionRecorder::OnPush(const ScannedReply& push) {
+  const std::optional<uint32_t> source = sources_.OnPush(push, now_);
+  if (!source) return;
+  context_.log->commands.push_back({.sent = now_,
+                                    .ended = now_,
+                                    .name = SentCommand::kMessage,
+                                    .connection = connection_,
+                                    .slot = SentCommand::kNoSlot,
+                                    .result = Result::kOk,
+                                    .source = *source});
+}
+
+void ConnectionRecorder::OnReply(const ScannedReply& reply) {
+  const uint16_t error = reply.is_error() ? CountError(reply.text()) : 0;
+  if (pending_.empty()) return;
+  const Pending pending = std::move(pending_.front());
   pending_.pop_front();
   if (!pending.entry) return;
-  if (!reply.is_error()) return Conclude(pending, Result::kOk, now);
-  context_.log->commands[*pending.entry].error = error;
+  SentCommand& command = context_.log->commands[*pending.entry];
+  if (!reply.is_error()) {
+    sources_.OnSuccess(pending.effects, reply, command.sent, now_);
+    return Conclude(pending, Result::kOk, now_);
+  }
+  command.error = error;
   const std::string& code = context_.log->errors[error].code;
   // A redirection of a queued command aborts its transaction.
   const bool redirects = code == "MOVED" || code == "ASK" || code == "EXECABORT";
-  Conclude(pending, redirects ? Result::kRedirected : Result::kError, now);
+  Conclude(pending, redirects ? Result::kRedirected : Result::kError, now_);
 }
 
 uint16_t ConnectionRecorder::CountError(const std::string& text) {
@@ -178,10 +173,12 @@ void ConnectionRecorder::OnEndedByPeer(Instant now) {
   if (connection().ended != kNever) return;
   connection().ended = now;
   connection().ended_by_peer = true;
+  sources_.OnClosed(Subscription::End::kDropped, now);
 }
 
 void ConnectionRecorder::OnClosed(Instant now) {
   connection().ended = std::min(connection().ended, now);
+  sources_.OnClosed(Subscription::End::kClosed, now);
   for (const Pending& pending : std::exchange(pending_, {})) {
     if (pending.entry) Conclude(pending, Result::kDropped, connection().ended);
   }
@@ -189,8 +186,8 @@ void ConnectionRecorder::OnClosed(Instant now) {
 
 // Nothing is known about the commands that wait, so they must count neither as hanging nor as
 // failed.
-void ConnectionRecorder::StopFollowing() {
-  follows_ = false;
+void ConnectionRecorder::OnUnpaired() {
+  sources_.OnClosed(Subscription::End::kUnsubscribed, now_);
   for (const Pending& pending : std::exchange(pending_, {})) {
     if (!pending.entry) continue;
     SentCommand& command = context_.log->commands[*pending.entry];

@@ -1,5 +1,5 @@
 // A ConnectionRecorder pairs the commands on one connection of an application with their replies,
-// and enters those with a key, and Pub/Sub messages, into its log.
+// and enters those on data, and Pub/Sub messages, into its log.
 //
 // Bytes are never trusted. A connection that cannot be followed, such as one after MONITOR, is left
 // out from then on. Thread safety: none.
@@ -12,16 +12,15 @@
 #include <functional>
 #include <map>
 #include <optional>
-#include <span>
 #include <string>
 #include <string_view>
 #include <vector>
 
 #include "core/base/time.h"
 #include "core/commands/table/command_table.h"
-#include "core/resp/request_parser.h"
 #include "sim/app/application_log.h"
-#include "sim/app/reply_scanner.h"
+#include "sim/app/source_recorder.h"
+#include "sim/app/wire/conversation.h"
 
 namespace gossamer::sim::app {
 
@@ -36,9 +35,10 @@ struct RecorderContext {
   // The commands that are still to be repeated, by the hash of their arguments.
   std::map<uint64_t, std::vector<size_t>> failed = {};
   std::map<uint64_t, std::vector<size_t>> redirected = {};
+  SourceNumbers sources = {};
 };
 
-class ConnectionRecorder {
+class ConnectionRecorder final : private Conversation::Listener {
  public:
   // The application begins to connect. `context` outlives it.
   ConnectionRecorder(RecorderContext* context, std::string address, Instant now);
@@ -50,34 +50,36 @@ class ConnectionRecorder {
   // The application can still read what has arrived.
   void OnEndedByPeer(Instant now);
   void OnClosed(Instant now);
+  // At the end of the run, a thread is blocked in a read of the connection.
+  void OnAwaited() { connection().has_waiting_thread = true; }
 
  private:
-  // A command that waits for its reply.
+  // A command that waits for its reply, or a transaction before its EXEC.
   struct Pending {
     std::optional<size_t> entry = std::nullopt;  // in CopyLog::commands
+    std::optional<Slot> slot = std::nullopt;
     uint64_t hash = 0;
-    bool subscribes = false;  // its reply looks like a push message
+    SourceRecorder::Effects effects = {};
   };
 
+  void OnCommand(const WireCommand& command) override;
+  void OnReply(const ScannedReply& reply) override;
+  void OnPush(const ScannedReply& push) override;
+  void OnUnpaired() override;
+
   Connection& connection() { return context_.log->connections[connection_]; }
-  void OnCommand(std::span<const std::string_view> arguments, Instant now);
-  // Returns the slot of the command's first key.
-  std::optional<Slot> InspectKeys(const Command& command,
-                                  std::span<const std::string_view> arguments);
-  void OnReply(const ScannedReply& reply, Instant now);
+  void ReportWrites(const WireCommand& command) const;
+  void Enter(const WireCommand& command, Pending* pending);
   uint16_t CountError(const std::string& text);
   void Conclude(const Pending& pending, SentCommand::Result result, Instant now);
-  void StopFollowing();
 
   RecorderContext& context_;
   const uint32_t connection_;
-  RequestParser requests_;
-  ReplyScanner replies_;
+  Conversation conversation_{&context_.table, this};
+  SourceRecorder sources_{context_.log, &context_.sources, connection_};
   std::deque<Pending> pending_;
-  bool follows_ = true;
-  bool has_subscribed_ = false;
-  bool in_transaction_ = false;
-  std::optional<Slot> transaction_slot_;
+  std::optional<Pending> transaction_;
+  Instant now_;  // of the bytes that are being parsed
 };
 
 }  // namespace gossamer::sim::app

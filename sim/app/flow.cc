@@ -6,6 +6,7 @@
 
 #include "absl/strings/ascii.h"
 #include "absl/strings/str_cat.h"
+#include "core/base/words.h"
 
 namespace gossamer::sim::app {
 namespace {
@@ -28,9 +29,16 @@ void AddTo(Flow* flow, const SentCommand& command, const Circumstances& run) {
 
 }  // namespace
 
-std::string FlowKey::Text() const {
-  return absl::StrCat(name.empty() ? "command" : absl::AsciiStrToUpper(std::string(name)),
-                      shard == kAllShards ? "" : absl::StrCat(" to shard ", shard));
+std::string SourceText(const SourceKey& source) {
+  constexpr const char* kKinds[] = {"queue", "stream", "channel", "shard channel", "pattern"};
+  return absl::StrCat(source.group.empty() ? "" : "the group " + Quoted(source.group) + " of ",
+                      "the ", kKinds[static_cast<size_t>(source.kind)], " ", Quoted(source.name));
+}
+
+std::string FlowKey::Text(const CopyLog& log) const {
+  const std::string what = name.empty() ? "command" : absl::AsciiStrToUpper(std::string(name));
+  if (source != SentCommand::kNoSource) return what + " of " + SourceText(log.sources[source].key);
+  return shard == kAllShards ? what : absl::StrCat(what, " to shard ", shard);
 }
 
 int64_t Flow::CountBetween(Instant from, Instant to) const {
@@ -47,7 +55,7 @@ Flows FlowsOf(const Circumstances& run) {
   for (const SentCommand& command : run.log.commands) {
     const int64_t shard = run.ShardOf(command);
     AddTo(&flows[{}], command, run);
-    AddTo(&flows[{OperationOf(command.name), shard}], command, run);
+    AddTo(&flows[{OperationOf(command.name), shard, command.source}], command, run);
     if (shard != kAllShards) AddTo(&flows[{{}, shard}], command, run);
   }
   for (auto& [key, flow] : flows) {

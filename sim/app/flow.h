@@ -1,5 +1,6 @@
 // A Flow is all traffic of a process, or the part that has one shard, or one shard and one command
-// name. A Pace says how often its commands succeed while nothing disturbs them.
+// name, with one flow for each queue or channel that is consumed. A Pace says how often its
+// commands succeed while nothing disturbs them.
 //
 // Thread safety: values and pure functions.
 #ifndef GOSSAMER_SIM_APP_FLOW_H_
@@ -19,12 +20,16 @@ namespace gossamer::sim::app {
 
 struct FlowKey {
   auto operator<=>(const FlowKey&) const = default;
-  // Returns "GET to shard 1", or "command" for all traffic.
-  std::string Text() const;
+  // Returns "GET to shard 1", "BRPOP of the queue 'mail'", or "command" for all traffic.
+  std::string Text(const CopyLog& log) const;
 
   std::string_view name = {};  // empty for all commands
   int64_t shard = kAllShards;
+  uint32_t source = SentCommand::kNoSource;
 };
+
+// Returns "the shard channel 'room'".
+std::string SourceText(const SourceKey& source);
 
 struct Flow {
   // Counts the successes from `from` until before `to`.

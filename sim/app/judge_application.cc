@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <cstddef>
 #include <cstdint>
+#include <functional>
 #include <utility>
 #include <vector>
 
@@ -69,7 +70,14 @@ ApplicationReport JudgeApplication(const ApplicationLog& log, const ServiceTimes
     if (!verdict.recovery) outcome.recovery.reset();
     if (outcome.recovery) outcome.recovery = std::max(outcome.recovery, verdict.recovery);
     report.gaps.insert(report.gaps.end(), verdict.gaps.begin(), verdict.gaps.end());
+    for (const ConsumerReport& consumer : verdict.consumers) {
+      outcome.missed_messages += consumer.missed;
+      report.consumers.push_back(consumer);
+    }
   }
+  std::ranges::stable_sort(report.consumers, std::greater(), [](const ConsumerReport& one) {
+    return std::pair(one.stopped, one.missed);
+  });
   const auto worst = std::ranges::max_element(
       verdicts, {}, [](const CopyVerdict& one) { return std::pair(one.state, one.recovery); });
   report.shown_copy = static_cast<uint32_t>(worst - verdicts.begin());

@@ -8,6 +8,7 @@
 
 #include "absl/strings/str_cat.h"
 #include "sim/app/circumstances.h"
+#include "sim/app/consumers.h"
 #include "sim/app/flow.h"
 #include "sim/app/symptoms.h"
 #include "sim/text/text_format.h"
@@ -38,8 +39,14 @@ bool UsesWhatWasHit(const Circumstances& run, const Flows& flows, const Symptoms
   const auto works = [&found](int64_t shard) { return found.working_shards.contains(shard); };
   const bool has_keys =
       std::ranges::any_of(flows, [](const auto& one) { return one.first.shard != kAllShards; });
-  if (run.service.hit_shards.empty() || !has_keys) return works(kAllShards);
-  return std::ranges::any_of(run.service.hit_shards, works);
+  const std::set<int64_t>& hit = run.service.hit_shards;
+  if (hit.empty() || !has_keys) return works(kAllShards);
+  // Keys that are spread over the shards would have shown in steady traffic before the fault.
+  const auto uses = [&flows](int64_t shard) { return flows.contains({{}, shard}); };
+  if (std::ranges::none_of(hit, uses) &&
+      PaceOf(flows.begin()->second, run.first_fault, run).IsSteady(run.service.grace))
+    return works(kAllShards);
+  return std::ranges::any_of(hit, works);
 }
 
 bool WasAffected(const Circumstances& run, const Symptoms& found) {
@@ -61,8 +68,10 @@ CopyVerdict JudgeEnd(const Circumstances& run, const Flows& flows, const Symptom
     return Undecided("its machine is cut off from a primary at the end");
   const bool is_long = run.end - run.calm_since >= grace;
   for (const Symptoms::Trouble& trouble : found.troubles) {
-    if (is_long && run.end - trouble.since >= grace)
-      return {ApplicationState::kStuck, "never recovers: " + trouble.kind + "; " + trouble.detail};
+    if (!is_long || run.end - trouble.since < grace) continue;
+    const Duration waited = run.end - std::max(trouble.since, run.calm_since);
+    return {ApplicationState::kStuck, absl::StrCat("had not recovered after ", waited.ms() / 1000,
+                                                   " s: ", trouble.kind, "; ", trouble.detail)};
   }
   const std::string too_soon =
       "the run ends too soon; it has " + SecondsText(grace) + " s to recover";
@@ -78,15 +87,17 @@ CopyVerdict JudgeEnd(const Circumstances& run, const Flows& flows, const Symptom
       hit.empty() ? "any shard" : absl::StrCat("shard ", *hit.begin(), ", which was down")));
 }
 
-CopyVerdict JudgeCopy(const Circumstances& run, const Flows& flows, const Flow& total) {
+CopyVerdict JudgeCopy(const Circumstances& run, const Flows& flows, const Flow& total,
+                      const Messages& messages) {
   const std::optional<ProgramEnd>& end = run.log.end;
   if (end && !end->failure.empty())
     return {ApplicationState::kFailed, end->failure + "; at " + TimeText(end->at)};
   const std::vector<Instant>& successes = flows.begin()->second.successes;
-  if (successes.empty()) return Undecided("too little traffic; no command with a key succeeded");
+  if (successes.empty()) return Undecided("too little traffic; no command on data succeeded");
   Symptoms found;
   // The first trouble that has lasted is reported, and hanging commands explain a silence.
-  FindHangs(run, &found);
+  FindHangs(run, flows, &found);
+  FindStoppedConsumers(run, messages, &found);
   FindSilences(run, flows, total, &found);
   FindFailingCommands(run, &found);
   FindShortfall(run, flows, total, &found);
@@ -95,6 +106,7 @@ CopyVerdict JudgeCopy(const Circumstances& run, const Flows& flows, const Flow& 
   if (verdict.state <= ApplicationState::kFinished)
     verdict.recovery = verdict.state == ApplicationState::kUnaffected ? Duration{} : found.recovery;
   verdict.gaps = std::move(found.gaps);
+  verdict.consumers = std::move(found.consumers);
   return verdict;
 }
 
@@ -111,9 +123,10 @@ std::vector<CopyVerdict> JudgeRecovery(std::span<const CopyLog> copies,
     parts.push_back(&flows.back().begin()->second);
   }
   const Flow total = SuccessesOf(parts);
+  const Messages messages(copies);
   std::vector<CopyVerdict> verdicts;
   for (size_t i = 0; i < copies.size(); ++i)
-    verdicts.push_back(JudgeCopy(runs[i], flows[i], total));
+    verdicts.push_back(JudgeCopy(runs[i], flows[i], total, messages));
   return verdicts;
 }
 

@@ -22,13 +22,14 @@ namespace gossamer::sim::app {
 struct CopyVerdict {
   // Takes the new state if it is worse.
   void Worsen(ApplicationState to, const std::string& why) {
-    if (to > state) *this = {to, why, std::nullopt, gaps};
+    if (to > state) *this = {to, why, std::nullopt, gaps, consumers};
   }
 
   ApplicationState state = ApplicationState::kUndecided;
-  std::string problem = {};  // a clause whose subject is the process: "never recovers: ..."
+  std::string problem = {};  // a clause whose subject is the process: "exits with code 1; ..."
   std::optional<Duration> recovery = std::nullopt;
   std::vector<ApplicationReport::Gap> gaps = {};
+  std::vector<ConsumerReport> consumers = {};
 };
 
 std::vector<CopyVerdict> JudgeRecovery(std::span<const CopyLog> copies,

@@ -26,6 +26,7 @@ struct ServiceTimes {
   std::vector<Instant> gone_at;
   // How long every slot has to be served before an application that is not back has failed.
   Duration grace;
+  std::vector<int64_t> shard_of_node = {};
 };
 
 }  // namespace gossamer::sim::app

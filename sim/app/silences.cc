@@ -25,7 +25,7 @@ class FlowJudge {
     if (is_steady) AddGaps(found);
     if (is_steady && key_.name.empty() && !IsSilent() && (last() >= run_.calm_since || Waits()))
       found->working_shards.insert(key_.shard);
-    if (DueBy(last()) >= idle_since) return;
+    if (DueBy(last()) >= idle_since || found->judged_sources.contains(key_.source)) return;
     if (!key_.name.empty()) return JudgeCommand(found);
     if (is_steady && IsSilent() && StopsAtIncident(last())) JudgeShard(found);
   }
@@ -51,7 +51,11 @@ class FlowJudge {
   }
   bool WasHit() const { return run_.service.hit_shards.contains(key_.shard); }
   std::string SilenceText() const {
-    return "no " + key_.Text() + " has succeeded since " + TimeText(last());
+    if (key_.name == SentCommand::kMessage) {
+      return "no message of " + SourceText(run_.log.sources[key_.source].key) +
+             " has arrived since " + TimeText(last());
+    }
+    return "no " + key_.Text(run_.log) + " has succeeded since " + TimeText(last());
   }
 
   // The pace before the first fault is the best witness, since faults also leave other gaps behind.

@@ -104,27 +104,55 @@ Duration MeanLatency(const CopyLog& log, Instant from, Instant to) {
   return sum / std::max<int64_t>(count, 1);
 }
 
+// Says whether the application may have given up the commands that hang, and left their connections
+// open. A library that multiplexes its callers on one connection does that after a timeout.
+bool AreAbandoned(const std::vector<const SentCommand*>& hanging, const Circumstances& run,
+                  const Flows& flows) {
+  std::vector<Instant> times;
+  std::map<FlowKey, Instant> last_sent;
+  for (const SentCommand* command : hanging) {
+    if (run.log.connections[command->connection].has_waiting_thread) return false;
+    times.push_back(command->sent);
+    last_sent[{{}, run.ShardOf(*command)}] = command->sent;
+    // Nothing else can take the place of a consumer.
+    if (command->blocks)
+      last_sent[{command->name, run.ShardOf(*command), command->source}] = command->sent;
+  }
+  const Instant until = run.end - ClientResult::kHangsAfter;
+  return !RecurringSince(times, run.quiet_since, until) &&
+         std::ranges::all_of(last_sent, [&](const auto& one) {
+           const Flow& flow = flows.at(one.first);
+           const auto next = std::ranges::upper_bound(flow.successes, one.second);
+           if (next == flow.successes.end()) return false;
+           const Instant from = std::max({*next, run.calm_since, run.end - run.service.grace});
+           return !one.first.name.empty() ||
+                  !Throughput(flow, run).IsShortBeyondChance(from, run.end);
+         });
+}
+
 }  // namespace
 
-void FindHangs(const Circumstances& run, Symptoms* found) {
+void FindHangs(const Circumstances& run, const Flows& flows, Symptoms* found) {
   // Libraries keep dialing dead nodes in the background, but give up each attempt sooner than this.
   constexpr Duration kLongestConnect = Seconds(15);
-  uint64_t hanging = 0;
-  Instant since = kNever;
+  std::vector<const SentCommand*> hanging;
   for (const SentCommand& command : run.log.commands) {
     if (Hangs(command, run.log, run.service) && !run.IsDown(run.ShardOf(command))) {
-      ++hanging;
-      since = std::min(since, command.sent);
+      hanging.push_back(&command);
     } else if (command.ended != kNever && !command.blocks && command.ended > run.first_fault &&
                command.ended - command.sent > ClientResult::kHangsAfter) {
       found->AddDelay(run.ServedTime(command.sent, command.ended));
       found->AddGap(command.sent, command.ended, run);
     }
   }
-  if (hanging > 0) {
-    found->troubles.push_back({since, "commands hang",
-                               absl::StrCat(CountText(hanging), hanging == 1 ? " has" : " have",
-                                            " no reply, the first since ", TimeText(since))});
+  if (!hanging.empty() && AreAbandoned(hanging, run, flows)) {
+    found->AddGap(hanging.front()->sent, hanging.back()->sent, run);
+  } else if (!hanging.empty()) {
+    const Instant since = hanging.front()->sent;
+    found->troubles.push_back(
+        {since, "commands hang",
+         absl::StrCat(CountText(hanging.size()), hanging.size() == 1 ? " has" : " have",
+                      " no reply, the first since ", TimeText(since))});
   }
   for (const Connection& connection : run.log.connections) {
     if (connection.node || connection.ended != kNever || run.is_down) continue;

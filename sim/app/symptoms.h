@@ -38,10 +38,14 @@ struct Symptoms {
   std::set<int64_t> working_shards;  // may include kAllShards
   std::vector<ApplicationReport::Gap> gaps;
   Duration recovery;
+  // Those whose messages show whether they are consumed, so that their pace says nothing.
+  std::set<uint32_t> judged_sources;
+  std::vector<ConsumerReport> consumers;
 };
 
-// Commands or connects hang.
-void FindHangs(const Circumstances& run, Symptoms* found);
+// Commands or connects hang. Commands that the application has given up do not count: no thread
+// waits for them, no more are added, and their shard is used again at its former pace.
+void FindHangs(const Circumstances& run, const Flows& flows, Symptoms* found);
 
 // A flow has no success any more. The silence began at a fault or an error, is far too long for the
 // flow's earlier pace, and no other commands have taken its place. `total` has the successes of all

@@ -208,6 +208,22 @@ struct LossWindow {
   uint32_t node = 0;  // that acknowledged the last one
 };
 
+// What retries and lost replies have done to the data of an application (--app).
+struct RepeatedWrites {
+  uint64_t duplicates = 0;           // commands that took effect once more than they were meant to
+  uint64_t possible_duplicates = 0;  // the same, or a new command that looks like the one before
+  uint64_t undelivered = 0;          // pops that removed something, and whose reply was never read
+  std::string example = {};          // "RPUSH of 'orders' at 10.020 s"
+};
+
+// An application's share of the writes in a ClientResult.
+struct ApplicationWrites {
+  uint64_t acknowledged = 0;
+  uint64_t lost = 0;
+  uint64_t unknown = 0;
+  RepeatedWrites repeated = {};
+};
+
 struct ClientResult {
   // Limit on individually reported lost writes.
   static constexpr size_t kNamed = 20;
@@ -265,6 +281,7 @@ struct ClientResult {
   std::optional<WriteCoverage> coverage = std::nullopt;
   // By simulated node: the first error with which it has refused files that a fault has damaged.
   std::map<uint32_t, std::string> refused_starts = {};
+  ApplicationWrites application = {};
 
   uint64_t failed() const {
     uint64_t all = 0;

@@ -33,8 +33,9 @@ resp::Reply Normalized(const Arguments& command, resp::Reply reply) {
   return reply;
 }
 
-Specification::Specification()
-    : data_({.by_slot = false}, {}, std::string(kNameLength, '0'), /*seed=*/0) {
+Specification::Specification(uint32_t databases)
+    : data_({.by_slot = false, .databases = databases}, {}, std::string(kNameLength, '0'),
+            /*seed=*/0) {
   session_.authenticated = true;
 }
 

@@ -22,7 +22,7 @@ resp::Reply Normalized(const Arguments& command, resp::Reply reply);
 
 class Specification {
  public:
-  Specification();
+  explicit Specification(uint32_t databases = 1);
 
   // To be called before Put.
   void SetTime(const Now& now) { data_.now = now; }
@@ -30,14 +30,16 @@ class Specification {
   void Put(uint32_t key, const Value& value);
   // Runs the commands as a transaction, so that none blocks. Returns the array of their replies.
   resp::Reply Run(std::span<const Arguments> commands);
-  const Keyspace& keys() const { return data_.keys; }
-
- private:
+  // These return the bytes of the reply. REQUIRES: the command does not block.
   std::string RunOne(std::span<const std::string_view> arguments);
   std::string RunOne(std::initializer_list<std::string_view> arguments) {
     return RunOne(std::span(arguments.begin(), arguments.size()));
   }
+  const Keyspace& keys() const { return data_.keys; }
+  // The observer outlives it.
+  void Observe(Keyspace::Observer* observer) { data_.keys.Observe(observer, true); }
 
+ private:
   ServerlessHost host_;
   DataState data_;
   Session session_;

@@ -1,5 +1,7 @@
 gossamer_layer(sim_judge
   SOURCES
+    application_fates.cc application_fates.h
+    application_writes.h
     copy_tracker.cc copy_tracker.h
     data_judge.cc data_judge.h
     emptied_shards.cc emptied_shards.h

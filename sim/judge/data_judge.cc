@@ -7,7 +7,10 @@
 
 #include "absl/strings/str_cat.h"
 #include "core/base/check.h"
+#include "core/base/utf8.h"
+#include "core/base/words.h"
 #include "sim/clients/key_values.h"
+#include "sim/judge/application_fates.h"
 #include "sim/judge/emptied_shards.h"
 #include "sim/judge/fault_model.h"
 #include "sim/judge/list_versions.h"
@@ -59,6 +62,7 @@ class WriteJudge {
     if (readings_.conclusive && knows_faults() &&
         evidence_.log.status().size() <= kMostNodesForCoverage)
       result_.coverage = Coverage();
+    JudgeApplication();
     GOSSAMER_CHECK(result_.lost + result_.evicted + result_.unknown + result_.out_of_reach <=
                    result_.acknowledged);
     result_.loss_window = windows_.Longest();
@@ -77,7 +81,8 @@ class WriteJudge {
   }
 
  private:
-  enum class Fate : uint8_t { kKept, kLost, kEvicted, kLostOrEvicted, kUnknown };
+  using Fate = WriteFate;
+  using Protection = LossRules::Protection;
 
   // Replication and `appendfsync everysec` have secured a write after this time.
   static constexpr Duration kSettlingTime = Seconds(3);
@@ -109,7 +114,11 @@ class WriteJudge {
                                         : coverage.judged);
       }
     }
-    rules_.CountCoverage(readable, &coverage);
+    for (const Protection one : rules_.ProtectionOf(readable)) {
+      ++(one == Protection::kRequired  ? coverage.judged
+         : one == Protection::kMayLose ? coverage.may_lose
+                                       : coverage.outside);
+    }
     GOSSAMER_CHECK(coverage.judged + coverage.may_lose + coverage.outside == result_.acknowledged);
     return coverage;
   }
@@ -215,11 +224,54 @@ class WriteJudge {
     }
     const bool undecided = permitted == kUndecided && !readings_.searched_all_nodes;
     if (!kept && !undecided && permitted != nullptr) history_.Excuse(version, permitted);
-    Count(write, kept                                      ? Fate::kKept
-                 : undecided || permitted == kMaybeEvicted ? Fate::kUnknown
-                 : write.evicted                           ? Fate::kEvicted
-                 : lost_or_evicted_.contains(version)      ? Fate::kLostOrEvicted
-                                                           : Fate::kLost);
+    const Fate fate = kept                                      ? Fate::kKept
+                      : undecided || permitted == kMaybeEvicted ? Fate::kUnknown
+                      : write.evicted                           ? Fate::kEvicted
+                      : lost_or_evicted_.contains(version)      ? Fate::kLostOrEvicted
+                                                                : Fate::kLost;
+    Count(write, fate, fate == Fate::kLost ? KeyText(write.key) : "",
+          readings_.at_end.contains(write.key));
+  }
+
+  void JudgeApplication() {
+    const std::vector<Fate> fates = FatesOfApplication(evidence_, &rules_);
+    for (size_t i = 0; i < fates.size(); ++i) {
+      const ApplicationWrite& one = evidence_.application[i];
+      const Fate fate = fates[i];
+      Count(one.write, fate, one.key, one.served_at_end);
+      ++result_.application.acknowledged;
+      result_.application.lost += fate == Fate::kLost ? 1 : 0;
+      result_.application.unknown += fate == Fate::kUnknown ? 1 : 0;
+      if (fate == Fate::kUnknown) widest_windows_.Add(one.write, /*lost=*/true);
+      if (one.trace != ApplicationWrite::Trace::kUnread &&
+          (fate == Fate::kKept || fate == Fate::kLost))
+        emptied_.Add(one.write,
+                     fate == Fate::kKept ? EmptiedShards::Fate::kKept : EmptiedShards::Fate::kLost);
+      if (evidence_.guarantees.strict) JudgeStrictly(one, fate);
+    }
+  }
+
+  void JudgeStrictly(const ApplicationWrite& one, Fate fate) {
+    if (!result_.durability) result_.durability.emplace();
+    HistoryVerdict& verdict = result_.durability->no_lost_write;
+    const Instant at = one.trace == ApplicationWrite::Trace::kMissing
+                           ? std::min(one.seen.at, evidence_.end)
+                           : evidence_.end;
+    std::string_view exemption;
+    if (fate == Fate::kLost) {
+      exemption = LossPolicy(&evidence_.hazards, /*strict=*/true)
+                      .MayLose(one.write.slot, one.write.acknowledged_at, at);
+      if (exemption.empty() && one.trace == ApplicationWrite::Trace::kUnread)
+        exemption = StrictExemption(one.write);
+      if (evidence_.log.FindOperatorWrite(one.write.node, one.write.run_at, at) != nullptr)
+        exemption = WriteHistory::kDeleted;
+    }
+    verdict.Count(at, one.write.node, fate == Fate::kUnknown ? kUndecided : exemption);
+    if (fate != Fate::kLost || !exemption.empty()) return;
+    verdict.Report(at, one.write.node,
+                   absl::StrCat("an acknowledged write is lost; node ", one.write.node,
+                                " acknowledged it to the application for ", Quoted(one.key), " at ",
+                                traffic::InstantText(one.write.acknowledged_at)));
   }
 
   // Says whether a missing initial key may have been lost before it was copied and saved. It then
@@ -240,8 +292,8 @@ class WriteJudge {
                           {kStopped, kPartition, kBlackhole}));
   }
 
-  void Count(const WriteHistory::Write& write, Fate fate) {
-    if (fate != Fate::kEvicted && fate != Fate::kUnknown)
+  void Count(const WriteHistory::Write& write, Fate fate, const std::string& key, bool served) {
+    if (fate != Fate::kEvicted && fate != Fate::kUnknown && fate != Fate::kSuperseded)
       widest_windows_.Add(write, /*lost=*/fate != Fate::kKept);
     if (fate == Fate::kLostOrEvicted) ++result_.possibly_lost;
     if (write.initial) {
@@ -251,10 +303,12 @@ class WriteJudge {
     ++result_.acknowledged;
     switch (fate) {
       case Fate::kKept:
-        if (!readings_.at_end.contains(write.key)) ++result_.out_of_reach;
+        if (!served) ++result_.out_of_reach;
         return windows_.Add(write, /*lost=*/false);
       case Fate::kLost:
-        return CountLoss(write);
+        return CountLoss(write, key);
+      case Fate::kSuperseded:
+        return;
       case Fate::kEvicted:
       case Fate::kLostOrEvicted:
         ++result_.evicted;
@@ -265,14 +319,14 @@ class WriteJudge {
     }
   }
 
-  void CountLoss(const WriteHistory::Write& write) {
+  void CountLoss(const WriteHistory::Write& write, const std::string& key) {
     windows_.Add(write, /*lost=*/true);
     ++result_.series.At(write.acknowledged_at).lost;
     if (result_.lost++ == 0) result_.first_lost = result_.last_lost = write.acknowledged_at;
     result_.first_lost = std::min(result_.first_lost, write.acknowledged_at);
     result_.last_lost = std::max(result_.last_lost, write.acknowledged_at);
     if (result_.lost_writes.size() < ClientResult::kNamed)
-      result_.lost_writes.push_back({KeyText(write.key), write.node, write.acknowledged_at});
+      result_.lost_writes.push_back({EscapeBytes(key), write.node, write.acknowledged_at});
   }
 
   const Evidence& evidence_;

@@ -7,11 +7,13 @@
 #ifndef GOSSAMER_SIM_JUDGE_DATA_JUDGE_H_
 #define GOSSAMER_SIM_JUDGE_DATA_JUDGE_H_
 
+#include <span>
 #include <vector>
 
 #include "sim/clients/client_result.h"
 #include "sim/clients/traffic/history.h"
 #include "sim/clients/write_history.h"
+#include "sim/judge/application_writes.h"
 #include "sim/judge/guarantees.h"
 #include "sim/judge/hazard_log.h"
 #include "sim/judge/readings.h"
@@ -29,6 +31,7 @@ struct Evidence {
   const traffic::History& commands;
   bool lists = false;  // each key is a list of its versions
   Instant end;         // of the measured run
+  std::span<const ApplicationWrite> application = {};
 };
 
 // What is known of the data even if no client has written any.

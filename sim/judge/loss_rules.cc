@@ -126,20 +126,18 @@ Ruling LossRules::OnMissingAsynchronous(const WriteHistory::Write& write, Observ
   return {std::move(permitted)};
 }
 
-void LossRules::CountCoverage(
-    const std::vector<std::pair<const WriteHistory::Write*, Observation>>& writes,
-    WriteCoverage* coverage) {
+std::vector<LossRules::Protection> LossRules::ProtectionOf(
+    const std::vector<std::pair<const WriteHistory::Write*, Observation>>& writes) {
+  std::vector<Protection> all(writes.size(), Protection::kMayLose);
   std::map<std::vector<size_t>, std::vector<size_t>> situations;  // with indexes in `writes`
   for (size_t i = 0; i < writes.size(); ++i) {
     const auto& [write, seen] = writes[i];
     const bool synchronous = IsSynchronous(*write, seen.node);
     if (WhyOutsideModel(*write, synchronous, seen.at)) {
-      ++coverage->outside;
+      all[i] = Protection::kOutsideModel;
     } else if (synchronous) {
-      ++coverage->judged;
-    } else if (WhyUnprotected(*write, seen.at)) {
-      ++coverage->may_lose;
-    } else {
+      all[i] = Protection::kRequired;
+    } else if (!WhyUnprotected(*write, seen.at)) {
       situations[Situation(*write, seen, seen)].push_back(i);
     }
   }
@@ -148,9 +146,9 @@ void LossRules::CountCoverage(
     const auto exposed = std::ranges::partition_point(indexes, [&](size_t i) {
       return !OnMissingAsynchronous(*writes[i].first, writes[i].second, writes[i].second).permitted;
     });
-    coverage->judged += static_cast<uint64_t>(exposed - indexes.begin());
-    coverage->may_lose += static_cast<uint64_t>(indexes.end() - exposed);
+    std::for_each(indexes.begin(), exposed, [&all](size_t i) { all[i] = Protection::kRequired; });
   }
+  return all;
 }
 
 Exemption LossRules::OnKeyGone(const WriteHistory::Write& write, Instant missed_at, bool charge) {

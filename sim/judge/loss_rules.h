@@ -16,18 +16,13 @@
 #include "sim/judge/guarantees.h"
 #include "sim/judge/hazard_log.h"
 #include "sim/judge/outage_rules.h"
+#include "sim/judge/readings.h"
 #include "sim/judge/run_log.h"
 
 namespace gossamer::sim::judge {
 
 // The write counts as unknown.
 inline constexpr char kMaybeEvicted[] = "possibly evicted";
-
-// A node has served a key at that time.
-struct Observation {
-  uint32_t node = kNoNode;
-  Instant at;
-};
 
 struct Ruling {
   Exemption permitted = {};  // none: a violation
@@ -53,9 +48,10 @@ class LossRules {
   Exemption OnUnreadable(const WriteHistory::Write& write) const;
   // Returns a command or a stalled disk that may keep clients from the key at that time.
   std::optional<ExemptionCause> FindLock(const WriteHistory::Write& write, Instant at) const;
-  // Counts what OnMissing would say of each write that was found with that observation.
-  void CountCoverage(const std::vector<std::pair<const WriteHistory::Write*, Observation>>& writes,
-                     WriteCoverage* coverage);
+  // Returns what OnMissing would say of each write with that observation.
+  enum class Protection : uint8_t { kRequired, kMayLose, kOutsideModel };
+  std::vector<Protection> ProtectionOf(
+      const std::vector<std::pair<const WriteHistory::Write*, Observation>>& writes);
 
  private:
   // The writes to a migration's slots that ran in this period may be lost.

@@ -11,6 +11,14 @@
 
 namespace gossamer::sim::judge {
 
+inline constexpr uint32_t kNoNode = 0xffff;
+
+// A node has served a key at that time.
+struct Observation {
+  uint32_t node = kNoNode;
+  Instant at;
+};
+
 struct KeyReading {
   uint32_t node = 0;  // that answered
   Instant at;

@@ -21,13 +21,13 @@
 #include "sim/clients/client_result.h"
 #include "sim/judge/evictions.h"
 #include "sim/judge/reached_limits.h"
+#include "sim/judge/readings.h"
 #include "sim/judge/sample.h"
 #include "sim/judge/settings_log.h"
 #include "sim/scenario/types/file_damage.h"
 
 namespace gossamer::sim::judge {
 
-inline constexpr uint32_t kNoNode = 0xffff;
 inline constexpr uint32_t kAllKeys = UINT32_MAX;
 
 struct Fault {

@@ -296,24 +296,29 @@ bool ErrorsContinue(const ClientResult& seen, Instant since, Instant end) {
   return end - last <= std::max((last - first) * kQuietIntervals / errors, Seconds(1));
 }
 
+ClientOutcome WritesOf(const ClientResult& seen) {
+  ClientOutcome out;
+  out.acknowledged = seen.acknowledged;
+  out.lost = seen.lost;
+  out.unknown = seen.unknown;
+  out.out_of_reach = seen.out_of_reach;
+  out.evicted = seen.evicted;
+  out.possibly_lost = seen.possibly_lost;
+  return out;
+}
+
 // REQUIRES: `service` has everything about slots.
 ClientOutcome ClientsOf(const RunReport& run, const Outcome& service) {
   const ClientResult& seen = *run.result.clients;
-  ClientOutcome out;
+  ClientOutcome out = WritesOf(seen);
   out.requests = seen.requests;
   out.errors = seen.failed();
   out.error_time = seen.error_time();
   out.slowest = Micros(static_cast<int64_t>(seen.latency.max_us()));
   out.waiting = seen.hanging;
   out.longest_wait = seen.longest_wait;
-  out.lost = seen.lost;
-  out.unknown = seen.unknown;
-  out.out_of_reach = seen.out_of_reach;
   out.stale_reads = seen.stale_reads;
   out.stalest = seen.stalest;
-  out.acknowledged = seen.acknowledged;
-  out.evicted = seen.evicted;
-  out.possibly_lost = seen.possibly_lost;
   for (const uint64_t hanging : seen.series.Hanging()) {
     out.peak_hanging = std::max(out.peak_hanging, hanging);
   }
@@ -382,10 +387,11 @@ void AddLosses(const RunReport& run, Outcome* out) {
     out->last_lost_write = last_write;
     if (node < run.history.nodes.size()) out->losing_shard = run.history.nodes[node].shard;
   };
-  if (const ClientResult* seen = run.result.clients.get()) {
+  if (const ClientResult* seen = run.result.writes()) {
     const LossWindow& window = seen->loss_window;
     const LossWindow& widest = seen->widest_loss_window;
-    if (seen->possibly_lost > 0) out->possible_loss_window = widest.length();
+    if (seen->possibly_lost + seen->application.unknown > 0)
+      out->possible_loss_window = widest.length();
     if (seen->lost > 0) {
       out->loss_window = window.length();
       note_loss(window.node, window.last, window.lost_at);
@@ -465,6 +471,8 @@ Outcome OutcomeOf(const RunReport& run) {
     ++(failover.paused ? out.failovers_of_paused : out.failovers_of_slow);
   }
   if (run.result.clients != nullptr) out.clients = ClientsOf(run, out);
+  if (!out.clients && run.result.writes() != nullptr)
+    out.application_writes = WritesOf(*run.result.writes());
   if (run.app) out.application = run.app->outcome;
   out.recovery_time = RecoveryTime(run, out);
   AddDowntime(run, &out);
@@ -491,7 +499,7 @@ std::optional<DamageKind> Damage::Headline() const {
 
 Damage DamageOf(const Outcome& outcome) {
   using enum DamageKind;
-  const ClientOutcome clients = outcome.clients.value_or(ClientOutcome());
+  const ClientOutcome clients = outcome.writes() != nullptr ? *outcome.writes() : ClientOutcome();
   const Recovery service = outcome.service();
   const Recovery all_clients = outcome.all_clients();
   const bool interrupted = std::max(service, all_clients) != Recovery::kUnaffected;

@@ -171,10 +171,18 @@ struct Outcome {
   Duration longest_downtime = {};  // the length of the period that starts at downtime_began
   // A primary has restarted, and lost_bytes assumes that its persistence has kept every write.
   bool may_lose_more_bytes = false;
+  // Of an application without `clients`. It has only the counts of writes.
+  std::optional<ClientOutcome> application_writes = std::nullopt;
 
   Duration downtime() const { return std::max(write_downtime, read_downtime); }
-  // Says whether acknowledged writes are lost, of a workload or at a write_rate.
-  bool loses_writes() const { return clients ? clients->lost > 0 : lost_bytes.value_or(0) > 0; }
+  // Returns the counts of the writes of a workload's clients and an application, or null.
+  const ClientOutcome* writes() const {
+    return clients ? &*clients : application_writes ? &*application_writes : nullptr;
+  }
+  // Says whether acknowledged writes are lost, of those or at a write_rate.
+  bool loses_writes() const {
+    return writes() != nullptr ? writes()->lost > 0 : lost_bytes.value_or(0) > 0;
+  }
   bool down_at_end() const { return slots_unserved > 0 || slots_out_at_end > 0 || refused_at_end; }
   // Says whether slots were down at different times, so that slots_out overstates the outage.
   bool down_in_turn() const {

@@ -166,8 +166,8 @@ std::vector<std::string> ProblemsOf(const Outcome& outcome) {
   problems.push_back(ServiceProblem(outcome));
   problems.push_back(ClientProblem(outcome));
   problems.push_back(ApplicationProblem(outcome));
-  if (outcome.clients && outcome.clients->unknown > 0)
-    problems.push_back(UnknownWritesText(outcome.clients->unknown));
+  if (outcome.writes() != nullptr && outcome.writes()->unknown > 0)
+    problems.push_back(UnknownWritesText(outcome.writes()->unknown));
   if (!outcome.unverified_shards.empty())
     problems.push_back(UnverifiedText(outcome.unverified_shards));
   if (damage.Has(kUnsyncedShards)) problems.push_back(CopiesText(outcome.copies));

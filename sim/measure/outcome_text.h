@@ -33,7 +33,7 @@ std::string ServiceProblem(const Outcome& outcome);
 // "7 of 10 clients never recover: 4,833 requests still hang at the end, for up to 35.0 s".
 std::string ClientProblem(const Outcome& outcome);
 
-// "the application never recovers: commands hang; 49 have no reply, the first since 10.020 s".
+// "the application had not recovered after 25 s: commands hang; 49 have no reply, ...".
 std::string ApplicationProblem(const Outcome& outcome);
 
 // Returns "it is unknown whether 12 acknowledged writes are lost".

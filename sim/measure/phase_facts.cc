@@ -85,22 +85,25 @@ void AddClientMetrics(const ClientResult& clients, RunFacts* facts) {
   metrics["client-errors"] = static_cast<int64_t>(clients.failed());
   metrics["client-error-time"] = clients.error_time().us;
   metrics["client-waiting"] = static_cast<int64_t>(clients.hanging);
-  metrics["client-lost-writes"] = static_cast<int64_t>(clients.lost);
-  metrics["client-unknown-writes"] = static_cast<int64_t>(clients.unknown);
-  if (const uint64_t doubtful = clients.unknown + clients.possibly_lost; doubtful > 0)
-    facts->uncertainty["client-lost-writes"] = static_cast<int64_t>(doubtful);
   if (clients.mixed && clients.writes == 0)
     facts->unjudged["write-downtime"] = "only mixed clients write, and they are not measured";
-  if (clients.acknowledged == 0)
-    facts->unjudged["client-lost-writes"] = "no write was acknowledged";
   if (clients.requests == clients.writes)
     facts->unjudged["client-stale-reads"] = "nothing was read";
-  metrics["client-evicted-writes"] = static_cast<int64_t>(clients.evicted);
   metrics["client-stale-reads"] = static_cast<int64_t>(clients.stale_reads);
   AddDelays("client-latency", clients.latency, facts);
 }
 
 namespace {
+
+void AddWriteMetrics(const ClientResult& writes, RunFacts* facts) {
+  auto& metrics = facts->metrics;
+  metrics["client-lost-writes"] = static_cast<int64_t>(writes.lost);
+  metrics["client-unknown-writes"] = static_cast<int64_t>(writes.unknown);
+  metrics["client-evicted-writes"] = static_cast<int64_t>(writes.evicted);
+  if (const uint64_t doubtful = writes.unknown + writes.possibly_lost; doubtful > 0)
+    facts->uncertainty["client-lost-writes"] = static_cast<int64_t>(doubtful);
+  if (writes.acknowledged == 0) facts->unjudged["client-lost-writes"] = "no write was acknowledged";
+}
 
 // Returns "shard 7 is lost", "slots of shard 3 have no server".
 std::string OutageText(const SlotOutage& outage) {
@@ -229,16 +232,19 @@ void AddLossValues(const Outcome& outcome, RunFacts* facts) {
                    "; workload.initial_keys shows it, if the first 3 s have no fault"});
   }
   facts->metric_notes["lost-initial-keys"] = {"data from before the run is lost"};
-  if (!outcome.clients && !outcome.lost_bytes) return;
+  if (outcome.writes() == nullptr && !outcome.lost_bytes) return;
   facts->metrics["loss-window"] = outcome.loss_window.us;
   if (outcome.loss_window > outcome.explained_loss)
     facts->metric_notes["loss-window"] = {WordsOf(DamageKind::kLostWrites).clause};
+  // The possible window includes the unknown writes of an application.
+  const uint64_t not_followed = outcome.application ? outcome.application->writes.unknown : 0;
   if (outcome.possible_loss_window > outcome.loss_window) {
     facts->uncertainty["loss-window"] = (outcome.possible_loss_window - outcome.loss_window).us;
-    facts->metric_notes.try_emplace("loss-window",
-                                    MetricNote{"missing keys may have been lost or evicted"});
+    facts->metric_notes.try_emplace(
+        "loss-window", MetricNote{not_followed > 0 ? UnknownWritesText(not_followed)
+                                                   : "missing keys may have been lost or evicted"});
   }
-  if (outcome.clients && outcome.clients->unknown > 0)
+  if (outcome.clients && outcome.clients->unknown > not_followed)
     facts->unjudged["loss-window"] = UnknownWritesText(outcome.clients->unknown);
 }
 
@@ -398,6 +404,13 @@ void AddApplicationFacts(const ApplicationReport& report, RunFacts* facts) {
   metrics["app-unrecovered"] = app.stuck_copies;
   metrics["app-errors"] = static_cast<int64_t>(app.failed);
   metrics["app-waiting"] = static_cast<int64_t>(app.hanging);
+  metrics["app-missed-messages"] = static_cast<int64_t>(app.missed_messages);
+  const RepeatedWrites& repeated = app.writes.repeated;
+  metrics["app-duplicates"] = static_cast<int64_t>(repeated.duplicates);
+  if (repeated.possible_duplicates > 0) {
+    facts->uncertainty["app-duplicates"] = static_cast<int64_t>(repeated.possible_duplicates);
+    facts->metric_notes["app-duplicates"] = {"a retry cannot be told from a new command"};
+  }
   if (app.recovery) metrics["app-recovery"] = app.recovery->us;
   if (app.state == ApplicationState::kUndecided) facts->unjudged["app-unrecovered"] = app.problem;
   if (app.state == ApplicationState::kStuck) facts->metric_notes["app-unrecovered"] = {app.problem};
@@ -455,6 +468,7 @@ void AddRunValues(const RunReport& run, const Outcome& outcome, RunFacts* facts)
     set("slots-out-mean", (run.unavailability.survivors + run.unavailability.lost) / kSlots);
     set("refused", outcome.refused.us);
   }
+  if (run.result.writes() != nullptr) AddWriteMetrics(*run.result.writes(), facts);
   if (outcome.clients) {
     AddClientMetrics(*run.result.clients, facts);
     set("client-latency-p99", run.result.clients->latency.QuantileUs(99));

@@ -246,6 +246,7 @@ void RunRecorder::AddApplication(RunReport* report) const {
   service.disturbances = report->disturbances;
   service.shard_of_slot = timeline_.service().shard_of_slot();
   service.gone_at = frame_->gone_at;
+  for (const auto& node : report->history.nodes) service.shard_of_node.push_back(node.shard);
   service.grace = report->scenario.app->grace;
   const Outcome outcome = OutcomeOf(*report);
   for (const Interruption& one : outcome.details.interruptions)
@@ -260,6 +261,8 @@ void RunRecorder::AddApplication(RunReport* report) const {
     }
   }
   report->app = app::JudgeApplication(*log, service);
+  if (const ClientResult* all = report->result.writes())
+    report->app->outcome.writes = all->application;
 }
 
 RunFacts RunRecorder::Facts(const RunReport& report) const {
@@ -302,9 +305,12 @@ RunFacts RunRecorder::Facts(const RunReport& report) const {
       !report.scenario.workload->initial_keys && !frame_->process_changes.empty())
     facts.unjudged["emptied-shards"] =
         "only mixed clients have written, and they also delete their keys";
-  if (result.clients && result.clients->unknown > 0) {
-    for (const char* name : {"all", "kept_writes", "no_lost_write"})
-      facts.unjudged[name] = UnknownWritesText(result.clients->unknown);
+  if (const ClientResult* writes = result.writes(); writes != nullptr && writes->unknown > 0) {
+    const std::string text = UnknownWritesText(writes->unknown);
+    facts.unjudged["no_lost_write"] = text;
+    // An application's writes are no cases of the other invariants.
+    if (writes->unknown > writes->application.unknown)
+      facts.unjudged["all"] = facts.unjudged["kept_writes"] = text;
   }
   return facts;
 }

@@ -3,11 +3,13 @@
 #include <algorithm>
 #include <functional>
 #include <optional>
+#include <span>
 #include <string>
 #include <utility>
 
 #include "core/base/hash.h"
 #include "core/commands/dispatch/eviction.h"
+#include "core/persistence/rdb_writer.h"
 #include "core/slots/key_slot.h"
 #include "sim/clients/mixed_clients.h"
 #include "sim/clients/workload_history.h"
@@ -45,6 +47,33 @@ uint32_t ImporterOf(uint32_t owner, Slot slot, const Machines& machines) {
   const uint32_t address =
       machines.servers().AddressOf(PlaceOf(routing, routing.migrating.at(slot)).ipv4);
   return address == kNoServer ? kNoServer : machines.servers().HolderOf(address);
+}
+
+std::optional<app::StoredValue> ValueOf(const app::DatabaseKey& key, const DataState& data,
+                                        WallTime now) {
+  if (key.database >= data.keys.databases()) return std::nullopt;
+  const Key hashed = data.keys.KeyOf(key.name);
+  const Entry* const entry = data.keys.Find({key.database}, hashed);
+  app::StoredValue value;
+  if (entry == nullptr || entry->expiry().IsOverAt({now.ms()}))
+    return data.routing->migrating.contains(hashed.slot) ? std::nullopt : std::optional(value);
+  AppendDumpPayload(*entry, &value.payload);
+  value.expiry = entry->expiry();
+  return value;
+}
+
+std::vector<std::optional<app::StoredValue>> ValuesOf(uint32_t node,
+                                                      std::span<const app::DatabaseKey* const> keys,
+                                                      Machines* machines) {
+  std::vector<std::optional<app::StoredValue>> values(keys.size());
+  const NodeProcess* const process = machines->process(node);
+  if (process == nullptr || !process->responsive()) return values;
+  const DataState& data = process->data().data();
+  for (size_t i = 0; i < keys.size(); ++i) {
+    if (!data.commit.Withholds(KeySlot(keys[i]->name)))
+      values[i] = ValueOf(*keys[i], data, machines->servers().NowOf(node).wall);
+  }
+  return values;
 }
 
 std::optional<judge::Sample> SampleOf(uint32_t node, uint32_t keys, DataNodes* nodes) {
@@ -163,7 +192,9 @@ ClientSide Workload::client_side() {
                 for (uint32_t key = 0; key < keys; ++key)
                   versions.push_back(data_.VersionOf(node, key));
                 return versions;
-              }};
+              },
+          .read_keys = [this](uint32_t node,
+                              auto names) { return ValuesOf(node, names, &data_.machines()); }};
 }
 
 ClientResult Workload::Stop(const HazardLog& hazards) {

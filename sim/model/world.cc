@@ -464,7 +464,10 @@ RunResult World::Run() {
     if (w.application && !reads) w.application->Stop();
     reads ? w.ReadAndJudge() : w.examination->FinishWithoutReading(&w.result);
     w.NotifyOfClients(*w.result.clients, /*final_read=*/true);
-    if (w.scenario.workload->clients == 0) w.result.clients = nullptr;
+    if (w.scenario.workload->clients == 0) {
+      if (w.application) w.result.application_writes = w.result.clients;
+      w.result.clients = nullptr;
+    }
   }
   if (w.guests) {
     w.result.programs = std::make_shared<const ProgramReport>(

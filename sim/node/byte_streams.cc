@@ -27,7 +27,16 @@ void ByteStreams::SetTimer(Instant at, Socket* socket) {
 
 // ---- Sockets ----
 
+bool Socket::has_accepted() const { return this == &stream_->ends[1]; }
+
+void Socket::Append(std::string_view bytes) {
+  if (stream_->tap != nullptr && has_accepted()) stream_->tap->OnReplyWritten(bytes);
+  peer_->bytes_.append(bytes);
+}
+
 void Socket::Consume(size_t bytes) {
+  if (NodeEndTap* const tap = stream_->tap.get())
+    has_accepted() ? tap->OnRequestRead(bytes) : tap->OnReplyRead(bytes);
   read_ += bytes;
   if (read_ * 2 >= bytes_.size()) {
     bytes_.erase(0, read_);
@@ -52,7 +61,7 @@ size_t Socket::Write(std::string_view bytes, Instant leave) {
     taken = part;
     streams.SetTimer<&ByteStreams::Notify>(streams.scheduler_.now(), this);
   }
-  peer_->bytes_.append(bytes.substr(0, taken));
+  Append(bytes.substr(0, taken));
   streams.Send(peer_, part, /*fin=*/false, leave);
   if (part < taken) {
     const Duration gap = streams.scheduler_.instant() ? Duration{} : kBetweenPieces;
@@ -64,7 +73,7 @@ size_t Socket::Write(std::string_view bytes, Instant leave) {
 
 void Socket::WriteAll(std::string_view bytes) {
   if (bytes.empty()) return;
-  peer_->bytes_.append(bytes);
+  Append(bytes);
   streams_->Send(peer_, bytes.size(), /*fin=*/false, streams_->scheduler_.now());
 }
 
@@ -170,6 +179,8 @@ void ByteStreams::SendSyn(Stream* stream, uint32_t address, Instant began, int t
       acceptor.closed_ = !accept;
       acceptor.closed_ ? SetTimer<&ByteStreams::Fail>(reply, &opener)
                        : SetTimer<&ByteStreams::Establish>(reply, &opener);
+      if (!acceptor.closed_ && stream->of_application && !stream->on_bus && node_end_taps_)
+        stream->tap = node_end_taps_(node);
       if (!acceptor.closed_) accept(SocketPtr(&acceptor));
     } else if (node == kNoServer && servers_.refuses_vacant()) {
       const Duration round_trip = servers_.Latency(kNoServer, 0, 0) * 2;
@@ -296,6 +307,7 @@ void ByteStreams::TimeOut(Socket* sender) {
 
 std::optional<Instant> ByteStreams::Receive(Socket* to, Instant deadline) {
   std::optional<Instant> last;
+  const size_t earlier_bytes = to->arrived_;
   for (; !to->segments_.empty(); to->segments_.pop_front()) {
     const Socket::Segment& segment = to->segments_.front();
     if (segment.arrival > deadline) break;
@@ -309,6 +321,9 @@ std::optional<Instant> ByteStreams::Receive(Socket* to, Instant deadline) {
     Socket* const sender = to->peer_;
     SetTimer<&ByteStreams::Fail>(std::max(ArrivalOf(*sender, 0, *last), sender->last_arrival_),
                                  sender);
+  } else if (to->stream_->tap != nullptr && to->has_accepted()) {
+    to->stream_->tap->OnRequestArrived(
+        std::string_view(to->bytes_).substr(earlier_bytes, to->arrived_ - earlier_bytes));
   }
   return last;
 }

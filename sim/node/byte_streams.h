@@ -113,6 +113,9 @@ class Socket {
     bool fin = false;
   };
 
+  bool has_accepted() const;
+  // Adds bytes to those that are on their way to the peer.
+  void Append(std::string_view bytes);
   void Notify() {
     if (owner_ != nullptr) owner_->OnSocketEvent();
   }
@@ -146,6 +149,18 @@ struct SocketCloser {
 // Closes the socket when it is reset. What was written is still delivered.
 using SocketPtr = std::unique_ptr<Socket, SocketCloser>;
 
+// Sees a connection from an application at the node's end, where it is known what the node has run.
+class NodeEndTap {
+ public:
+  virtual ~NodeEndTap() = default;
+
+  // The node has not seen these bytes yet. The call comes from no process.
+  virtual void OnRequestArrived(std::string_view bytes) = 0;
+  virtual void OnRequestRead(size_t bytes) = 0;
+  virtual void OnReplyWritten(std::string_view bytes) = 0;
+  virtual void OnReplyRead(size_t bytes) = 0;
+};
+
 // The two ends of a connection; the one that connected comes first.
 struct Stream {
   Socket ends[2];
@@ -156,6 +171,7 @@ struct Stream {
   bool internal = false;  // see ConnectInternally
   std::vector<uint32_t> blackholes;
   std::shared_ptr<Instant> closed_at;  // null unless it is watched
+  std::unique_ptr<NodeEndTap> tap;     // may be null
 };
 
 class ByteStreams {
@@ -213,6 +229,9 @@ class ByteStreams {
   using TapSource = std::function<std::unique_ptr<ReplyTap>()>;
   const TapSource& tap_source() const { return tap_source_; }
   void set_tap_source(TapSource source) { tap_source_ = std::move(source); }
+  // Gives a tap to each connection of an application that a node accepts.
+  using NodeEndTapSource = std::function<std::unique_ptr<NodeEndTap>(uint32_t node)>;
+  void set_node_end_taps(NodeEndTapSource source) { node_end_taps_ = std::move(source); }
   // Returns the nodes of those connections that are still open at the connecting end.
   std::set<std::pair<uint32_t, uint32_t>> OpenConnections() const;
 
@@ -260,6 +279,7 @@ class ByteStreams {
   std::vector<Stream*> free_;
   std::function<void(uint32_t, uint32_t)> connection_observer_;
   TapSource tap_source_;
+  NodeEndTapSource node_end_taps_;
 };
 
 }  // namespace gossamer::sim

@@ -62,7 +62,7 @@ class Applications(unittest.TestCase):
     def test_a_short_outage_breaks_only_the_old_redis_py(self):
         self.scenario({"shards": 1, "replicas_per_shard": 0}, "20s",
                       {"at": "3s", "fault": "kill", "target": {"all": True}, "for": "2s"})
-        self.assertIn("never recovers", self.sim("run", "s.json", "--app", self.asyncio_worker("redis-py-5"), code=1))
+        self.assertIn("had not recovered", self.sim("run", "s.json", "--app", self.asyncio_worker("redis-py-5"), code=1))
         self.sim("run", "s.json", "--app", self.asyncio_worker("redis-py-7"))
 
     def test_fuzz_finds_that_ioredis_needs_a_refresh(self):

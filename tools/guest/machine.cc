@@ -81,6 +81,19 @@ void Machine::Signal(int signal) {
                  kernel_.is_application ? from_init : PendingSignal{signal});
 }
 
+void Machine::ReportAwaitedSockets() const {
+  for (const Thread& thread : kernel_.threads) {
+    if (thread.ended() || !thread.wait) continue;
+    std::vector<const TcpSocket*> sockets;
+    for (const auto& [file, changes] : thread.wait->files) {
+      if (const auto* socket = dynamic_cast<const TcpSocket*>(file.get()))
+        sockets.push_back(socket);
+    }
+    if (sockets.size() == 1 && sockets.front()->tap() != nullptr)
+      sockets.front()->tap()->OnAwaited();
+  }
+}
+
 std::vector<uint16_t> Machine::ListeningPorts() const {
   std::vector<uint16_t> ports;
   for (const auto& [port, listener] : kernel_.tcp.listening) ports.push_back(port);

@@ -61,6 +61,8 @@ class Machine {
   std::vector<WrittenFile> WrittenFiles() const { return kernel_.disk.WrittenFiles(); }
   // Returns the sorted TCP ports on which the program listens now.
   std::vector<uint16_t> ListeningPorts() const;
+  // Tells the tap of each socket for which a thread is blocked, unless it waits for others too.
+  void ReportAwaitedSockets() const;
   // REQUIRES for these four: it runs.
   pid_t host_pid() const { return kernel_.processes.front().host->pid(); }
   // Returns when the first timer of its event loops expires, or nothing if none waits for events.

@@ -24,6 +24,8 @@ namespace {
 constexpr uint32_t kFirstClientIp = 0xc0000201;  // 192.0.2.1
 // A runtime may compile for seconds on a busy machine.
 constexpr std::chrono::seconds kCpuLimit(20);
+// About what execve and the dynamic loader take.
+constexpr Duration kLoadTime = Millis(1);
 
 std::string AddressText(uint32_t ip, uint16_t port) {
   return absl::StrCat(ip >> 24, ".", ip >> 16 & 255, ".", ip >> 8 & 255, ".", ip & 255, ":", port);
@@ -101,7 +103,7 @@ void ApplicationCopy::Start() {
     return Abort(status.code(), absl::StrCat("cannot start: ", status.message()));
   }
   executable_ = *std::move(executable);
-  StartProcess();
+  scheduler().At(now() + kLoadTime, [this] { StartProcess(); });
   if (http_) http_->Start();
   if (machine_.options().node != sim::kNoServer) WatchLinks();
 }
@@ -115,6 +117,7 @@ void ApplicationCopy::StartProcess() {
 
 void ApplicationCopy::EndMeasurement() {
   phase_ = Phase::kOver;
+  machine_.ReportAwaitedSockets();
   if (http_) http_->Stop();
   const std::optional<std::string> service = needs_.LastService();
   // A run that is cut short may only have ended before the program gave up on that service.

@@ -40,6 +40,7 @@ class WireTap final : public StreamTap {
   void OnWritten(std::string_view bytes) override;
   void OnRead(std::string_view bytes) override;
   void OnEnded() override;
+  void OnAwaited() override { recorder_.OnAwaited(); }
 
  private:
   Instant now() const { return context_.scheduler->now(); }

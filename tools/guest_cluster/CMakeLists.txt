@@ -21,6 +21,7 @@ if(TARGET gossamer_guest)
     settings.cc settings.h
     slot_probe.cc slot_probe.h
     start_files.cc start_files.h
+    stored_values.cc stored_values.h
     unsupported.cc unsupported.h
     programs.cc)
   target_link_libraries(gossamer_guest_cluster PUBLIC gossamer_guest PRIVATE OpenSSL::Crypto)

@@ -16,6 +16,7 @@
 #include "sim/model/timeline/node_actions.h"
 #include "sim/scenario/expect/run_length.h"
 #include "tools/guest_cluster/line_watch.h"
+#include "tools/guest_cluster/stored_values.h"
 #include "tools/real_server/log_line.h"
 #include "tools/real_server/source_lines.h"
 
@@ -162,6 +163,7 @@ void GuestCluster::UpdateMirrors() {
 sim::ClientSide GuestCluster::client_side() {
   sim::ClientSide side = clients_->client_side();
   side.sample = [this](uint32_t node) { return nodes_[node].watch->Sample(clients_->compared()); };
+  side.read_keys = [this](uint32_t i, auto all) { return ReadStoredValues(*nodes_[i].watch, all); };
   side.describe = [this](uint32_t node, size_t key) {
     const std::optional<Inspector::Subject> subject = SubjectOf(node);
     return subject ? inspector_->Describe(*subject, key) : "unknown";

@@ -72,21 +72,8 @@ std::vector<std::string> FieldParts(const Entry& entry, Expiry now) {
 
 std::string Describe(const Entry* entry, Expiry now) {
   if (entry == nullptr || entry->expiry().IsOverAt(now)) return kNothing;
-  const std::string expiry = ExpiryText(entry->expiry());
-  if (entry->type() == ValueType::kString)
-    return "\"" + std::string(entry->value()) + "\"" + expiry;
-  std::vector<std::string> parts;
-  if (entry->type() == ValueType::kList) {
-    static_cast<const ElementList&>(*CollectionOf(*entry)).VisitFrom(0, [&](std::string_view one) {
-      parts.emplace_back(one);
-      return true;
-    });
-  } else {
-    parts = entry->type() == ValueType::kStream ? StreamParts(StreamOf(*entry))
-                                                : FieldParts(*entry, now);
-  }
-  if (parts.empty()) return kNothing;
-  return std::string(TypeNameOf(entry->type())) + " [" + absl::StrJoin(parts, ", ") + "]" + expiry;
+  const std::string contents = DescribeContents(*entry, now);
+  return contents == kNothing ? contents : contents + ExpiryText(entry->expiry());
 }
 
 const Entry* Find(const Keyspace& keys, uint32_t key) {
@@ -108,6 +95,22 @@ Slot SlotOfTag(uint32_t tag) { return static_cast<Slot>(MixedSpec::SlotOfTag(tag
 
 std::string DescribeKey(const Keyspace& keys, uint32_t key, Expiry now) {
   return Describe(Find(keys, key), now);
+}
+
+std::string DescribeContents(const Entry& entry, Expiry now) {
+  if (entry.type() == ValueType::kString) return "\"" + std::string(entry.value()) + "\"";
+  std::vector<std::string> parts;
+  if (entry.type() == ValueType::kList) {
+    static_cast<const ElementList&>(*CollectionOf(entry)).VisitFrom(0, [&](std::string_view one) {
+      parts.emplace_back(one);
+      return true;
+    });
+  } else {
+    parts =
+        entry.type() == ValueType::kStream ? StreamParts(StreamOf(entry)) : FieldParts(entry, now);
+  }
+  if (parts.empty()) return kNothing;
+  return std::string(TypeNameOf(entry.type())) + " [" + absl::StrJoin(parts, ", ") + "]";
 }
 
 std::string Shortened(std::string text) {

@@ -30,6 +30,8 @@ Slot SlotOfTag(uint32_t tag);
 // Returns all that replication has to preserve of a key, in a canonical form. What has expired by
 // `now` is left out; an Expiry that does not exist leaves nothing out.
 std::string DescribeKey(const Keyspace& keys, uint32_t key, Expiry now);
+// The same for any key that exists, but without the key's own expiry time.
+std::string DescribeContents(const Entry& entry, Expiry now);
 
 using ValueId = uint32_t;
 inline constexpr ValueId kAbsent = 0;

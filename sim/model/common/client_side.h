@@ -10,6 +10,7 @@
 #include <string_view>
 #include <vector>
 
+#include "sim/app/data/write_log.h"
 #include "sim/clients/clients.h"
 #include "sim/clients/workload_history.h"
 #include "sim/judge/hazard_log.h"
@@ -53,6 +54,7 @@ struct ClientSide {
   std::function<bool()> is_loading = nullptr;
   // Says whether the application is still shutting down, and so may change keys. May be null.
   std::function<bool()> application_runs = nullptr;
+  app::ReadKeys read_keys = nullptr;
 };
 
 }  // namespace gossamer::sim

@@ -130,6 +130,10 @@ struct RunResult {
   std::vector<int64_t> unverified_shards = {};
   uint64_t lost_initial_keys = 0;                           // see WorkloadSpec::initial_keys
   std::shared_ptr<const ProgramReport> programs = nullptr;  // null without RunOptions::programs
+  // What `clients` would be for an application alone. Either counts the application's writes.
+  std::shared_ptr<const ClientResult> application_writes = nullptr;
+
+  const ClientResult* writes() const { return (clients ? clients : application_writes).get(); }
 };
 
 }  // namespace gossamer::sim

@@ -84,12 +84,16 @@ DataExamination::DataExamination(const Scenario& scenario, const std::vector<Nod
       hazards_(hazards),
       logger_(scenario, nodes, hosts, side_, hazards) {
   if (scenario.workload->initial_keys) initial_keys_.emplace(scenario, side_);
+  if (!scenario.app) return;
+  application_.emplace(side_.streams, &logger_.log(), side_.read_keys);
+  side_.streams->set_node_end_taps([this](uint32_t node) { return application_->NewTap(node); });
 }
 
 judge::Evidence DataExamination::EvidenceOf(const HazardLog& hazards,
                                             const judge::Readings& readings) const {
-  return {guarantees_, logger_.log(), hazards, readings, side_.history->commands,
-          side_.lists, end_};
+  return {guarantees_, logger_.log(),           hazards,
+          readings,    side_.history->commands, side_.lists,
+          end_,        followed_.acknowledged};
 }
 
 judge::DataFindings DataExamination::Judge(const judge::Readings& readings, WriteHistory* history,
@@ -115,7 +119,7 @@ ClientResult DataExamination::Stop() {
 
 void DataExamination::Finish(Timeline* timeline, FinalRead::RunUntil run_until, RunResult* result) {
   FinalRead read(scenario_, guarantees_, side_, timeline, &logger_, std::move(run_until));
-  const judge::Readings readings = read.ReadKeys();
+  const judge::Readings readings = read.ReadKeys(application_ ? &*application_ : nullptr);
   OutsideVerdicts& verdicts = measured_.outside;
   Exemption exemption;
   if (side_.lists && HasMixedVersions(hosts_))
@@ -144,14 +148,17 @@ void DataExamination::Finish(Timeline* timeline, FinalRead::RunUntil run_until, 
 
 void DataExamination::Conclude(const judge::Readings& readings, RunResult* result) {
   std::set<int64_t> emptied(result->emptied_shards.begin(), result->emptied_shards.end());
+  if (application_) followed_ = app::FollowWrites(application_->log(), end_);
+  measured_.application.repeated = followed_.repeated;
   const judge::DataFindings findings = Judge(readings, &side_.history->writes, &measured_);
   for (const uint32_t node : findings.emptied_by) {
     if (!HasOlderData(hosts_, logger_.log(), node)) emptied.insert(nodes_[node].shard);
   }
   result->emptied_shards.assign(emptied.begin(), emptied.end());
   std::set<int64_t> unverified;
-  // Version 1 judges an application by its recovery, and makes no claim about its keys.
-  const bool claims_data = !scenario_.app || HasDefaultLimits(scenario_);
+  // Version 1 makes no claim about other keys than those that an application has written.
+  const bool claims_data =
+      !scenario_.app || HasDefaultLimits(scenario_) || measured_.application.unknown > 0;
   for (const uint32_t node : findings.unverified_by) {
     if (claims_data && !emptied.contains(nodes_[node].shard)) unverified.insert(nodes_[node].shard);
   }

@@ -7,6 +7,8 @@
 #include <optional>
 #include <vector>
 
+#include "sim/app/data/follow_writes.h"
+#include "sim/app/data/write_recorder.h"
 #include "sim/judge/data_judge.h"
 #include "sim/judge/guarantees.h"
 #include "sim/model/common/client_side.h"
@@ -50,6 +52,8 @@ class DataExamination {
   RunLogger logger_;
   judge::Guarantees guarantees_;  // from Stop on
   std::optional<InitialKeys> initial_keys_;
+  std::optional<app::WriteRecorder> application_;
+  app::FollowedWrites followed_;  // from Conclude on
   Instant end_;
   ClientResult measured_;
 };

@@ -121,9 +121,10 @@ void FinalRead::ReadFromOthers() {
   AwaitReplies(reader);
 }
 
-void FinalRead::ReadPatiently(size_t wanted) {
+void FinalRead::ReadPatiently(size_t wanted, absl::FunctionRef<bool()> read_more) {
   const auto read = [&] {
-    return ReadFromOwners(&readings_.healed) || readings_.healed.size() >= wanted;
+    const bool has_all = ReadFromOwners(&readings_.healed) || readings_.healed.size() >= wanted;
+    return read_more() && has_all;
   };
   const Duration failover = guarantees_.node_timeout * 2 + Seconds(3);
   if (Await(failover, read)) return;
@@ -158,7 +159,7 @@ void FinalRead::ReadAgain() {
     readings_.elsewhere.insert(readings_.elsewhere.end(), reading.versions.begin(),
                                reading.versions.end());
   const size_t changes = logger_.log().changes().size();
-  ReadPatiently(earlier.size());
+  ReadPatiently(earlier.size(), [] { return true; });
   if (logger_.log().changes().size() != changes) AwaitReplicas();
   if (aborted_) readings_.healed.merge(earlier);
 }
@@ -184,18 +185,23 @@ void FinalRead::AwaitReplicas() {
     await(ExpectedProgress(), judge::ReplicaChecks::kLongestAftereffect + RecoveryLimit());
 }
 
-judge::Readings FinalRead::ReadKeys() {
+judge::Readings FinalRead::ReadKeys(app::WriteRecorder* application) {
+  const auto read_application = [&] {
+    return application == nullptr ||
+           application->ReadFinalValues(SlotClaimants(side_.streams->servers()));
+  };
   side_.streams->set_buffer_bytes(ByteStreams::kDefaultBufferBytes);
   const size_t changes = logger_.log().changes().size();
   const bool shuts_down = side_.application_runs && side_.application_runs();
-  const bool served = ReadFromOwners(&readings_.at_end);
+  const bool has_application = read_application();
+  const bool served = ReadFromOwners(&readings_.at_end) && has_application;
   readings_.healed = readings_.at_end;
   const bool healed = timeline_.EndFaults();
   // A synchronous shard may wait for a failover, which cannot lose anything.
   if (guarantees_.may_be_synchronous) timeline_.Configure("cluster-replica-no-failover", "no");
   // A replaced primary has to learn of its successor.
   if (healed) Await(ReplyLimit(), [] { return false; });
-  if (!served) ReadPatiently(keys_.size());
+  if (!served) ReadPatiently(keys_.size(), read_application);
   AwaitReplicas();
   // Waiting for the application before the faults have ended could lose further writes.
   if (shuts_down) Await(scenario_.app->stop_timeout, [this] { return !side_.application_runs(); });

@@ -11,6 +11,7 @@
 #include <vector>
 
 #include "absl/functional/function_ref.h"
+#include "sim/app/data/write_recorder.h"
 #include "sim/clients/key_reader.h"
 #include "sim/judge/guarantees.h"
 #include "sim/judge/readings.h"
@@ -33,8 +34,9 @@ class FinalRead {
   FinalRead(const Scenario& scenario, const judge::Guarantees& guarantees, const ClientSide& side,
             Timeline* timeline, RunLogger* logger, RunUntil run_until);
 
-  // Also gives the replicas time to get in sync. To be called once, and first.
-  judge::Readings ReadKeys();
+  // Also gives the replicas time to get in sync. To be called once, and first. `application` may
+  // be null.
+  judge::Readings ReadKeys(app::WriteRecorder* application);
   bool complete() const { return readings_.healed.size() == keys_.size(); }
   // Adds a read of each key of the mixed clients to their history. Returns how many no node serves.
   size_t ReadMixedKeys();
@@ -55,8 +57,9 @@ class FinalRead {
   bool ReadFromOwners(judge::KeyReadings* readings);
   // Reads the unreadable keys from the replicas and former owners.
   void ReadFromOthers();
-  // Reads until at least so many keys have been served, and starts the stopped nodes if needed.
-  void ReadPatiently(size_t wanted);
+  // Reads until at least so many keys have been served and `read_more` is done, and starts the
+  // stopped nodes if needed.
+  void ReadPatiently(size_t wanted, absl::FunctionRef<bool()> read_more);
   // Replaces all readings, which the healing may have made obsolete.
   void ReadAgain();
   void AwaitReplicas();

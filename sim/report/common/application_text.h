@@ -15,6 +15,9 @@ namespace gossamer::sim {
 // Returns "the application recovers 2.6 s after the cluster", or its problem.
 std::string ApplicationClause(const ApplicationOutcome& outcome);
 
+// Returns "1 command is applied twice", or nothing if retries and lost replies have done no harm.
+std::string RepeatedWritesText(const RepeatedWrites& repeated);
+
 // These return nothing for a run without an application. The first line names its command.
 std::vector<ClientLine> ApplicationLines(const RunReport& report);
 // Returns its last lines, each after its virtual time.

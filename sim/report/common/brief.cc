@@ -157,7 +157,7 @@ std::string ClientRemarks(const RunReport& run, const Outcome& o) {
 }
 
 std::string LostWritesNote(const RunReport& run, const Outcome& o) {
-  const ClientOutcome& c = *o.clients;
+  const ClientOutcome& c = *o.writes();
   std::vector<std::string> parts;
   if (c.lost > 0) {
     parts.push_back(o.loss_window == Duration{}
@@ -175,7 +175,7 @@ std::string LostWritesNote(const RunReport& run, const Outcome& o) {
   if (c.evicted > 0) parts.push_back("Not counting " + RoundedPlural(c.evicted, "evicted write"));
   if (c.possibly_lost > 0)
     parts.push_back("A fault may have lost " + RoundedCount(c.possibly_lost) + " of those first");
-  if (run.result.clients->mixed) parts.emplace_back("Not counting the mixed clients");
+  if (run.result.writes()->mixed) parts.emplace_back("Not counting the mixed clients");
   if (!parts.empty()) return absl::StrJoin(parts, ". ");
   return c.acknowledged == 0 ? "No write was acknowledged" : "All can be read at the end";
 }
@@ -183,8 +183,8 @@ std::string LostWritesNote(const RunReport& run, const Outcome& o) {
 Tile WritesTile(const RunReport& run, const Outcome& o) {
   const std::string title = "Acknowledged writes lost";
   const std::string shards = Plural(o.lost_shards.size(), "shard") + " without a live copy";
-  if (o.clients && (o.clients->lost > 0 || o.emptied_shards.empty())) {
-    const ClientOutcome& c = *o.clients;
+  if (o.writes() != nullptr && (o.loses_writes() || o.emptied_shards.empty())) {
+    const ClientOutcome& c = *o.writes();
     Tile tile = {title, RoundedCount(c.lost), "of " + RoundedCount(c.acknowledged),
                  LostWritesNote(run, o)};
     if (c.unknown > 0 || !o.unverified_shards.empty()) {
@@ -202,9 +202,7 @@ Tile WritesTile(const RunReport& run, const Outcome& o) {
     return {title, "Unknown", "", Capitalized(UnverifiedText(o.unverified_shards))};
   if (!o.lost_bytes) {
     return {title, "", "Not measured",
-            !o.lost_shards.empty() ? shards
-            : o.application        ? "Needs a workload with clients"
-                                   : "Needs a workload or a write_rate"};
+            !o.lost_shards.empty() ? shards : "Needs a workload or a write_rate"};
   }
   if (o.may_lose_more_bytes && o.lost_shards.empty()) {
     const bool some = *o.lost_bytes > 0;
@@ -308,10 +306,11 @@ constexpr SeedMeasure kSeedMeasures[] = {
        return o.application->passes() ? Measured(o.application->failed) : Measured();
      },
      [](int64_t count) { return RoundedPlural(static_cast<uint64_t>(count), "failed command"); }},
-    {"Acknowledged writes lost", 2, [](const Outcome& o) { return o.clients.has_value(); },
-     [](const Outcome& o) { return HasUnknownWrites(o) ? Measured() : Measured(o.clients->lost); },
+    {"Acknowledged writes lost", 2, [](const Outcome& o) { return o.writes() != nullptr; },
+     [](const Outcome& o) { return HasUnknownWrites(o) ? Measured() : Measured(o.writes()->lost); },
      AmountText, "unknown"},
-    {"Acknowledged writes lost", 2, [](const Outcome& o) { return !o.clients && o.lost_bytes; },
+    {"Acknowledged writes lost", 2,
+     [](const Outcome& o) { return o.writes() == nullptr && o.lost_bytes; },
      [](const Outcome& o) {
        return o.may_lose_more_bytes && !o.loses_writes() ? Measured() : Measured(*o.lost_bytes);
      },

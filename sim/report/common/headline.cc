@@ -21,8 +21,8 @@ using Effects = std::vector<std::string>;
 // ---- Data ----
 
 std::string LostWritesEffect(const Outcome& o) {
-  return "loses " + (o.clients ? RoundedPlural(o.clients->lost, "write")
-                               : BytesText(o.lost_bytes.value_or(0)) + " of writes");
+  return "loses " + (o.writes() != nullptr ? RoundedPlural(o.writes()->lost, "write")
+                                           : BytesText(o.lost_bytes.value_or(0)) + " of writes");
 }
 
 // Returns the loss that a failover does not explain, or nothing.
@@ -129,14 +129,17 @@ void AddClientEffects(const Outcome& o, bool first, Effects* effects) {
 
 void AddLesserEffects(const Outcome& o, size_t named, Effects* effects) {
   if (o.loses_writes() && DataLossEffect(o).empty()) effects->push_back(LostWritesEffect(o));
+  if (const uint64_t twice = o.application ? o.application->writes.repeated.duplicates : 0;
+      twice > 0)
+    effects->push_back("applies " + RoundedPlural(twice, "command") + " twice");
   if (DamageOf(o).Has(DamageKind::kStaleReads)) {
     effects->push_back(absl::StrCat("causes ", RoundedPlural(o.clients->stale_reads, "stale read"),
                                     " (up to ", RoundedLength(o.clients->stalest), " old)"));
   }
   if (named + effects->size() < 2 && o.needless_failovers() > 0)
     effects->push_back("causes " + Plural(o.needless_failovers(), "needless failover"));
-  if (o.clients && o.clients->unknown > 0)
-    effects->push_back("leaves " + RoundedPlural(o.clients->unknown, "write") + " unverified");
+  if (o.writes() != nullptr && o.writes()->unknown > 0)
+    effects->push_back("leaves " + RoundedPlural(o.writes()->unknown, "write") + " unverified");
   if (!o.unverified_shards.empty())
     effects->push_back("may erase " + ShardsText(o.unverified_shards));
   if (!o.copies.unsynced.empty())

@@ -259,13 +259,14 @@ std::string UnrecoveredOfSeeds(const Seeds& s) {
                       Plural(worst.count, "client"));
 }
 
-bool LosesWrites(const Outcome& o) { return o.clients && o.clients->lost > 0; }
+bool LosesWrites(const Outcome& o) { return o.writes() != nullptr && o.writes()->lost > 0; }
 bool LosesBytes(const Outcome& o) { return o.lost_bytes.value_or(0) > 0; }
 
 // Without keys the model cannot say what the disks of a lost shard hold.
 bool KeepsWrites(const Outcome& o) {
-  const bool known = o.clients ? o.clients->out_of_reach + o.clients->unknown == 0
-                               : o.lost_bytes && o.lost_shards.empty() && !o.may_lose_more_bytes;
+  const bool known = o.writes() != nullptr
+                         ? o.writes()->out_of_reach + o.writes()->unknown == 0
+                         : o.lost_bytes && o.lost_shards.empty() && !o.may_lose_more_bytes;
   return known && !LosesWrites(o) && !LosesBytes(o) && o.emptied_shards.empty() &&
          o.unverified_shards.empty() && o.lost_initial_keys == 0;
 }
@@ -441,7 +442,7 @@ constexpr Statement kStatements[] = {
 
     {ApplicationIs<ApplicationState::kFailed>, ApplicationText, ApplicationOfSeeds},
     {ApplicationIs<ApplicationState::kStuck>, ApplicationText,
-     [](S s) { return "the application never recovers" + s.In(); }},
+     [](S s) { return "the application had not recovered" + s.In(); }},
     {ApplicationIs<ApplicationState::kUndecided>, ApplicationText,
      [](S s) { return "the application cannot be judged" + s.In(); }},
     {ApplicationIs<ApplicationState::kWorksInPart>, ApplicationText, ApplicationOfSeeds},
@@ -464,15 +465,15 @@ constexpr Statement kStatements[] = {
      LostBytesOfSeeds},
     {LosesWrites,
      [](O o) {
-       return Plural(o.clients->lost, "acknowledged write") +
-              (o.clients->lost == 1 ? " is lost" : " are lost");
+       return Plural(o.writes()->lost, "acknowledged write") +
+              (o.writes()->lost == 1 ? " is lost" : " are lost");
      },
      [](S s) {
        return absl::StrCat("acknowledged writes are lost", s.In(), ": ",
-                           s.Counts([](O o) { return o.clients->lost; }));
+                           s.Counts([](O o) { return o.writes()->lost; }));
      }},
-    {[](O o) { return o.clients && o.clients->unknown > 0; },
-     [](O o) { return UnknownWritesText(o.clients->unknown); },
+    {[](O o) { return o.writes() != nullptr && o.writes()->unknown > 0; },
+     [](O o) { return UnknownWritesText(o.writes()->unknown); },
      [](S s) { return WordsOf(DamageKind::kUnknownWrites).clause + s.In(); }},
     {[](O o) { return o.lost_initial_keys > 0 && o.emptied_shards.empty(); },
      [](O) { return std::string("data from before the run is lost"); },
@@ -480,14 +481,19 @@ constexpr Statement kStatements[] = {
     {[](O o) { return !o.unverified_shards.empty(); },
      [](O o) { return UnverifiedText(o.unverified_shards); },
      [](S s) { return s.InSome() + UnverifiedText(s.Shards(&Outcome::unverified_shards)); }},
+    {[](O o) {
+       return o.application && !RepeatedWritesText(o.application->writes.repeated).empty();
+     },
+     [](O o) { return RepeatedWritesText(o.application->writes.repeated); },
+     [](S s) { return "retries or lost replies affect the application's data" + s.In(); }},
     {KeepsWrites, [](O) { return std::string("no acknowledged write is lost"); }},
-    {[](O o) { return o.clients && o.clients->out_of_reach > 0; },
+    {[](O o) { return o.writes() != nullptr && o.writes()->out_of_reach > 0; },
      [](O o) {
-       return Plural(o.clients->out_of_reach, "acknowledged write") + " cannot be read at the end";
+       return Plural(o.writes()->out_of_reach, "acknowledged write") + " cannot be read at the end";
      },
      [](S s) {
        return absl::StrCat("acknowledged writes cannot be read at the end", s.In(), ": ",
-                           s.Counts([](O o) { return o.clients->out_of_reach; }));
+                           s.Counts([](O o) { return o.writes()->out_of_reach; }));
      }},
     {[](O o) { return o.clients && o.clients->stale_reads > 0; },
      [](O o) { return Plural(o.clients->stale_reads, "read") + " missed an acknowledged write"; },

@@ -74,11 +74,11 @@ std::vector<LossPoint> LossCurveOf(const RunReport& run) {
   const auto add = [&](Instant at, uint64_t amount) {
     if (amount > 0) curve.push_back({at, total += amount});
   };
-  if (run.result.clients == nullptr) {
+  if (run.result.writes() == nullptr) {
     for (const LostWrites& lost : run.lost_writes) add(lost.at, static_cast<uint64_t>(lost.bytes));
     return curve;
   }
-  const RequestSeries& series = run.result.clients->series;
+  const RequestSeries& series = run.result.writes()->series;
   Instant at;
   for (const RequestStep& step : series.steps()) {
     add(at, step.lost);
@@ -89,7 +89,7 @@ std::vector<LossPoint> LossCurveOf(const RunReport& run) {
 
 std::string LossCard(const RunReport& run) {
   if (const std::vector<LossPoint> curve = LossCurveOf(run); !curve.empty()) {
-    const bool has_clients = run.result.clients != nullptr;
+    const bool has_clients = run.result.writes() != nullptr;
     return Card(
         "Lost writes",
         has_clients ? "running total, by the time of their acknowledgement" : "running total",

@@ -1,5 +1,6 @@
 #include "sim/report/json/program_fields.h"
 
+#include <optional>
 #include <string>
 #include <utility>
 #include <vector>
@@ -45,6 +46,26 @@ void ProcessFields(const ApplicationReport& app, JsonFields& out) {
   out.Add("files_written", files, "by the worst copy, without caches");
 }
 
+void DataFields(const ApplicationReport& app, JsonFields& out) {
+  const ApplicationWrites& writes = app.outcome.writes;
+  out.Add("acknowledged_writes", writes.acknowledged, "commands that have changed a key");
+  out.Add("lost_writes",
+          writes.lost > 0 || writes.unknown == 0 ? std::optional(writes.lost) : std::nullopt,
+          "those that are gone; null if only unknown ones may be");
+  out.Add("unknown_writes", writes.unknown, "those that may be lost, and could not be followed");
+  out.Add("duplicates", writes.repeated.duplicates, RunValueNamed("app-duplicates").about);
+  out.Add("possible_duplicates", writes.repeated.possible_duplicates,
+          "commands that ran without a reply, and were followed by an equal one");
+  out.Add("undelivered_pops", writes.repeated.undelivered,
+          "pops that removed something, and whose reply the application never read");
+  out.List("consumers", app.consumers, "queues and subscriptions that stopped or missed messages",
+           [](const ConsumerReport& consumer, JsonFields& one) {
+             one.Add("source", consumer.source, "its kind and name");
+             one.Add("missed", consumer.missed, "messages that it has not got");
+             one.Add("stopped", consumer.stopped, "whether it is not consumed at the end");
+           });
+}
+
 void ApplicationFields(const RunReport& run, JsonFields& out) {
   const ApplicationReport app = run.app.value_or(ApplicationReport());
   const ApplicationOutcome& outcome = app.outcome;
@@ -59,7 +80,7 @@ void ApplicationFields(const RunReport& run, JsonFields& out) {
   out.Add("unrecovered", outcome.stuck_copies, about("app-unrecovered"));
   out.Add("failures", outcome.failed_copies, about("app-failures"));
   out.Add("commands", outcome.commands,
-          "commands with a key and Pub/Sub messages, without redirections that were followed");
+          "commands on data and Pub/Sub messages, without redirections that were followed");
   out.Add("errors", outcome.failed, about("app-errors"));
   out.Add("hanging", outcome.hanging, about("app-waiting"));
   out.Add("connects", app.connections, "attempts to connect");
@@ -78,6 +99,7 @@ void ApplicationFields(const RunReport& run, JsonFields& out) {
   out.Add("files", app.files.count, "files of the real machine that it has read");
   out.Add("files_hash", app.files.hash, "of their paths and contents");
   ProcessFields(app, out);
+  DataFields(app, out);
 }
 
 }  // namespace

@@ -43,7 +43,7 @@ void SetDefaultLimits(Scenario* scenario) {
   const bool has_clients = workload && workload->clients > 0;
   AddLimit("emptied-shards", 0, scenario);
   if (workload && workload->initial_keys) AddLimit("lost-initial-keys", 0, scenario);
-  if (has_clients || scenario->replication.write_bytes_per_s > 0)
+  if (has_clients || scenario->app || scenario->replication.write_bytes_per_s > 0)
     AddLimit("loss-window", ExplainedLoss(*scenario).us, scenario);
   AddLimit("unserved-slots", 0, scenario);
   if (scenario->start == StartKind::kNodesConf) AddLimit("unassigned-slots", 0, scenario);

@@ -131,7 +131,7 @@ constexpr RunValue kTable[] = {
      "--app",
      ValueUses{
          .sweep = 37, .harm = 16, .label = "application's delay", .negligible = kNegligibleUs}},
-    {"app-unrecovered", kCount, "copies of the application that never recover",
+    {"app-unrecovered", kCount, "copies of the application that have not recovered by the end",
      ValueUses{.sweep = 38, .label = "unrecovered copies"}},
     {"app-failures", kCount,
      "copies of the application that crash, loop forever or exit with another code than 0",
@@ -151,6 +151,13 @@ constexpr RunValue kTable[] = {
                .negligible = kNegligibleRequests}},
     {"app-restarts", kCount, "restarts of the application's copies; needs app.restart",
      ValueUses{.sweep = 50, .harm = 19, .label = "application's restarts"}},
+    {"app-duplicates", kCount, "commands of the application that a retry has applied once more",
+     ValueUses{.sweep = 51, .harm = 20, .label = "commands applied twice"}},
+    {"app-missed-messages", kCount,
+     "messages that the application's subscribers have missed, or that wait for a consumer that "
+     "has stopped",
+     ValueUses{
+         .sweep = 52, .harm = 21, .label = "missed messages", .negligible = kNegligibleRequests}},
     {"messages", kCount, "cluster bus messages delivered", ValueUses{.csv = 3}},
     {"bytes", kCount, "bytes of cluster bus messages delivered", ValueUses{.csv = 4}},
     {"live-nodes", kCount, "nodes that are live at the end", ValueUses{.metric = false, .csv = 1}},

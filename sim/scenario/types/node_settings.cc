@@ -90,7 +90,8 @@ NodeSettings ParseSettings(const Directives& directives) {
           .checks_data = config.cluster.data_check_timeout >= usual.cluster.data_check_timeout,
           .restart_wait = config.sync.restarts_alone ? config.cluster.data_check_timeout : kEndless,
           .loads_truncated_aof = config.aof_load_truncated,
-          .is_cache = config.is_cache()};
+          .is_cache = config.is_cache(),
+          .evicts = config.data.max_memory > 0 && eviction.order != EvictionPolicy::Order::kNone};
 }
 
 }  // namespace gossamer::sim

@@ -49,6 +49,7 @@ struct NodeSettings {
   Duration restart_wait;
   bool loads_truncated_aof = true;
   bool is_cache = false;  // it has neither save points nor an append-only file
+  bool evicts = false;    // keys of any kind
 };
 
 // Returns the directives that a server needs for this workload.

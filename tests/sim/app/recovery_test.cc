@@ -67,7 +67,8 @@ class RecoveryTest : public testing::Test {
                         .hit_shards = {0},
                         .down_shards = {},
                         .gone_at = {kNever, Instant{-1}, Instant{-1}},
-                        .grace = Seconds(10)};
+                        .grace = Seconds(10),
+                        .shard_of_node = {0, 1, 2}};
 };
 
 TEST_F(RecoveryTest, CountsOnlyTheTimeAfterTheCluster) {
@@ -127,6 +128,9 @@ TEST_F(RecoveryTest, NeitherIsAPartitionOrAFullPrimary) {
 TEST_F(RecoveryTest, StuckThreadsFailAlthoughOthersWork) {
   RecoverAt(15'000);
   SendAll(0, 10'000, 14'900, Result::kUnanswered);
+  // A library that multiplexes may have given them up.
+  ExpectVerdict(State::kRecovered);
+  log_.connections[0].has_waiting_thread = true;
   ExpectVerdict(State::kStuck, "commands hang; 49 have no reply");
   const ApplicationReport report = JudgeApplication({{log_}, {}, {}, {}}, service_);
   EXPECT_EQ(report.outcome.hanging, 49U);
@@ -185,17 +189,10 @@ TEST_F(RecoveryTest, AProducerDoesNotHideADeadConsumer) {
   EXPECT_EQ(Judge().recovery, Seconds(17));
 }
 
-TEST_F(RecoveryTest, APublisherDoesNotHideADeadSubscriber) {
-  const auto send = [this](std::string_view name, uint32_t node, int64_t from_ms, int64_t to_ms) {
-    name_ = name;
-    for (int64_t ms = from_ms; ms < to_ms; ms += 100)
-      Send(SentCommand::kNoSlot, AtMs(ms)).connection = node;
-  };
-  send("publish", 1, 0, 60'000);
-  send("message", 0, 0, 10'000);
-  ExpectVerdict(State::kStuck, "no MESSAGE has succeeded");
-  send("message", 1, 15'000, 60'000);
-  ExpectVerdict(State::kRecovered);
+TEST_F(RecoveryTest, CommandsThatPileUpOnADeadConnectionHang) {
+  RecoverAt(15'000);
+  SendAll(0, 10'000, 60'000, Result::kUnanswered, 1000);
+  ExpectVerdict(State::kStuck, "had not recovered after 45 s: commands hang");
 }
 
 TEST_F(RecoveryTest, AWaitingCommandDoesNotHideADeadLoop) {

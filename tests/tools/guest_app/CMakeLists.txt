@@ -9,7 +9,7 @@ foreach(part Verdicts Messages Commands)
     LABELS tools TIMEOUT 300)
 endforeach()
 
-foreach(name http process)
+foreach(name data http process)
   gossamer_add_ctest(app_${name}_test
     COMMAND "${Python3_EXECUTABLE}" -B "${CMAKE_CURRENT_SOURCE_DIR}/${name}_test.py" $<TARGET_FILE:gossamer-sim>
     LABELS tools TIMEOUT 300)

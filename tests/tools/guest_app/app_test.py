@@ -77,7 +77,7 @@ class Verdicts(Case):
     def test_a_hang_fails_whatever_the_scenario_expects(self):
         self.scenario(HOST_LOSS, expect=[{"invariant": "all"}])
         text = " ".join(self.sim("run", "s.json", "--app", client("no-timeout"), "--html", "page.html", code=1).stdout.split())
-        self.assertIn("The application never recovers", text)
+        self.assertRegex(text, r"The application had not recovered after 1\d s")
         self.assertRegex(text, r"1 command hangs on 1 connection; the first is INCR to [\d.]+:6379 \(node 0\), sent at 5\.\d+ s")
         self.assertRegex(text, r"last output: .* [45]\.\d+ s ok")
         self.assertIn("1 command hangs on 1 connection", (self.work / "page.html").read_text())
@@ -125,7 +125,7 @@ class Verdicts(Case):
 
     def test_the_example_needs_its_timeout(self):
         arguments = ("run", EXAMPLES / "host_loss.yaml", "--app", shlex.join([PYTHON, str(EXAMPLES / "worker.py")]))
-        self.assertIn("never recovers", self.sim(*arguments, code=1).stdout)
+        self.assertIn("had not recovered", self.sim(*arguments, code=1).stdout)
         self.assertIn("The application recovers", " ".join(self.sim(*arguments, "--app-env", "TIMEOUT=0.2").stdout.split()))
 
 

@@ -47,6 +47,8 @@ class StreamTap {
   // The connection was refused, has timed out, was reset or was closed by the peer, and the guest
   // has read all that arrived before. It is called at most once.
   virtual void OnEnded() {}
+  // See Machine::ReportAwaitedSockets.
+  virtual void OnAwaited() {}
 };
 
 struct HostName {

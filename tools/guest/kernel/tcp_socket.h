@@ -91,6 +91,7 @@ class TcpSocket final : public SocketFile,
   InetAddress peer() const { return peer_; }
   const Options& options() const { return options_; }
   void SetOptions(const Options& options);
+  StreamTap* tap() const { return tap_.get(); }
 
  private:
   enum class State : uint8_t { kNew, kListening, kConnecting, kOpen, kFailed };

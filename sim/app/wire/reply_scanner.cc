@@ -1,4 +1,4 @@
-#include "sim/app/reply_scanner.h"
+#include "sim/app/wire/reply_scanner.h"
 
 #include <algorithm>
 #include <optional>
@@ -19,7 +19,6 @@ ReplyScanner::Result ReplyScanner::Scan(std::string_view* bytes) {
   while (!failed_ && !bytes->empty()) {
     if (values_left_ == 0) {
       reply_ = {};
-      has_text_ = false;
       values_left_ = 1;
     }
     if (string_bytes_left_ > 0) {
@@ -29,7 +28,7 @@ ReplyScanner::Result ReplyScanner::Scan(std::string_view* bytes) {
       bytes->remove_prefix(count);
       string_bytes_left_ -= count;
       if (string_bytes_left_ > 0) break;
-      has_text_ = true;
+      ++reply_.values;
       --values_left_;
     } else {
       const size_t end = bytes->find('\n');
@@ -50,13 +49,12 @@ bool ReplyScanner::TakeLine() {
   const char type = line_.front();
   const std::string_view rest = std::string_view(line_).substr(1);
   // Only the value that follows the attributes is left.
-  if (reply_.type == 0 || (reply_.type == '|' && values_left_ == 1)) {
-    reply_ = {type, {}};
-    has_text_ = false;
-  }
+  if (reply_.type == 0 || (reply_.type == '|' && values_left_ == 1))
+    reply_ = {.type = type, .is_null = type == '_' || (IsOneOf(type, "$*") && rest == "-1")};
+  reply_.has_error = reply_.has_error || IsOneOf(type, "-!");
   if (IsOneOf(type, "+-:_#,(")) {
     Keep(rest);
-    has_text_ = true;
+    if (type != '_') ++reply_.values;
     --values_left_;
     return true;
   }
@@ -74,8 +72,9 @@ bool ReplyScanner::TakeLine() {
 }
 
 void ReplyScanner::Keep(std::string_view text) {
-  if (!has_text_)
-    reply_.text.append(text.substr(0, ScannedReply::kMaxTextBytes - reply_.text.size()));
+  if (reply_.values >= reply_.texts.size()) return;
+  std::string& kept = reply_.texts[reply_.values];
+  kept.append(text.substr(0, ScannedReply::kMaxTextBytes - kept.size()));
 }
 
 }  // namespace gossamer::sim::app

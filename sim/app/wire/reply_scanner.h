@@ -2,9 +2,10 @@
 // resp::ReplyParser it keeps no values, so a reply may have any size.
 //
 // Bytes are never trusted. An error is final. Thread safety: none.
-#ifndef GOSSAMER_SIM_APP_REPLY_SCANNER_H_
-#define GOSSAMER_SIM_APP_REPLY_SCANNER_H_
+#ifndef GOSSAMER_SIM_APP_WIRE_REPLY_SCANNER_H_
+#define GOSSAMER_SIM_APP_WIRE_REPLY_SCANNER_H_
 
+#include <array>
 #include <cstddef>
 #include <cstdint>
 #include <string>
@@ -17,8 +18,14 @@ struct ScannedReply {
 
   bool is_error() const { return type == '-' || type == '!'; }
 
-  char type = 0;     // its first byte, after any attributes
-  std::string text;  // the beginning of its first string
+  const std::string& text() const { return texts.front(); }
+
+  char type = 0;  // its first byte, after any attributes
+  // These look at its strings, numbers and errors at any depth, but not at null values.
+  std::array<std::string, 2> texts = {};  // the beginnings of the first ones
+  uint64_t values = 0;
+  bool has_error = false;
+  bool is_null = false;  // as a whole
 };
 
 class ReplyScanner {
@@ -37,7 +44,6 @@ class ReplyScanner {
 
   ScannedReply reply_;
   std::string line_;  // the beginning of the current line
-  bool has_text_ = false;
   bool failed_ = false;
   uint64_t values_left_ = 0;        // of the reply, at any depth; 0 between replies
   uint64_t string_bytes_left_ = 0;  // with its CRLF
@@ -45,4 +51,4 @@ class ReplyScanner {
 
 }  // namespace gossamer::sim::app
 
-#endif  // GOSSAMER_SIM_APP_REPLY_SCANNER_H_
+#endif  // GOSSAMER_SIM_APP_WIRE_REPLY_SCANNER_H_
