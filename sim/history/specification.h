@@ -36,6 +36,7 @@ class Specification {
     return RunOne(std::span(arguments.begin(), arguments.size()));
   }
   const Keyspace& keys() const { return data_.keys; }
+  uint64_t changes() const { return data_.stats.changes; }
   // The observer outlives it.
   void Observe(Keyspace::Observer* observer) { data_.keys.Observe(observer, true); }
 

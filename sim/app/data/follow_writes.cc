@@ -2,7 +2,9 @@
 
 #include <algorithm>
 #include <cstddef>
+#include <map>
 #include <optional>
+#include <set>
 #include <utility>
 
 #include "core/slots/key_slot.h"
@@ -42,6 +44,7 @@ class Replay {
         Compare(next++);
       Run(write);
     }
+    EndWaits(UINT64_MAX);
     while (next < log.readings.size()) Compare(next++);
   }
 
@@ -85,13 +88,50 @@ class Replay {
 
   void Run(uint32_t write) {
     const Execution& execution = log_.executions[write];
-    const ReplayKeys::Result result = values_.Run(execution);
+    EndWaits(execution.order);
+    const ReplayKeys::Result result = values_.Run(execution, log_.keys);
+    if (execution.waits_until_order == 0 || !result.is_empty || result.agrees) {
+      Note(write, result);
+      return Serve(result.changed);
+    }
+    waiting_.emplace(execution.waits_until_order, write);
+    for (const uint32_t key : execution.keys) blocked_[log_.keys[key]].push_back(write);
+  }
+
+  // Runs the blocking commands that wait for these keys, the oldest first.
+  void Serve(std::set<DatabaseKey> changed) {
+    while (!changed.empty()) {
+      const auto queue = blocked_.find(changed.extract(changed.begin()).value());
+      if (queue == blocked_.end()) continue;
+      std::erase_if(queue->second, [&](uint32_t write) {
+        const Execution& execution = log_.executions[write];
+        if (!waiting_.contains(execution.waits_until_order)) return true;
+        if (!values_.Has(queue->first)) return false;
+        ReplayKeys::Result result = values_.Run(execution, log_.keys);
+        if (result.is_empty) return false;
+        waiting_.erase(execution.waits_until_order);
+        Note(write, result);
+        changed.merge(result.changed);
+        return true;
+      });
+    }
+  }
+
+  // Gives up the blocking commands that a node has served before that moment.
+  void EndWaits(uint64_t order) {
+    for (; !waiting_.empty() && waiting_.begin()->first < order; waiting_.erase(waiting_.begin()))
+      Note(waiting_.begin()->second, {});
+  }
+
+  void Note(uint32_t write, const ReplayKeys::Result& result) {
+    const Execution& execution = log_.executions[write];
     bool is_followed = result.agrees;
     if (execution.slot != kSlots) {
       SlotState& slot = slots_[execution.slot];
       // If the node has gone on, it may have dropped a command together with its connection.
       if (!result.agrees || slot.unconfirmed == execution.tenure)
-        slot.diverged_order = execution.order;
+        slot.diverged_order =
+            std::max({slot.diverged_order, execution.order, execution.waits_until_order});
       slot.unconfirmed.reset();
       if (execution.state == Execution::State::kNoReply) slot.unconfirmed = execution.tenure;
     }
@@ -143,6 +183,7 @@ class Replay {
 
   void Compare(size_t index) {
     const KeyReading& reading = log_.readings[index];
+    EndWaits(reading.order);
     const DatabaseKey& name = log_.keys[reading.key];
     KeyState& state = keys_[reading.key];
     if (state.is_final) return;
@@ -186,6 +227,9 @@ class Replay {
   VersionTree tree_;
   ReplayKeys values_;
   std::vector<uint32_t> not_followed_;
+  // The blocking commands that have found nothing yet: by waits_until_order, and by key.
+  std::map<uint64_t, uint32_t> waiting_;
+  std::map<DatabaseKey, std::vector<uint32_t>> blocked_;
 };
 
 std::vector<std::optional<VersionTree::Version>> TracesOf(const WriteLog& log,
@@ -207,6 +251,7 @@ FollowedWrites FollowWrites(const WriteLog& log, Instant end) {
   if (order.empty()) return {};
   std::ranges::sort(order, {}, [&log](uint32_t i) { return log.executions[i].order; });
   const std::vector<std::optional<VersionTree::Version>> traces = TracesOf(log, order);
+  std::ranges::stable_sort(order, {}, [&log](uint32_t i) { return log.executions[i].run_at; });
   FollowedWrites followed;
   std::vector<AppliedWrite> applied;
   for (const uint32_t index : order) {
@@ -224,7 +269,7 @@ FollowedWrites FollowWrites(const WriteLog& log, Instant end) {
                    .run_at = execution.run_at,
                    .acknowledged_at = execution.acknowledged_at,
                    .slot = slot};
-    write.key = execution.slot == kSlots ? "" : log.keys[execution.key].name;
+    write.key = execution.slot == kSlots ? "" : log.keys[execution.keys.front()].name;
     write.trace =
         trace == Trace::kNotFollowed && last.node == judge::kNoNode ? Trace::kUnread : trace;
     write.seen = trace == Trace::kMissing ? traces[index]->missed : last;

@@ -96,7 +96,7 @@ void CountGroup(const WriteLog& log, const Group& group, bool is_unique, Repeate
     });
     found->example = absl::StrCat(
         absl::AsciiStrToUpper(std::string(first.name)),
-        first.slot == kSlots ? "" : " of " + Quoted(log.keys[first.key].name), " at ",
+        first.slot == kSlots ? "" : " of " + Quoted(log.keys[first.keys.front()].name), " at ",
         SecondsText((late == group.members.end() ? first : *(*late)->execution).run_at - Instant{}),
         " s");
   }

@@ -41,21 +41,28 @@ bool ReplayKeys::Select(uint32_t database) {
   return server_.RunOne({"SELECT", std::to_string(database)}).starts_with('+');
 }
 
-ReplayKeys::Result ReplayKeys::Run(const Execution& execution) {
+ReplayKeys::Result ReplayKeys::Run(const Execution& execution, std::span<const DatabaseKey> keys) {
   if (execution.commands.empty() || !Select(execution.database)) return {};
   changed_.clear();
+  const uint64_t changes = server_.changes();
   server_.SetTime({{}, execution.wall});
   if (execution.is_atomic) server_.RunOne({"MULTI"});
   std::string reply;
   for (const Execution::Arguments& command : execution.commands)
     reply = server_.RunOne(std::vector<std::string_view>(command.begin(), command.end()));
   if (execution.is_atomic) reply = server_.RunOne({"EXEC"});
+  // No observer is notified of a change to a consumer group.
+  for (const uint32_t key : execution.keys) {
+    const Entry* const entry = server_.changes() == changes ? nullptr : Find(keys[key]);
+    if (entry != nullptr && entry->type() == ValueType::kStream) changed_.insert(keys[key]);
+  }
   ReplyScanner scanner;
   std::string_view bytes = reply;
   const bool is_whole = scanner.Scan(&bytes) == ReplyScanner::Result::kReply;
   const ReplySummary found = ReplySummary::Of(scanner.reply());
   return {std::move(changed_),
-          is_whole && (execution.reply ? *execution.reply == found : !found.has_error)};
+          is_whole && (execution.reply ? *execution.reply == found : !found.has_error),
+          found.is_empty};
 }
 
 std::optional<Fingerprint> ReplayKeys::Put(const DatabaseKey& key, const StoredValue& value,

@@ -7,6 +7,7 @@
 #include <cstdint>
 #include <optional>
 #include <set>
+#include <span>
 #include <string>
 #include <string_view>
 
@@ -30,14 +31,17 @@ class ReplayKeys final : private Keyspace::Observer {
  public:
   struct Result {
     std::set<DatabaseKey> changed;
-    bool agrees = false;  // with the node's reply, as far as that is known
+    bool agrees = false;    // with the node's reply, as far as that is known
+    bool is_empty = false;  // the reply
   };
 
   ReplayKeys() { server_.Observe(this); }
 
-  Result Run(const Execution& execution);
+  // `keys` are those of the WriteLog.
+  Result Run(const Execution& execution, std::span<const DatabaseKey> keys);
   // Gives the key that value. Returns nothing if it is of an unknown format, and deletes the key.
   std::optional<Fingerprint> Put(const DatabaseKey& key, const StoredValue& value, WallTime now);
+  bool Has(const DatabaseKey& key) const { return Find(key) != nullptr; }
   Fingerprint FingerprintOf(const DatabaseKey& key, WallTime now) const;
   // Says whether a reading at that time could have found `found` in the key, if nothing changes it
   // until then. That takes time in proportion to the key's size, but only if both have the same.

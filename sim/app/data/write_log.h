@@ -71,6 +71,8 @@ struct Execution {
   };
 
   uint64_t order = 0;  // among all executions and readings
+  // A blocking command has got its message before that moment.
+  uint64_t waits_until_order = 0;
   Tenure tenure;
   Instant arrived_at;
   Instant run_at = {};
@@ -83,8 +85,8 @@ struct Execution {
   std::optional<ReplySummary> reply = std::nullopt;  // that a replay has to give
   uint32_t chosen_argument = 0;                      // the index of such a choice, or 0
   uint32_t database = 0;
-  uint32_t key = 0;    // the first one, an index into WriteLog::keys; only with a slot
-  Slot slot = kSlots;  // kSlots: it names no key
+  std::vector<uint32_t> keys = {};  // that it names, as indexes into WriteLog::keys
+  Slot slot = kSlots;               // of the first one, if any
   State state = State::kNotRun;
   bool is_atomic = false;  // a transaction, or a blocking command, which does not block in one
 };

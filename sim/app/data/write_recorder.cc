@@ -111,10 +111,14 @@ class WriteRecorder::Tap final : public NodeEndTap, private Conversation::Listen
     if (tracked.database && reply.is_error()) database_ = *tracked.database;
     if (tracked.execution == nullptr) return;
     Execution& execution = *tracked.execution;
-    // It has waited, and so have the commands behind it.
-    if ((tracked.blocks && execution.run_at < owner_.now()) || execution.order < last_order_)
-      Stamp(&execution);
+    // It has waited behind a blocking command.
+    if (execution.order < last_order_) Stamp(&execution);
     last_order_ = execution.order;
+    if (tracked.blocks) {
+      execution.waits_until_order = ++owner_.last_order_;
+      if (execution.run_at < owner_.now()) last_order_ = execution.waits_until_order;
+      SetTime(&execution);
+    }
     if (!HasRun(reply, execution)) {
       execution.state = Execution::State::kNotRun;
       execution.commands = {};
@@ -122,8 +126,9 @@ class WriteRecorder::Tap final : public NodeEndTap, private Conversation::Listen
     }
     execution.state = Execution::State::kAnswered;
     // It has come too early or too late for a reading, so the next write needs one.
-    if (execution.slot != kSlots && owner_.keys_[execution.key].holder != execution.tenure)
-      owner_.keys_[execution.key].holder = Tenure();
+    for (const uint32_t key : execution.keys) {
+      if (owner_.keys_[key].holder != execution.tenure) owner_.keys_[key].holder = Tenure();
+    }
     if (execution.name != "exec" && !execution.name.starts_with("flush"))
       execution.reply = ReplySummary::Of(reply);
     FixChoices(reply, &execution);
@@ -138,9 +143,8 @@ class WriteRecorder::Tap final : public NodeEndTap, private Conversation::Listen
 
   void Add(const WireCommand& command, Execution* execution) {
     const auto add_key = [&](uint32_t key) {
-      if (execution->slot != kSlots) return;
-      execution->key = key;
-      execution->slot = owner_.keys_[key].slot;
+      if (execution->keys.empty()) execution->slot = owner_.keys_[key].slot;
+      execution->keys.push_back(key);
     };
     if (!command.name.starts_with("flush")) {
       execution->commands.emplace_back(command.arguments.begin(), command.arguments.end());
@@ -171,6 +175,9 @@ class WriteRecorder::Tap final : public NodeEndTap, private Conversation::Listen
   // The node runs the command now.
   void Stamp(Execution* execution) {
     execution->order = ++owner_.last_order_;
+    SetTime(execution);
+  }
+  void SetTime(Execution* execution) const {
     execution->tenure = owner_.TenureOf(node_);
     execution->run_at = owner_.now();
     execution->wall = owner_.servers().NowOf(node_).wall;

@@ -42,6 +42,7 @@ class Shard {
                                                  .name = "write",
                                                  .commands = {command},
                                                  .reply = ReplySummary::Of(scanner.reply()),
+                                                 .keys = {0},
                                                  .slot = KeySlot("k"),
                                                  .state = Execution::State::kAnswered});
   }
@@ -113,6 +114,27 @@ TEST(FollowWritesTest, ALostDeletionIsALostWrite) {
   shard.Write({"DEL", "k"});
   shard.FailOver(1);
   EXPECT_EQ(shard.Finish(), (std::vector{Trace::kPresent, Trace::kMissing}));
+}
+
+TEST(FollowWritesTest, SoIsALostAcknowledgementOfAStreamEntry) {
+  Shard shard;
+  shard.Write({"XGROUP", "CREATE", "k", "g", "0", "MKSTREAM"});
+  shard.Write({"XADD", "k", "1", "f", "v"});
+  shard.Write({"XREADGROUP", "GROUP", "g", "c", "STREAMS", "k", ">"});
+  shard.Write({"XACK", "k", "g", "1"});
+  shard.FailOver(1);
+  EXPECT_EQ(shard.Finish(),
+            (std::vector{Trace::kPresent, Trace::kPresent, Trace::kPresent, Trace::kMissing}));
+}
+
+TEST(FollowWritesTest, ABlockedPopRunsAfterThePushThatServesIt) {
+  Shard shard;
+  shard.Write({"RPUSH", "k", "1"});
+  Execution& pop = shard.Write({"BLPOP", "k", "0"});
+  pop.waits_until_order = shard.Write({"RPUSH", "k", "2", "3"}).order;
+  pop.is_atomic = true;
+  pop.order = 0;
+  EXPECT_EQ(shard.Finish(), std::vector(3, Trace::kPresent));
 }
 
 TEST(FollowWritesTest, ACommandThatChangesNothingIsNoWrite) {
