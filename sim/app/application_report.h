@@ -54,6 +54,8 @@ struct ApplicationOutcome {
   uint64_t http_errors = 0;
   ApplicationWrites writes = {};
   uint64_t missed_messages = 0;  // of Pub/Sub, and those that wait for a consumer that has stopped
+  // A subscription was interrupted whose messages come from no PUBLISH of the application.
+  bool may_miss_more = false;
 };
 
 // A queue or a subscription that has stopped, or has missed messages.

@@ -82,6 +82,12 @@ void ConnectionRecorder::OnCommand(const WireCommand& command) {
   }
   Pending& whole = transaction_ ? *transaction_ : pending;
   sources_.OnCommand(command, now_, &whole.effects);
+  pending.is_queued = transaction_.has_value();
+  // A retry may have the script in place of its hash.
+  const std::string_view operation = OperationOf(name);
+  whole.hash = HashText(operation, whole.hash);
+  for (const std::string_view argument : command.arguments.subspan(operation == "eval" ? 2 : 1))
+    whole.hash = HashText(argument, whole.hash);
   // A key says best where a transaction belongs.
   if (const std::optional<Slot> slot = SlotOf(command))
     whole.slot = std::min(*slot, whole.slot.value_or(*slot));
@@ -99,11 +105,6 @@ void ConnectionRecorder::ReportWrites(const WireCommand& command) const {
 }
 
 void ConnectionRecorder::Enter(const WireCommand& command, Pending* pending) {
-  const std::string_view operation = OperationOf(command.name);
-  pending->hash = HashText(operation, *pending->slot);
-  // A retry may have the script in place of its hash.
-  for (const std::string_view argument : command.arguments.subspan(operation == "eval" ? 2 : 1))
-    pending->hash = HashText(argument, pending->hash);
   pending->entry = context_.log->commands.size();
   const std::optional<uint32_t> block_limit_ms = BlockLimitMs(command);
   context_.log->commands.push_back({.sent = now_,
@@ -128,10 +129,14 @@ void ConnectionRecorder::OnPush(const ScannedReply& push) {
 }
 
 void ConnectionRecorder::OnReply(const ScannedReply& reply) {
-  const uint16_t error = reply.is_error() ? CountError(reply.text()) : 0;
+  uint16_t error = reply.is_error() ? CountError(reply.text()) : 0;
   if (pending_.empty()) return;
   const Pending pending = std::move(pending_.front());
   pending_.pop_front();
+  if (pending.is_queued && reply.is_error() && !queued_error_) queued_error_ = error;
+  if (pending.is_queued) return;
+  // EXECABORT does not say why.
+  error = std::exchange(queued_error_, std::nullopt).value_or(error);
   if (!pending.entry) return;
   SentCommand& command = context_.log->commands[*pending.entry];
   if (!reply.is_error()) {
@@ -140,8 +145,7 @@ void ConnectionRecorder::OnReply(const ScannedReply& reply) {
   }
   command.error = error;
   const std::string& code = context_.log->errors[error].code;
-  // A redirection of a queued command aborts its transaction.
-  const bool redirects = code == "MOVED" || code == "ASK" || code == "EXECABORT";
+  const bool redirects = code == "MOVED" || code == "ASK";
   Conclude(pending, redirects ? Result::kRedirected : Result::kError, now_);
 }
 

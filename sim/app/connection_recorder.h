@@ -60,6 +60,7 @@ class ConnectionRecorder final : private Conversation::Listener {
     std::optional<Slot> slot = std::nullopt;
     uint64_t hash = 0;
     SourceRecorder::Effects effects = {};
+    bool is_queued = false;  // it is a part of a transaction
   };
 
   void OnCommand(const WireCommand& command) override;
@@ -79,7 +80,8 @@ class ConnectionRecorder final : private Conversation::Listener {
   SourceRecorder sources_{context_.log, &context_.sources, connection_};
   std::deque<Pending> pending_;
   std::optional<Pending> transaction_;
-  Instant now_;  // of the bytes that are being parsed
+  std::optional<uint16_t> queued_error_;  // the first one of the transaction that is being answered
+  Instant now_;                           // of the bytes that are being parsed
 };
 
 }  // namespace gossamer::sim::app

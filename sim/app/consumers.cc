@@ -45,37 +45,71 @@ class QueueJudge {
   }
 
   void Judge(Symptoms* found) const {
-    const bool has_consumed = !own_.received.empty() || poll(0).blocks;
     const Instant last = all_.received.empty() ? poll(0).sent : all_.received.back();
     const std::optional<Instant> since = WorkSince(all_.added, last, own_, run_);
     // A script may be the consumer now.
-    if (!has_consumed || !since || all_.scripted_at > last ||
-        run_.end - *since < longest_pause_ * 3 || !IsInterrupted(last))
+    if (!since || !HasConsumed(last) || all_.scripted_at > last ||
+        run_.end - *since < longest_pause_ * 3 || !HasStoppedAfterFault(last)) {
+      if (const size_t skipped = CountSkipped(); skipped > 0)
+        found->consumers.push_back({SourceText(own_.key), skipped});
       return;
+    }
     const size_t waiting = CountBetween(all_.added, last, run_.end);
     found->consumers.push_back({SourceText(own_.key), waiting, /*stopped=*/true});
-    found->troubles.push_back(
-        {*since, "a consumer stops",
-         absl::StrCat(SourceText(own_.key), " has not been consumed since ", TimeText(last),
-                      ", and has got ", Plural(waiting, "message"), " since")});
+    const std::string detail =
+        absl::StrCat(SourceText(own_.key), " has not been consumed since ", TimeText(last),
+                     ", and has got ", Plural(waiting, "message"), " since");
+    if (IsInterrupted()) {
+      found->troubles.push_back({*since, "a consumer stops", detail});
+    } else {
+      found->doubt = "a consumer stops, perhaps on purpose; " + detail;
+    }
   }
 
  private:
   const SentCommand& poll(size_t i) const { return run_.log.commands[own_.polls[i]]; }
+  const SentCommand& last_poll() const { return poll(own_.polls.size() - 1); }
+  // Returns when the next poll would have been sent at the latest.
+  Instant NextPollBy() const {
+    const Instant ended = last_poll().ended;
+    return ended == kNever ? kNever : ended + longest_pause_ * 2 + Millis(100);
+  }
 
-  // Says whether a fault can be why the consumer gets nothing. It may also have finished its job.
-  bool IsInterrupted(Instant last_received) const {
-    const SentCommand& last = poll(own_.polls.size() - 1);
-    const Duration pause = longest_pause_ * 2 + Millis(100);
-    if (run_.first_fault == kNever ||
-        (last.ended != kNever && last.ended + pause < run_.first_fault))
-      return false;
-    if (run_.WentWrong(last)) return true;
-    // It keeps asking, so another command may have removed the messages.
-    if (last.ended >= run_.end - pause) return all_.changed_at <= last_received;
-    const Connection& connection = run_.log.connections[last.connection];
-    return run_.IsDisturbed(last.ended, last.ended + pause) &&
-           (connection.ended_by_peer || HasLostNode(connection, last.sent, run_.log, run_.service));
+  // Elements are also removed from keys that are no queues, but not as often as they are added.
+  bool HasConsumed(Instant last_received) const {
+    constexpr size_t kFewestRemovals = 10;
+    if (own_.is_polled) return !own_.received.empty() || poll(0).blocks;
+    return own_.received.size() >= kFewestRemovals &&
+           all_.received.size() * 5 >= CountBetween(all_.added, {}, last_received) * 4;
+  }
+
+  bool HasStoppedAfterFault(Instant last_received) const {
+    if (run_.first_fault == kNever || NextPollBy() < run_.first_fault) return false;
+    // If it keeps asking, another command may have removed the messages.
+    return run_.WentWrong(last_poll()) || NextPollBy() < run_.end ||
+           all_.changed_at <= last_received;
+  }
+
+  // The error may also be that of a command with which it handles a message.
+  bool IsInterrupted() const {
+    const SentCommand& last = last_poll();
+    return run_.WentWrong(last) || NextPollBy() >= run_.end ||
+           run_.IsDisturbed(last.ended, NextPollBy()) ||
+           HasBetween(run_.incidents, last.ended, NextPollBy());
+  }
+
+  // Counts the entries that were added during a fault, and before a read that began at `$`.
+  size_t CountSkipped() const {
+    size_t skipped = 0;
+    Instant seen = poll(0).sent;
+    for (const Instant skip : own_.skips) {
+      const auto later = std::ranges::lower_bound(own_.received, skip);
+      if (later != own_.received.begin()) seen = std::max(seen, *(later - 1));
+      if (HasBetween(run_.incidents, seen, skip) || run_.IsDisturbed(seen, skip))
+        skipped += CountBetween(all_.added, seen, skip);
+      seen = skip;
+    }
+    return skipped;
   }
 
   const Source& own_;
@@ -90,9 +124,7 @@ class SubscriptionJudge {
       : own_(own), published_(all.added), run_(run) {}
 
   // Says whether messages are known to be due or not, whatever their former pace.
-  bool is_decisive() const {
-    return !published_.empty() || IsLive(newest()) || IsDeliberate(newest());
-  }
+  bool is_decisive() const { return knows_publisher() || IsDeliberate(newest()); }
 
   // `unsubscribes`: the process is known to leave channels by itself.
   void Judge(bool unsubscribes, Symptoms* found) const {
@@ -102,6 +134,11 @@ class SubscriptionJudge {
     const std::optional<Instant> since =
         has_left ? std::nullopt : WorkSince(published_, last, own_, run_);
     const size_t missed = CountMissed(last);
+    const auto has_broken = [this](const Subscription& one) {
+      return !IsLive(one) && !IsDeliberate(one);
+    };
+    if (!knows_publisher() && std::ranges::any_of(own_.subscriptions, has_broken))
+      found->may_miss_more = true;
     if (since || missed > 0)
       found->consumers.push_back({SourceText(own_.key), missed, since.has_value()});
     if (!since) return JudgeSubscribers(found);
@@ -116,6 +153,8 @@ class SubscriptionJudge {
   }
 
  private:
+  // Scripts and keyspace notifications publish too.
+  bool knows_publisher() const { return !published_.empty() || own_.received.empty(); }
   const Subscription& newest() const { return own_.subscriptions.back(); }
   bool IsLost(const Subscription& one) const {
     if (one.end == End::kUnsubscribed) return false;

@@ -36,7 +36,14 @@ struct PathHistory {
   const HttpRequest* last_failure = nullptr;
   bool ends_with_failure = false;
   Instant last_known;  // when the last request was sent whose result is known
+  // These concern statuses from 400 to 499: before the first fault, and in a row at the end.
+  FailureShare usual_rejections;
+  std::vector<const HttpRequest*> rejections;
 };
+
+bool IsRejected(const HttpRequest& request) {
+  return request.result == HttpRequest::Result::kAnswered && request.status / 100 == 4;
+}
 
 void AddUsual(const HttpRequest& request, PathHistory* path) {
   if (!request.failed()) {
@@ -45,6 +52,7 @@ void AddUsual(const HttpRequest& request, PathHistory* path) {
     path->slowest = std::max(path->slowest, request.ended - request.sent);
   }
   path->usual.Add(request.failed());
+  path->usual_rejections.Add(IsRejected(request));
 }
 
 void AddCalm(const HttpRequest& request, Instant end, PathHistory* path) {
@@ -53,6 +61,7 @@ void AddCalm(const HttpRequest& request, Instant end, PathHistory* path) {
   path->ends_with_failure = is_pending || request.failed();
   path->calm.Add(path->ends_with_failure);
   path->last_known = request.sent;
+  IsRejected(request) ? path->rejections.push_back(&request) : path->rejections.clear();
   if (path->ends_with_failure) path->failures_sent.push_back(request.sent);
   if (request.failed()) path->last_failure = &request;
 }
@@ -64,10 +73,18 @@ void JudgePath(const std::string& name, const PathHistory& path, const Circumsta
   const bool goes_on = path.ends_with_failure ||
                        RecurringSince(path.failures_sent, run.quiet_since, path.last_known);
   const bool is_late = last != nullptr && (goes_on ? last->ended : last->sent) >= deadline;
-  if (!goes_on && !is_late) return;
   const auto undecided = [verdict](const std::string& why) {
     verdict->Worsen(ApplicationState::kUndecided, "cannot be judged: " + why);
   };
+  // That may be the right answer, as after a loss of data, or a circuit breaker that stays open.
+  constexpr size_t kFewestRejections = 20;
+  if (path.rejections.size() >= kFewestRejections &&
+      path.usual_rejections.failures * 2 < path.usual_rejections.requests) {
+    undecided(absl::StrCat("it rejects HTTP requests that it used to serve; ", name,
+                           " gets the status ", path.rejections.back()->status, " since ",
+                           TimeText(path.rejections.front()->sent)));
+  }
+  if (!goes_on && !is_late) return;
   constexpr uint64_t kClearIncrease = 10;
   if (path.usual.failures > 0 && path.calm.failures * path.usual.requests <
                                      kClearIncrease * path.usual.failures * path.calm.requests) {

@@ -70,6 +70,7 @@ ApplicationReport JudgeApplication(const ApplicationLog& log, const ServiceTimes
     if (!verdict.recovery) outcome.recovery.reset();
     if (outcome.recovery) outcome.recovery = std::max(outcome.recovery, verdict.recovery);
     report.gaps.insert(report.gaps.end(), verdict.gaps.begin(), verdict.gaps.end());
+    outcome.may_miss_more = outcome.may_miss_more || verdict.may_miss_more;
     for (const ConsumerReport& consumer : verdict.consumers) {
       outcome.missed_messages += consumer.missed;
       report.consumers.push_back(consumer);

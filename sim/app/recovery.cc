@@ -95,9 +95,9 @@ CopyVerdict JudgeCopy(const Circumstances& run, const Flows& flows, const Flow& 
   const std::vector<Instant>& successes = flows.begin()->second.successes;
   if (successes.empty()) return Undecided("too little traffic; no command on data succeeded");
   Symptoms found;
-  // The first trouble that has lasted is reported, and hanging commands explain a silence.
-  FindHangs(run, flows, &found);
+  // The first trouble that has lasted is reported, and these two explain a silence.
   FindStoppedConsumers(run, messages, &found);
+  FindHangs(run, flows, &found);
   FindSilences(run, flows, total, &found);
   FindFailingCommands(run, &found);
   FindShortfall(run, flows, total, &found);
@@ -106,6 +106,7 @@ CopyVerdict JudgeCopy(const Circumstances& run, const Flows& flows, const Flow& 
   if (verdict.state <= ApplicationState::kFinished)
     verdict.recovery = verdict.state == ApplicationState::kUnaffected ? Duration{} : found.recovery;
   verdict.gaps = std::move(found.gaps);
+  verdict.may_miss_more = found.may_miss_more;
   verdict.consumers = std::move(found.consumers);
   return verdict;
 }

@@ -30,6 +30,7 @@ struct CopyVerdict {
   std::optional<Duration> recovery = std::nullopt;
   std::vector<ApplicationReport::Gap> gaps = {};
   std::vector<ConsumerReport> consumers = {};
+  bool may_miss_more = false;  // see ApplicationOutcome
 };
 
 std::vector<CopyVerdict> JudgeRecovery(std::span<const CopyLog> copies,

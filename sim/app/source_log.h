@@ -54,6 +54,8 @@ struct Source {
   // When a script last named the key, and when another command last changed it.
   Instant scripted_at = {};
   Instant changed_at = {};
+  bool is_polled = false;           // otherwise `polls` only remove elements, as ZREM does
+  std::vector<Instant> skips = {};  // when XREAD has asked only for new entries
 };
 
 }  // namespace gossamer::sim::app

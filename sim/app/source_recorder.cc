@@ -17,6 +17,11 @@ Kind KindOf(std::string_view word) {
 bool Moves(std::string_view name) { return name.ends_with("lmove") || name.ends_with("poplpush"); }
 bool Pops(std::string_view name) { return name.find("pop") != std::string_view::npos; }
 
+// A consumer that only reads its messages removes them with one of these.
+bool Removes(std::string_view name) {
+  return name == "lrem" || name == "srem" || name.starts_with("zrem");
+}
+
 size_t MessagesAddedBy(const WireCommand& command) {
   const std::string_view name = command.name;
   if (name.starts_with("lpush") || name.starts_with("rpush") || name == "sadd")
@@ -49,10 +54,15 @@ void SourceRecorder::OnCommand(const WireCommand& command, Instant now, Effects*
       effects->polled.push_back(
           NumberOf(Kind::kStream, key, name == "xreadgroup" ? command.arguments[2] : ""));
       ++effects->empty_values;
+      log_.sources[effects->polled.back()].is_polled = true;
+      if (command.arguments[found.at + command.keys.size()] == "$")
+        log_.sources[effects->polled.back()].skips.push_back(now);
     } else if (Moves(name) && &found != &command.keys.front()) {
       effects->added.push_back(NumberOf(Kind::kQueue, key));
-    } else if (Moves(name) || Pops(name)) {
+    } else if (Moves(name) || Pops(name) || Removes(name)) {
       effects->polled.push_back(NumberOf(Kind::kQueue, key));
+      effects->only_removes = Removes(name);
+      log_.sources[effects->polled.back()].is_polled |= !effects->only_removes;
     } else if (const size_t count = MessagesAddedBy(command); count > 0) {
       effects->added.insert(effects->added.end(), count, NumberOf(Kind::kQueue, key));
     } else if (command.may_write()) {
@@ -66,13 +76,15 @@ void SourceRecorder::OnCommand(const WireCommand& command, Instant now, Effects*
 
 void SourceRecorder::OnLogged(const Effects& effects, size_t entry) {
   for (const uint32_t source : effects.polled) log_.sources[source].polls.push_back(entry);
-  if (!effects.polled.empty()) log_.commands[entry].source = effects.polled.front();
+  if (!effects.polled.empty() && !effects.only_removes)
+    log_.commands[entry].source = effects.polled.front();
 }
 
 // A consumer that gets a message from one of several queues is alive for all of them.
 void SourceRecorder::OnSuccess(const Effects& effects, const ScannedReply& reply, Instant sent,
                                Instant now) {
   if (reply.values <= effects.empty_values) return;
+  if (effects.only_removes && reply.type == ':' && reply.text() == "0") return;
   for (const uint32_t source : effects.polled) log_.sources[source].received.push_back(now);
   for (const uint32_t source : effects.added) log_.sources[source].added.push_back(sent);
 }
@@ -92,9 +104,9 @@ void SourceRecorder::OnUnsubscribe(const WireCommand& command, Instant now) {
 }
 
 std::optional<uint32_t> SourceRecorder::OnPush(const ScannedReply& push, Instant now) {
-  const auto& [word, name] = push.texts;
+  const std::string& word = push.text();
   if (!word.ends_with("message") && !word.ends_with("subscribe")) return std::nullopt;
-  const uint32_t number = NumberOf(KindOf(word), name);
+  const uint32_t number = NumberOf(KindOf(word), push.texts[1]);
   Source& source = log_.sources[number];
   if (word.ends_with("message")) {
     source.received.push_back(now);

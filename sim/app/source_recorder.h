@@ -27,6 +27,7 @@ class SourceRecorder {
     std::vector<uint32_t> polled;
     std::vector<uint32_t> added;  // once for each message
     uint64_t empty_values = 0;    // of a reply without a message
+    bool only_removes = false;    // as ZREM does
   };
 
   // The pointers outlive it.

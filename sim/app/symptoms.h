@@ -41,6 +41,7 @@ struct Symptoms {
   // Those whose messages show whether they are consumed, so that their pace says nothing.
   std::set<uint32_t> judged_sources;
   std::vector<ConsumerReport> consumers;
+  bool may_miss_more = false;  // see ApplicationOutcome
 };
 
 // Commands or connects hang. Commands that the application has given up do not count: no thread

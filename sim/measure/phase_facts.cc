@@ -405,6 +405,9 @@ void AddApplicationFacts(const ApplicationReport& report, RunFacts* facts) {
   metrics["app-errors"] = static_cast<int64_t>(app.failed);
   metrics["app-waiting"] = static_cast<int64_t>(app.hanging);
   metrics["app-missed-messages"] = static_cast<int64_t>(app.missed_messages);
+  if (app.may_miss_more)
+    facts->unjudged["app-missed-messages"] =
+        "messages of scripts and keyspace events cannot be counted";
   const RepeatedWrites& repeated = app.writes.repeated;
   metrics["app-duplicates"] = static_cast<int64_t>(repeated.duplicates);
   if (repeated.possible_duplicates > 0) {

@@ -259,7 +259,7 @@ FollowedWrites FollowWrites(const WriteLog& log, Instant end) {
     if (!traces[index] || execution.run_at > end) continue;
     const Trace trace = traces[index]->trace;
     applied.push_back({&execution, trace});
-    if (execution.acknowledged_at > end) continue;
+    if (execution.acknowledged_at > end || execution.awaits_copies) continue;
     const Slot slot = execution.slot == kSlots ? 0 : execution.slot;
     const judge::Observation last = log.final_servers[slot];
     judge::ApplicationWrite& write = followed.acknowledged.emplace_back();

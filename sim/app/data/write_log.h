@@ -88,7 +88,8 @@ struct Execution {
   std::vector<uint32_t> keys = {};  // that it names, as indexes into WriteLog::keys
   Slot slot = kSlots;               // of the first one, if any
   State state = State::kNotRun;
-  bool is_atomic = false;  // a transaction, or a blocking command, which does not block in one
+  bool awaits_copies = false;  // a WAIT or WAITAOF for it has not succeeded
+  bool is_atomic = false;      // a transaction, or a blocking command, which does not block in one
 };
 
 struct KeyReading {

@@ -13,6 +13,10 @@
 namespace gossamer::sim::app {
 namespace {
 
+// WAIT is taken to be meant for the last write, and those that came so shortly before. Earlier
+// ones may be those of other users of a pooled connection.
+constexpr Duration kWaitReach = Millis(10);
+
 // Replaces what a server is free to choose with its choice.
 void FixChoices(const ScannedReply& reply, Execution* execution) {
   if (execution->commands.size() != 1 || reply.values != 1 ||
@@ -74,6 +78,9 @@ class WriteRecorder::Tap final : public NodeEndTap, private Conversation::Listen
     uint64_t offset = 0;             // at which its request or its reply ends
     bool blocks = false;
     std::optional<uint32_t> database = std::nullopt;  // that a refused SELECT leaves selected
+    // Of WAIT and WAITAOF: the writes that it confirms, and the numbers that its reply must reach.
+    std::vector<Execution*> awaited = {};
+    std::vector<int64_t> copies = {};
   };
 
   void OnCommand(const WireCommand& command) override {
@@ -92,6 +99,8 @@ class WriteRecorder::Tap final : public NodeEndTap, private Conversation::Listen
     } else if (command.name == "select") {
       const int64_t number = ParseInteger(command.arguments[1]).value_or(0);
       tracked.database = std::exchange(database_, static_cast<uint32_t>(number));
+    } else if (command.name.starts_with("wait") && !transaction_) {
+      BeginWait(command, &tracked);
     } else if (command.may_write() && transaction_) {
       Add(command, &*transaction_);
     } else if (command.may_write() || command.name == "script|load") {
@@ -100,14 +109,37 @@ class WriteRecorder::Tap final : public NodeEndTap, private Conversation::Listen
       Add(command, &execution);
       tracked.execution = Keep(std::move(execution));
     }
-    if (tracked.execution != nullptr) unread_.push_back(tracked);
+    if (tracked.execution != nullptr) {
+      unread_.push_back(tracked);
+      while (!recent_.empty() && recent_.front()->arrived_at + kWaitReach < owner_.now())
+        recent_.pop_front();
+      recent_.push_back(tracked.execution);
+    }
     if (conversation_.is_paired()) unanswered_.push_back(tracked);
+  }
+
+  void BeginWait(const WireCommand& command, Tracked* wait) {
+    wait->awaited.assign(recent_.begin(), recent_.end());
+    recent_.clear();
+    for (Execution* write : wait->awaited) write->awaits_copies = true;
+    for (const std::string_view count : command.arguments.subspan(1, command.arguments.size() - 2))
+      wait->copies.push_back(ParseInteger(count).value_or(0));
+  }
+
+  void EndWait(const Tracked& wait, const ScannedReply& reply) {
+    bool confirms = true;
+    for (size_t i = 0; i < wait.copies.size(); ++i)
+      confirms = confirms && ParseInteger(reply.texts[i]).value_or(-1) >= wait.copies[i];
+    for (Execution* write : wait.awaited) write->awaits_copies = !confirms;
+    // The application may wait again.
+    if (!confirms) recent_.insert(recent_.begin(), wait.awaited.begin(), wait.awaited.end());
   }
 
   void OnReply(const ScannedReply& reply) override {
     if (unanswered_.empty()) return;
-    const Tracked tracked = unanswered_.front();
+    const Tracked tracked = std::move(unanswered_.front());
     unanswered_.pop_front();
+    EndWait(tracked, reply);
     if (tracked.database && reply.is_error()) database_ = *tracked.database;
     if (tracked.execution == nullptr) return;
     Execution& execution = *tracked.execution;
@@ -189,6 +221,7 @@ class WriteRecorder::Tap final : public NodeEndTap, private Conversation::Listen
   std::deque<Tracked> unread_;      // by the node
   std::deque<Tracked> unanswered_;  // all commands
   std::deque<Tracked> answered_;    // but the application has not read the reply
+  std::deque<Execution*> recent_;   // the writes that a WAIT would be meant for
   std::optional<Execution> transaction_;
   uint64_t request_bytes_read_ = 0;
   uint64_t reply_bytes_read_ = 0;

@@ -39,7 +39,6 @@ void Conversation::OnRequestBytes(std::string_view bytes) {
     const WireCommand command = Inspect(arguments);
     if (EndsPairing(command.name)) Unpair();
     const bool subscribes = command.name.ends_with("subscribe");
-    has_subscribed_ = has_subscribed_ || subscribes;
     if (is_paired_)
       confirmations_.push_back(subscribes ? std::max<size_t>(arguments.size() - 1, 1) : 0);
     listener_.OnCommand(command);
@@ -58,13 +57,24 @@ void Conversation::OnReplyBytes(std::string_view bytes) {
 }
 
 void Conversation::Dispatch(const ScannedReply& reply) {
-  const bool confirms = reply.text().ends_with("subscribe");
-  const bool is_push = reply.type == '>' || (reply.type == '*' && has_subscribed_ &&
-                                             (confirms || reply.text().ends_with("message")));
+  constexpr std::string_view kKinds[] = {"message",     "pmessage",     "smessage",
+                                         "subscribe",   "psubscribe",   "ssubscribe",
+                                         "unsubscribe", "punsubscribe", "sunsubscribe"};
+  const bool is_of_pubsub = std::ranges::count(kKinds, reply.text()) > 0;
+  const bool confirms = is_of_pubsub && reply.text().ends_with("subscribe");
+  const bool awaits_confirmation = !confirmations_.empty() && confirmations_.front() > 0;
+  // In RESP2, a connection with a subscription refuses the commands that return such an array.
+  const bool is_array_push = reply.type == '*' && is_of_pubsub &&
+                             (awaits_confirmation || has_channels_ || has_shard_channels_);
+  if (is_array_push && confirms) {
+    const bool is_sharded = reply.text() == "ssubscribe" || reply.text() == "sunsubscribe";
+    (is_sharded ? has_shard_channels_ : has_channels_) =
+        reply.texts[2] != "0" && !reply.texts[2].empty();
+  }
+  if (reply.type == '+' && reply.text() == "RESET") has_channels_ = has_shard_channels_ = false;
+  const bool is_push = reply.type == '>' || is_array_push;
   if (is_push) listener_.OnPush(reply);
-  if (is_push && (!confirms || confirmations_.empty() || confirmations_.front() == 0 ||
-                  --confirmations_.front() > 0))
-    return;
+  if (is_push && (!confirms || !awaits_confirmation || --confirmations_.front() > 0)) return;
   // A server refuses a connection with an error that answers no command.
   if (!confirmations_.empty()) confirmations_.pop_front();
   listener_.OnReply(reply);

@@ -78,7 +78,9 @@ class Conversation {
   uint64_t reply_bytes_ = 0;
   bool has_invalid_request_ = false;
   bool is_paired_ = true;
-  bool has_subscribed_ = false;
+  // Of RESP2. Patterns count as channels.
+  bool has_channels_ = false;
+  bool has_shard_channels_ = false;
 };
 
 }  // namespace gossamer::sim::app

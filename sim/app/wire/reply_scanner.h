@@ -22,7 +22,7 @@ struct ScannedReply {
 
   char type = 0;  // its first byte, after any attributes
   // These look at its strings, numbers and errors at any depth, but not at null values.
-  std::array<std::string, 2> texts = {};  // the beginnings of the first ones
+  std::array<std::string, 3> texts = {};  // the beginnings of the first ones
   uint64_t values = 0;
   bool has_error = false;
   bool is_null = false;  // as a whole

@@ -82,6 +82,25 @@ TEST_P(ConnectionRecorderTest, MessagesOfASubscriptionAnswerNothing) {
   EXPECT_EQ(log_.commands[0].result, Result::kOk);
 }
 
+TEST_P(ConnectionRecorderTest, AReplyThatLooksLikeAMessageIsOneOnlyInASubscription) {
+  const std::string array = "*2\r\n$7\r\nmessage\r\n$1\r\nx\r\n";
+  Write("SUBSCRIBE x\r\nUNSUBSCRIBE x\r\nLRANGE a 0 1\r\n");
+  Read("*3\r\n+subscribe\r\n+x\r\n:1\r\n*3\r\n+unsubscribe\r\n+x\r\n:0\r\n" + array);
+  Write("HELLO 3\r\nSUBSCRIBE x\r\nLRANGE a 0 1\r\n");
+  Read("%0\r\n>3\r\n+subscribe\r\n+x\r\n:1\r\n" + array);
+  EXPECT_EQ(Results(), std::vector(2, Result::kOk));
+}
+
+TEST_P(ConnectionRecorderTest, ATransactionFailsWithTheErrorOfItsCommand) {
+  Write("MULTI\r\nSET a 1\r\nEXEC\r\nMULTI\r\nSET a 2\r\nEXEC\r\nMULTI\r\nSET a 2\r\nEXEC\r\n");
+  Read("+OK\r\n-CLUSTERDOWN\r\n-EXECABORT\r\n+OK\r\n-MOVED 1 x\r\n-EXECABORT\r\n");
+  Read("+OK\r\n+QUEUED\r\n*1\r\n+OK\r\n");
+  EXPECT_EQ(Results(), (std::vector{Result::kError, Result::kRedirected, Result::kOk}));
+  EXPECT_EQ(log_.errors[log_.commands[0].error].code, "CLUSTERDOWN");
+  EXPECT_FALSE(log_.commands[0].retried);
+  EXPECT_TRUE(log_.commands[1].retried);
+}
+
 TEST_P(ConnectionRecorderTest, XreadBlocksOnlyIfAskedTo) {
   Write("XREAD STREAMS a 0\r\nXREAD BLOCK 0 STREAMS a 0\r\nBRPOP a 1\r\n");
   EXPECT_FALSE(log_.commands[0].blocks);

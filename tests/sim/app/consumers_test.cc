@@ -142,6 +142,56 @@ TEST_F(ConsumersTest, AnotherGroupDoesNotHideOneThatHasStopped) {
                                          "consumed since 9.000 s, and has got 30 messages"));
 }
 
+TEST_F(ConsumersTest, AConsumerMayDieOfTheErrorOfAnotherConnection) {
+  ConnectionRecorder* const intact = Connect(1);
+  ProduceUntil(kFaultS, "RPUSH q 1", [&] { Call(intact, "LPOP q", "$1\r\n1\r\n"); });
+  Break();
+  ProduceUntil(kEndS, "RPUSH q 1", [] {});
+  EXPECT_THAT(Judge().problem, HasSubstr("a consumer stops; the queue 'q'"));
+}
+
+TEST_F(ConsumersTest, OneThatEndsLaterIsUndecided) {
+  ProduceUntil(20, "RPUSH q 1", [this] { Call(producer_, "LPOP q", "$1\r\n1\r\n"); });
+  ProduceUntil(kEndS, "RPUSH q 1", [] {});
+  EXPECT_THAT(Judge().problem, HasSubstr("a consumer stops, perhaps on purpose"));
+}
+
+TEST_F(ConsumersTest, RemovalsConsumeAKeyIfTheyKeepUp) {
+  ProduceUntil(kFaultS, "ZADD q 1 a", [this] {
+    Call(consumer_, "ZREM q a", ":1\r\n");
+    Call(producer_, "SADD index a b c", ":3\r\n");
+    Call(consumer_, "SREM index a", ":1\r\n");
+  });
+  Break();
+  ProduceUntil(kEndS, "ZADD q 1 a", [this] { Call(producer_, "SADD index a b c", ":3\r\n"); });
+  ASSERT_EQ(Judge().consumers.size(), 1U);
+  EXPECT_THAT(Judge().problem, HasSubstr("a consumer stops; the queue 'q'"));
+}
+
+TEST_F(ConsumersTest, AReaderThatBeginsAtTheEndAgainSkipsEntries) {
+  const auto read = [this](const std::string& id) {
+    Call(consumer_, "XREAD STREAMS s " + id, Array({"s", "id", "f", "v"}));
+  };
+  ProduceUntil(kFaultS, "XADD s * f v", [&] { read("1"); });
+  Break();
+  ProduceUntil(kFaultS + 4, "XADD s * f v", [] {});
+  read("$");
+  now_ = now_ + Millis(1);
+  ProduceUntil(kEndS, "XADD s * f v", [&] { read("1"); });
+  ASSERT_EQ(Judge().consumers.size(), 1U);
+  EXPECT_EQ(Judge().consumers[0].missed, 4U);
+}
+
+TEST_F(ConsumersTest, TheMessagesOfAScriptCannotBeCounted) {
+  const auto receive = [this] { consumer_->OnRead(Array(message_), now_); };
+  Subscribe("subscribe", "news");
+  ProduceUntil(kFaultS, "EVAL script 1 k", receive);
+  Break();
+  Subscribe("subscribe", "news");
+  ProduceUntil(kEndS, "EVAL script 1 k", receive);
+  EXPECT_TRUE(Judge().may_miss_more);
+}
+
 TEST_F(ConsumersTest, AConsumerThatEndsBeforeTheFaultIsNoFailure) {
   ProduceUntil(5, "RPUSH q 1", [this] { Call(consumer_, "LPOP q", "$1\r\n1\r\n"); });
   ProduceUntil(kFaultS, "RPUSH q 1", [] {});

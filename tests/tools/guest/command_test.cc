@@ -98,6 +98,11 @@ exec guest first "$@"
   EXPECT_EQ(found.directory, directory_.path() + "/bin");
 }
 
+TEST_F(CommandTest, AWrapperWithABackgroundProcessRunsAsAGuest) {
+  directory_.Write("wrapper", "#!/bin/sh\n(cat /dev/null; guest producer) &\nexec guest worker\n");
+  EXPECT_THAT(Found("./wrapper").arguments, ElementsAre("/bin/sh", "./wrapper"));
+}
+
 TEST_F(CommandTest, AWrapperChangesNothingOnTheHost) {
   for (const std::string script : {"touch made; exec guest", "echo > made; exec guest"})
     EXPECT_THAT(Found("sh -c '" + script + "'").arguments, ElementsAre("sh", "-c", script));

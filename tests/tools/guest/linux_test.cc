@@ -228,6 +228,17 @@ while True: os.getppid()
   EXPECT_THAT(failure(), HasSubstr("never blocks"));
 }
 
+TEST_F(LinuxTest, ALoopThatIsDoubledUntilItTakesTimeEnds) {
+  Run(R"(
+def rounds():
+    for n in range(99):
+        began = time.monotonic_ns()
+        if time.monotonic_ns() - began > 1000: return n
+print(max(rounds() for _ in range(20)) < 10)
+)");
+  EXPECT_EQ(result_.log, "True\n");
+}
+
 TEST_F(LinuxTest, AFailureWithTheErrorOfARefusedCallIsNotTheProgramsFault) {
   Run("result(os.memfd_create, 'a')\nsys.exit('my own fault')");
   EXPECT_THAT(result_.wait_status, Optional(1 << 8));

@@ -81,6 +81,18 @@ class Writes(Program):
         self.assertEqual(self.assert_counts(), 0)
         self.assertEqual(self.assert_counts(*REDIS), 0)
 
+    def test_a_write_that_wait_has_not_confirmed_is_not_acknowledged(self):
+        self.scenario(PARTITION, app={"beside": {"node": 0}})
+        app = self.application(self.command("""
+confirmed = []
+def write(n):
+    client.call("RPUSH", "{b}x", n)
+    if client.call("WAIT", 1, 100) == 1: confirmed.append(n)
+every(0.05, write, 19)
+print(len(confirmed))
+every(0.05, lambda n: client.call("LLEN", "{b}x"))"""))
+        self.assertEqual([app["acknowledged_writes"], app["lost_writes"]], [*self.witness(app), 0])
+
     def test_expired_and_deleted_keys_are_not_lost(self):
         self.scenario(KILL, version=2)
         app = self.application(self.command("""
@@ -167,6 +179,16 @@ def publish(n):
 every(0.1, publish)"""))
         self.assertGreater(self.witness(app)[0], 5)
         self.assertEqual(app["consumers"], [{"source": "the shard channel '{b}room'", "missed": self.witness(app)[0], "stopped": False}])
+
+    def test_keyspace_events_end_with_a_failover(self):
+        self.scenario({"at": "5s", "action": "failover", "target": {"node": 3}},
+                      workload={"clients": 0, "server": {"notify-keyspace-events": "Ex"}})
+        app = self.application(self.command("""
+listener = Connection(NODES[0], None)
+listener.send("SUBSCRIBE", "__keyevent@0__:expired")
+spawn(0, lambda n: listener.read())
+every(0.05, lambda n: client.call("SET", f"{{b}}{n}", 1, "PX", 200))"""), code=1)
+        self.assertIn("no message of the channel '__keyevent@0__:expired' has arrived since 5.", app["text"])
 
     def test_an_abandoned_connection_does_not_hang(self):
         self.scenario(HOST_LOSS)

@@ -51,6 +51,9 @@ class Http(Case):
         app = self.serve(service("caches-errors"), {**KILL, "at": "11s"}, code=3)["application"]
         self.assertIn("the run ends too soon", app["text"])
 
+    def test_a_path_that_is_rejected_from_the_fault_on_is_inconclusive(self):
+        self.assertIn("gets the status 429 since", self.serve(service("stays-open"), KILL, code=3)["application"]["text"])
+
     def test_a_restart_closes_and_refuses_connections(self):
         app = self.serve(service("raises"), KILL, restart="on-failure")["application"]
         results = results_of(app)

@@ -1,6 +1,7 @@
 """A web service that starts quickly: service.py [FLAW]. Each request increments a key in shard 0.
 
-Flaws: no-refresh keeps the first owner of the key, caches-errors answers 503 for 3 s after an error, and raises lets an error end it.
+Flaws: no-refresh keeps the first owner of the key, caches-errors answers 503 for 3 s after an error, stays-open 429
+for good, and raises lets an error end it.
 """
 
 import os
@@ -10,6 +11,7 @@ import time
 
 FLAW = sys.argv[1] if len(sys.argv) > 1 else ""
 NODES = os.environ["NODES"].split(",")
+BEGAN = time.monotonic()
 state = {"owner": NODES[0], "tries": 0, "failed_at": -99.0}
 
 
@@ -42,6 +44,8 @@ def respond(request):
     state["tries"] += 1
     if FLAW == "caches-errors" and time.monotonic() < state["failed_at"] + 3:
         return b"503 Unavailable"
+    if FLAW == "stays-open" and state["failed_at"] > BEGAN + 1:
+        return b"429 Too Many Requests"
     return b"200 OK" if b" /orders" in request else b"404 Not Found"
 
 

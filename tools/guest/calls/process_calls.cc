@@ -197,7 +197,8 @@ Result NewSession(Call& call) {
 
 constexpr SystemCall kProcessCalls[] = {
     {kHello, "start", Always<0>},
-    {kClockLoop, "clock loop", [](Call& c) { return c.BlockUntil(c.kernel.now() + Millis(1)); }},
+    {kClockLoop, "clock loop",
+     [](Call& c) { return c.BlockUntil(c.kernel.now() + Micros(c.Long(0))); }},
     {kBusyWait, "busy wait", [](Call& c) { return c.BlockUntil(c.kernel.now() + Micros(200)); }},
     {kIdlePoll, "idle poll", AwaitActivity},
     {kCloneFailed, "clone", OnCloneFailed},

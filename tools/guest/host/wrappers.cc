@@ -144,15 +144,23 @@ absl::Status Ended(const Executable& command, bool was_executed, int status) {
 
 absl::StatusOr<Executable> Trace(const Executable& command, pid_t first) {
   std::optional<Executable> wrapper;  // the last program of the first process
+  int children = 0;                   // that have not ended
   int status = 0;
   for (pid_t pid = 0; (pid = Await(-first, &status)) > 0;) {
     if (!WIFSTOPPED(status)) {
       if (pid == first) break;
+      --children;
       continue;
     }
     const int event = status >> 16;
     if (event == PTRACE_EVENT_SECCOMP && wrapper && ChangesFile(pid)) return *std::move(wrapper);
+    children +=
+        event == PTRACE_EVENT_FORK || event == PTRACE_EVENT_VFORK || event == PTRACE_EVENT_CLONE
+            ? 1
+            : 0;
     if (event == PTRACE_EVENT_EXEC) {
+      // A child in the background may be about to start a program.
+      if (pid == first && wrapper && children > 0) return *std::move(wrapper);
       Executable program = ProgramOf(pid);
       const bool launches = IsOneOf(kLaunchers, program);
       if (pid == first) wrapper = program;

@@ -97,6 +97,13 @@ constexpr uint32_t kClockReadsPerInstant = 5000;
 // A worker thread that does so is polling for work, and the main thread will poll for its results.
 // From then on, the threads of the process take turns sooner.
 constexpr uint32_t kClockReadsPerPoll = 50;
+constexpr int64_t kClockLoopPauseUs = 1000;
+// At its start, .NET doubles the length of a loop until it takes a microsecond. The number of reads
+// is odd, so that a pause also falls between the two of one measurement.
+constexpr uint32_t kClockReadsOfTimedLoop = 9;
+constexpr int64_t kTimedLoopUs = 2;
+constexpr uint64_t kMostTimedLoops = 256;
+uint64_t timed_loops = 0;
 
 struct ThreadState {
   ThreadState* self;
@@ -182,7 +189,10 @@ void PauseClockLoop() {
     if (reads_since_request > kClockReadsPerPoll) Ask({is_worker ? kIdlePoll : kBusyWait});
   } else if (++Own()->clock_reads > kClockReadsPerInstant) {
     if (is_worker && reads_since_request >= kClockReadsPerInstant / 2) polling_pid = Own()->pid;
-    Ask({kClockLoop});
+    Ask({kClockLoop, kClockLoopPauseUs});
+  } else if (shared->is_application && reads_since_request == kClockReadsOfTimedLoop &&
+             ++timed_loops <= kMostTimedLoops) {
+    Ask({kClockLoop, kTimedLoopUs});
   }
 }
 
