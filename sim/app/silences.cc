@@ -104,9 +104,11 @@ class FlowJudge {
     const Connection& connection = run_.log.connections[flow_.last_connection];
     const bool has_failed = HasBetween(flow_.failures, last(), DueBy(last()));
     // A node that is no longer the primary keeps a subscription, but may have no messages for it.
-    const bool is_interrupted = run_.IsDisturbed(last(), DueBy(last())) &&
-                                (key_.name == SentCommand::kMessage || connection.ended_by_peer ||
-                                 HasLostNode(connection, last(), run_.log, run_.service));
+    const bool is_interrupted = key_.name == SentCommand::kMessage
+                                    ? StopsAtIncident(last())
+                                    : run_.IsDisturbed(last(), DueBy(last())) &&
+                                          (connection.ended_by_peer ||
+                                           HasLostNode(connection, last(), run_.log, run_.service));
     if (!has_failed && (!is_interrupted || pace_.fades)) return;
     // Without a failure, a job may just have ended at the time of the fault.
     const bool is_proven = has_failed || run_.dials_since || key_.name == SentCommand::kMessage;

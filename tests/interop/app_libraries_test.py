@@ -2,7 +2,7 @@
 """--app with real client libraries: a known bug is found, a sound client raises no alarm, and runs repeat exactly.
 
 usage: app_libraries_test.py <gossamer-server> <gossamer-sim> [unittest arguments]. A library that cannot be installed is reported as
-skipped. REPEATED_SEEDS in the environment sets how many seeds each runtime repeats.
+skipped. REPEATED_SEEDS in the environment sets how many seeds each runtime repeats, and FUZZED_SEEDS how many each sound service gets.
 """
 
 import json
@@ -19,6 +19,8 @@ from clients_test import PYTHON
 from preset_libraries import Program, fetch, program_of
 
 EXAMPLES = pathlib.Path(case.HERE).parents[1] / "scenarios/apps"
+WORKERS = pathlib.Path(case.HERE, "workers")
+FUZZED_SEEDS = int(os.environ.get("FUZZED_SEEDS", "8"))
 REPEATED_SEEDS = int(os.environ.get("REPEATED_SEEDS", "20"))
 
 # SOURCE: https://github.com/redis/redis-py/issues/2555
@@ -72,6 +74,30 @@ class Applications(unittest.TestCase):
         shrink = shlex.split(re.search(r"^  gossamer-sim (shrink .*)", found, re.MULTILINE)[1])
         self.assertRegex(self.sim(*shrink, code=1), r" and 1 event, in ")
         self.assertIn("Nothing broke", self.sim("fuzz", *app, "--app-env", "REFRESH=2", "--seeds", "1..32"))
+
+    def assert_catches(self, command, flaws):
+        self.assertIn("Nothing broke", self.sim("fuzz", "--app", command, "--seeds", f"1..{FUZZED_SEEDS}"))
+        for flaw, text in flaws.items():
+            with self.subTest(flaw):
+                found = self.sim("fuzz", "--app", command, "--app-env", f"FLAW={flaw}", "--seeds", "1..32", "--fail-fast", code=1)
+                self.assertIn(text, " ".join(found.split()))
+
+    def test_a_python_service_and_its_flaws(self):
+        path = program_of("redis-py-7").environment["PYTHONPATH"]
+        self.assert_catches(shlex.join([f"PYTHONPATH={path}", PYTHON, "-B", str(WORKERS / "worker.py")]), {
+            "no-timeout": "had not recovered", "consumer-dies": "the queue 'jobs:a'", "no-watchdog": "a subscription ends",
+            "group-created-once": "the group 'billing'"})
+
+    def test_a_node_service_and_its_flaws(self):
+        path = program_of("ioredis-5").environment["NODE_PATH"]
+        self.assert_catches(shlex.join([f"NODE_PATH={path}", "node", "--no-opt", str(WORKERS / "worker.cjs")]), {
+            "pattern-unwatched": "the pattern 'news.*'", "room-unwatched": "the shard channel 'room:b'",
+            "group-reader-dies": "the group 'billing'"})
+
+    def test_a_java_service_and_its_flaws(self):
+        fetch("javac", "-d", self.work, WORKERS / "Worker.java")
+        self.assert_catches("java -cp . Worker", {
+            "no-refresh": "had not recovered", "subscriber-dies": "the channel 'news'", "poller-dies": "the queue 'jobs:b'"})
 
     def assert_repeats(self, program):
         self.scenario({"shards": 3, "config": {"cluster-node-timeout": "500ms"}}, "4s",

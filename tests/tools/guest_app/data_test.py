@@ -188,7 +188,7 @@ listener = Connection(NODES[0], None)
 listener.send("SUBSCRIBE", "__keyevent@0__:expired")
 spawn(0, lambda n: listener.read())
 every(0.05, lambda n: client.call("SET", f"{{b}}{n}", 1, "PX", 200))"""), code=1)
-        self.assertIn("no message of the channel '__keyevent@0__:expired' has arrived since 5.", app["text"])
+        self.assertIn("no message of the channel '__keyevent@0__:expired' has arrived since ", app["text"])
 
     def test_an_abandoned_connection_does_not_hang(self):
         self.scenario(HOST_LOSS)
