@@ -49,6 +49,7 @@ gossamer_subdirectories(
   tools/fidelity
   tools/guest
   tools/guest_app
+  tools/guest_cluster
   tools/input_log
   tools/many_machines
   tools/sweep

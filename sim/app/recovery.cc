@@ -25,7 +25,7 @@ CopyVerdict JudgeExit(const Circumstances& run, Instant last_success, const Symp
   const std::string exit = "it exits with code 0; at " + TimeText(run.end);
   if (run.first_fault == kNever) return {ApplicationState::kFinished};
   if (run.end <= run.first_fault) return Undecided(exit + ", before the first fault");
-  if (run.is_down) return Undecided(exit + ", while slots are down");
+  if (run.is_down) return Undecided(exit + ", while shards are down");
   if (!found.troubles.empty()) {
     const Symptoms::Trouble& first = found.troubles.front();
     return Undecided(exit + ", before it has recovered: " + first.kind + "; " + first.detail);
@@ -62,7 +62,7 @@ CopyVerdict JudgeEnd(const Circumstances& run, const Flows& flows, const Symptom
     const std::set<int64_t>& working = found.working_shards;
     if (found.troubles.empty() && working.size() > working.count(kAllShards))
       return {ApplicationState::kWorksInPart};
-    return Undecided("slots are down at the end");
+    return Undecided("shards are down at the end");
   }
   if (!run.log.out_of_reach.empty() && run.end - run.log.cut_off_at < Seconds(1))
     return Undecided("its machine is cut off from a primary at the end");

@@ -106,6 +106,9 @@ Checkers MakeCheckers() {
   AddOutsideCheckers(&made);
   made.all.push_back(std::make_unique<DiskWaits>());
   AddProgramCheckers(&made);
+  made.all.push_back(std::make_unique<OutsideChecker>("one_leader", &ProgramReport::one_leader));
+  made.all.push_back(
+      std::make_unique<OutsideChecker>("group_settles", &ProgramReport::group_settles));
   made.all.push_back(std::make_unique<OutsideChecker>("operations_finish", Checker::Kind::kLiveness,
                                                       &OutsideVerdicts::operations_finish));
   return made;

@@ -6,6 +6,7 @@ gossamer_layer(sim_fuzz
     draw_application.h
     draw_cluster.cc
     draw_damage.cc draw_damage.h
+    draw_group.cc draw_group.h
     draw_scenario.cc
     draw_timeline.cc
     draw_workload.cc

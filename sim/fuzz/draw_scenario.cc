@@ -11,6 +11,7 @@
 #include "sim/fuzz/classes.h"
 #include "sim/fuzz/draw_application.h"
 #include "sim/fuzz/draw_cluster.h"
+#include "sim/fuzz/draw_group.h"
 #include "sim/fuzz/draw_timeline.h"
 #include "sim/fuzz/draw_workload.h"
 #include "sim/fuzz/one_of.h"
@@ -19,6 +20,7 @@
 #include "sim/scenario/expect/expectations.h"
 #include "sim/scenario/schema/describe.h"
 #include "sim/scenario/types/added_nodes.h"
+#include "sim/scenario/types/groups.h"
 #include "sim/scenario/types/node_options.h"
 
 namespace gossamer::sim {
@@ -209,6 +211,7 @@ Scenario Completed(Scenario s, const FuzzWishes& wishes) {
 Duration TailOf(const Scenario& s) {
   const Duration timeout = LongestTimeout(s);
   const Duration margin = Seconds(4);
+  if (s.group && !s.app) return SettlingBound(*s.group) + margin;
   if (s.app) return timeout * 3 + margin + s.app->grace;
   if (Expects(s, "sync_progress")) return SyncProgressBound(timeout) + margin;
   // A step that is stuck has to reach its timeout.
@@ -244,9 +247,10 @@ void SetDuration(Scenario* s) {
 }
 
 Scenario DrawScenario(uint64_t seed, const FuzzWishes& wishes) {
-  if (wishes.for_application) {
-    Scenario s = DrawApplicationRun(seed, wishes);
-    ExpectApplicationToRecover(&s);
+  if (!wishes.can_be_varied()) {
+    Scenario s =
+        wishes.topology.empty() ? DrawApplicationRun(seed, wishes) : DrawGroupRun(seed, wishes);
+    if (s.app) ExpectApplicationToRecover(&s);
     SetDuration(&s);
     return s;
   }

@@ -39,9 +39,12 @@ struct FuzzWishes {
   std::map<std::string, std::vector<std::string>> settings = {};
   std::map<std::string, std::string> fixed_options = {};
   bool atomic_migration = true;
-  bool for_application = false;               // see draw_application.h; such runs are never varied
+  bool for_application = false;               // see draw_application.h
   bool has_base = false;                      // another program shows which operations can finish
   std::optional<AppSpec> app = std::nullopt;  // replaces FuzzedAppSpec()
+  std::string topology = {};                  // "sentinel" or "standalone"; empty for a cluster
+
+  bool can_be_varied() const { return !for_application && topology.empty(); }
 };
 
 // Changes when seeds get other scenarios. Campaigns store it.

@@ -187,6 +187,8 @@ class Shrinker {
     });
   }
   void AddSize(int64_t shards, int64_t replicas) {
+    // The numbers and the quorum of Sentinels depend on the size.
+    if (s_.group) return;
     // Without replicas a primary that stays away is no fault of anybody.
     const bool loses = std::any_of(s_.timeline.begin(), s_.timeline.end(), IsForGood);
     const int64_t fewest_replicas = loses && s_.replicas_per_shard > 0 ? 1 : 0;
@@ -351,7 +353,8 @@ class Shrinker {
     if (s_.replication.write_bytes_per_s > 0) Reset(&Scenario::replication);
     if (s_.dns_delay.us > 0) {
       Reset(&Scenario::dns_delay);
-    } else if (s_.workload && !s_.app && std::ranges::none_of(s_.timeline, NeedsWorkload)) {
+    } else if (s_.workload && !s_.app && !s_.group &&
+               std::ranges::none_of(s_.timeline, NeedsWorkload)) {
       Reset(&Scenario::workload);
     }
     if (s_.data && std::ranges::none_of(s_.timeline, NeedsWorkload)) Reset(&Scenario::data);
@@ -378,7 +381,7 @@ class Shrinker {
     }
     for (const auto& entry : s_.config) {
       if (IsEssential(entry.first)) continue;
-      Add([name = entry.first](Scenario* s) { return s->config.erase(name) > 0; });
+      Add([name = entry.first](Scenario* s) { return !s->group && s->config.erase(name) > 0; });
     }
   }
   // Says whether a target has this condition.

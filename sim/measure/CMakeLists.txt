@@ -15,6 +15,7 @@ gossamer_layer(sim_measure
     common/outage_log.cc
     outcome.cc
     outcome_text.cc
+    terms.h
     phase_facts.cc
     phases.cc
     processor_load.cc

@@ -10,6 +10,7 @@
 #include "sim/measure/downtime.h"
 #include "sim/measure/interruptions.h"
 #include "sim/measure/phases.h"
+#include "sim/model/common/group_report.h"
 #include "sim/scenario/expect/default_limits.h"
 #include "sim/scenario/expect/run_length.h"
 #include "sim/scenario/schema/schema_table.h"
@@ -46,6 +47,12 @@ void AddPrimaries(const RunReport& run, Outcome* out) {
     }
   }
   out->successors_down = shards.size() < down.size();
+  out->is_group = run.group != nullptr;
+  for (size_t i = 0; out->is_group && i < run.group->failovers.size(); ++i) {
+    const GroupFailover& one = run.group->failovers[i];
+    if (one.suspected_at || one.down_at) down.insert(NodeIndex{one.primary});
+    out->successors_down = down.size() > 1;
+  }
   std::set<NodeIndex> restarted;
   for (const PrimaryExit& exit : run.primary_exits) {
     if (EndedBy(run, exit, ActionKind::kRestart) ||

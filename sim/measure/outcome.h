@@ -173,6 +173,7 @@ struct Outcome {
   bool may_lose_more_bytes = false;
   // Of an application without `clients`. It has only the counts of writes.
   std::optional<ClientOutcome> application_writes = std::nullopt;
+  bool is_group = false;  // see Terms
 
   Duration downtime() const { return std::max(write_downtime, read_downtime); }
   // Returns the counts of the writes of a workload's clients and an application, or null.

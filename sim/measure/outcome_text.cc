@@ -7,6 +7,7 @@
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_format.h"
 #include "core/slots/slot_set.h"
+#include "sim/measure/terms.h"
 #include "sim/text/text_format.h"
 
 namespace gossamer::sim {
@@ -77,13 +78,14 @@ std::string UnservedText(const Outcome& outcome) {
   }
   const bool no_server = outcome.slots_out_at_end > 0;
   const uint32_t assigned = no_server ? outcome.slots_out_at_end : outcome.slots_unserved;
+  const Terms& terms = TermsOf(outcome.is_group);
   std::string text =
-      absl::StrCat(SlotShareText(assigned + outcome.slots_unassigned), " of the slots ",
-                   no_server                                    ? "have no server"
-                   : outcome.slots_read_only_at_end == assigned ? "refuse writes"
-                                                                : "are refused",
+      absl::StrCat(terms.Part(SlotShareText(assigned + outcome.slots_unassigned)), " ",
+                   no_server                                    ? terms.has_no_server
+                   : outcome.slots_read_only_at_end == assigned ? terms.refuses_writes
+                                                                : terms.is_refused,
                    " at the end");
-  if (outcome.unserved_shards.empty()) return text;
+  if (outcome.unserved_shards.empty() || terms.parts == nullptr) return text;
   return absl::StrCat(text, " (", ShardsText(outcome.unserved_shards),
                       outcome.slots_unassigned > 0 ? ", and the unassigned slots)" : ")");
 }

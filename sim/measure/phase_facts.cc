@@ -16,6 +16,7 @@
 #include "sim/measure/outcome_text.h"
 #include "sim/measure/phases.h"
 #include "sim/measure/processor_load.h"
+#include "sim/model/common/group_report.h"
 #include "sim/scenario/types/moment_names.h"
 #include "sim/text/text_format.h"
 
@@ -196,14 +197,15 @@ StateHistory ServedHistory(const Outcome& outcome, Duration end) {
 
 void AddServiceValues(const Outcome& outcome, RunFacts* facts) {
   facts->metrics["unserved-slots"] = outcome.slots_unserved;
+  facts->metrics["down-at-end"] = outcome.down_at_end() ? 1 : 0;
   facts->metrics["unassigned-slots"] = outcome.slots_unassigned;
   facts->metrics["unstable"] = outcome.unstable ? 1 : 0;
   facts->metrics["write-downtime"] = outcome.write_downtime.us;
   facts->metrics["read-downtime"] = outcome.read_downtime.us;
   const Recovery service = outcome.service();
   if (!IsRecovered(service)) {
-    facts->metric_notes["unserved-slots"] = {ServiceProblem(outcome),
-                                             service == Recovery::kUndecided};
+    facts->metric_notes["down-at-end"] = facts->metric_notes["unserved-slots"] = {
+        ServiceProblem(outcome), service == Recovery::kUndecided};
     facts->metric_notes["unstable"] = {ServiceProblem(outcome)};
   }
   if (!outcome.downtime_cause.empty())
@@ -369,6 +371,12 @@ void AddDamageValues(const Outcome& outcome, RunFacts* facts) {
                          : "it needs a write_rate";
 }
 
+void AddGroupValues(const GroupReport& group, RunFacts* facts) {
+  facts->metrics["two-primaries"] = group.two_primaries.us;
+  facts->metrics["failovers"] = std::ranges::count_if(
+      group.failovers, [](const GroupFailover& one) { return one.promoted_at.has_value(); });
+}
+
 void AddIncidentValues(const std::vector<IncidentTimes>& incidents, RunFacts* facts) {
   AddSampledMetrics(incidents, facts);
   int64_t victims = 0;
@@ -490,6 +498,7 @@ void AddRunValues(const RunReport& run, const Outcome& outcome, RunFacts* facts)
   }
   if (run.syncs) AddSyncMetrics(*run.syncs, facts);
   AddIncidentValues(run.incidents, facts);
+  if (run.group) AddGroupValues(*run.group, facts);
   AddLostWrites(run.lost_writes, facts);
   AddScalingMetrics(run.steps, facts);
   AddDamageValues(outcome, facts);

@@ -15,6 +15,7 @@
 #include "sim/measure/phase_facts.h"
 #include "sim/measure/settled.h"
 #include "sim/model/common/guest_programs.h"
+#include "sim/model/common/program_report.h"
 #include "sim/model/start/broken_links.h"
 #include "sim/scenario/schema/schema_table.h"
 #include "sim/scenario/types/units.h"
@@ -66,6 +67,18 @@ std::vector<InvariantCases> CasesOf(const Checkers& checkers, const Scenario& sc
     all.push_back({std::string(checker->name()), cases, checker->violation_count()});
   }
   return all;
+}
+
+// The phases and costs of a cluster's failure detection mean nothing for a group.
+void AddGroup(RunReport* report) {
+  const std::shared_ptr<const ProgramReport>& programs = report->result.programs;
+  report->group = {programs, &*programs->group};
+  report->unserved_cause = report->group->cause;
+  report->incidents.clear();
+  report->refusals.clear();
+  report->elections = {};
+  report->views = {};
+  std::erase_if(report->invariants, [](const auto& one) { return !JudgesGroups(one.name); });
 }
 
 // An expectation fails at an early end only if the rest of the run could not have changed that.
@@ -203,7 +216,8 @@ std::vector<Observer*> RunRecorder::observers() {
 }
 
 bool RunRecorder::Settled(const Scenario& scenario, Instant now) const {
-  if (scenario.app || frame_->ActionInProgress() || rolling_.running()) return false;
+  if (scenario.app || scenario.group || frame_->ActionInProgress() || rolling_.running())
+    return false;
   const bool agree = checkers_.convergence->history().back().agree;
   if (FaultsAreOver(scenario, timeline_, now) && checkers_.progress->AwaitsNothing(now))
     return agree || std::ranges::count(scenario.expect, "convergence", &Expectation::name) == 0;
@@ -361,6 +375,7 @@ RunReport RunRecorder::Finish(const Scenario& scenario, const RunOptions& option
   report.views = views_.history();
   report.history = history_.history();
   report.invariants = CasesOf(checkers_, scenario);
+  if (result.programs && result.programs->group) AddGroup(&report);
   AddApplication(&report);
   const RunFacts facts = Facts(report);
   report.expectations = Evaluate(report.scenario, facts);

@@ -81,6 +81,8 @@ struct InvariantCases {
   uint64_t violations = 0;
 };
 
+struct GroupReport;
+
 struct RunReport {
   RunEnvironment environment;
   Scenario scenario;  // the incidents of the timeline point nowhere into it
@@ -147,6 +149,8 @@ struct RunReport {
   uint64_t virtual_us() const { return static_cast<uint64_t>(result.ended_at.us); }
 
   bool has_resumed_primary = false;  // see FailoverTimeline
+  // Null for a cluster. It takes the place of `incidents`, `elections` and `views`.
+  std::shared_ptr<const GroupReport> group = nullptr;
 };
 
 // Says whether the run came to its scenario's end.

@@ -30,7 +30,10 @@ std::map<int64_t, LiveMembers> LiveMembersByShard(const ClusterProbe& probe) {
     const State* const state = probe.live(node) ? probe.state(node) : nullptr;
     if (state == nullptr) continue;
     if (state->i_am_primary() && state->peers.slot_count(state->myself) > 0) {
-      owners.push_back(node);
+      // A replaced primary of a group keeps its slots, in an older epoch.
+      if (!probe.monitors() ||
+          state->peers.facts(state->myself).config_epoch == state->current_epoch)
+        owners.push_back(node);
     } else if (state->i_am_primary()) {
       shards[probe.shard(node)].stray = true;
     } else if (state->my_primary().valid()) {

@@ -37,6 +37,7 @@ gossamer_layer(sim_model
     host/guests.h
     common/application.h
     common/guest_programs.h
+    common/group_report.h
     common/program_report.h
     host/loop_timers.cc
     host/modelled_data.cc

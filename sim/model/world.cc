@@ -81,7 +81,7 @@ struct World::Impl {
   void MakeLanes();
   std::vector<uint32_t> NodesOf(const std::optional<Target>& beside) const;
   std::vector<uint32_t> NodesBesideClients() const;
-  void StartApplication(ByteStreams* streams);
+  void StartApplication(const ClientSide& side);
   void BeginWorkload();
   void StartGuests();
   void EndMeasurement();
@@ -163,8 +163,10 @@ World::Impl::Impl(const Scenario& the_scenario, const RunOptions& the_options,
   waiting.swap(observers);
   if (options.programs != nullptr) {
     std::erase_if(waiting, std::mem_fn(&Observer::NeedsModel));
+    if (scenario.group) std::erase_if(waiting, std::mem_fn(&Observer::NeedsCluster));
     StartGuests();
   } else {
+    GOSSAMER_CHECK(!scenario.group);
     if (MayEmptyShards(scenario)) replication.AssumeKeys();
     StartHosts(scenario, options.seed, conf, &network, &replication, &hosts, &nodes);
   }
@@ -213,7 +215,7 @@ std::vector<uint32_t> World::Impl::NodesBesideClients() const {
   return scenario.workload ? NodesOf(scenario.workload->beside) : std::vector<uint32_t>();
 }
 
-void World::Impl::StartApplication(ByteStreams* streams) {
+void World::Impl::StartApplication(const ClientSide& side) {
   GOSSAMER_CHECK(scenario.app.has_value());
   const auto log = std::make_shared<app::ApplicationLog>();
   result.application = log;
@@ -229,9 +231,9 @@ void World::Impl::StartApplication(ByteStreams* streams) {
     result.error.Update(error);
     ends_early = true;
   };
-  application = options.application->Start({&scenario, options.seed, &nodes,
-                                            NodesOf(scenario.app->beside), streams, &trace,
-                                            log.get(), hostname_of, on_output, abort, on_file});
+  application = options.application->Start(
+      {&scenario, options.seed, &nodes, NodesOf(scenario.app->beside), side.streams, &trace,
+       log.get(), hostname_of, on_output, abort, on_file, side.named_primary});
 }
 
 void World::Impl::StartGuests() {
@@ -434,7 +436,7 @@ RunResult World::Run() {
   if (w.scenario.workload) {
     ClientSide side = w.guests ? w.guests->client_side() : w.workload->client_side();
     if (w.options.application) {
-      w.StartApplication(side.streams);
+      w.StartApplication(side);
       side.application_runs = [&w] { return w.application->IsShuttingDown(); };
     }
     w.examination.emplace(w.scenario, w.nodes, w.hosts, std::move(side), hazards());

@@ -62,6 +62,8 @@ gossamer_layer(sim_report
     common/stage_text.cc
     common/step_text.cc
     common/step_text.h
+    common/group_text.cc
+    common/group_text.h
     common/story.cc
     common/story.h
     json/event_schema.cc

@@ -49,6 +49,7 @@ gossamer_layer(sim_scenario
     load/keywords.h
     load/load_app.cc
     load/load_app.h
+    load/load_group.cc
     load/load_cluster.cc
     load/load_data.cc
     load/load_expect.cc
@@ -59,6 +60,8 @@ gossamer_layer(sim_scenario
     load/load_directives.cc
     load/load_directives.h
     schema/schema_app.h
+    schema/schema_group.h
+    types/groups.h
     load/load_workload.cc
     load/loader.cc
     load/matrix.cc

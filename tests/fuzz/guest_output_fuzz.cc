@@ -12,6 +12,7 @@
 #include "core/cluster/cluster_node.h"
 #include "sim/clients/map_replies.h"
 #include "sim/clients/traffic/history.h"
+#include "tools/guest_cluster/group/sentinel_files.h"
 #include "tools/guest_cluster/mirror.h"
 #include "tools/guest_cluster/self_description.h"
 #include "tools/real_server/changed_lines.h"
@@ -46,7 +47,10 @@ extern "C" int LLVMFuzzerTestOneInput(const uint8_t* data, size_t size) {
   for (const std::string_view line : gossamer::SplitWords(text, "\n")) {
     log.OnLine(line);
     gossamer::real::EventInLog(line);
+    guest::SentinelEventIn(line);
   }
+  guest::SentinelState sentinel;
+  guest::ReadSentinelConfig(text, &sentinel);
   for (const char c : log.Text(/*wait_status=*/256)) GOSSAMER_CHECK(c >= ' ' && c <= '~');
 
   if (const auto lines = gossamer::real::ParseConfigLines(text, "valkey.conf"); lines.ok()) {

@@ -33,6 +33,8 @@ def problems_of(path, bugs, digests, nodes):
         return  # a study: its runs are judged by its reader
     if not re.search(r"^expect:$", text, re.MULTILINE):
         yield "has no expectations of its own"
+    if re.search(r"^(sentinel|standalone):", text, re.MULTILINE):
+        return  # its digest depends on the servers
     found = re.findall(r"^# Fails with: (\S+)$", text, re.MULTILINE)
     only_in_binaries = not found and "\n# Binaries violate: " in text
     if not only_in_binaries and (len(found) != 1 or found[0] not in bugs):

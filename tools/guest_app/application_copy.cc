@@ -15,6 +15,7 @@
 #include "core/base/words.h"
 #include "sim/clients/key_values.h"
 #include "sim/model/start/start.h"
+#include "sim/scenario/types/groups.h"
 #include "sim/text/text_format.h"
 #include "tools/guest_app/written_files.h"
 
@@ -35,6 +36,21 @@ Machine::Options OptionsOf(const sim::ApplicationWorld& world, uint32_t copy) {
   return {.node = world.beside.empty() ? sim::kNoServer : world.beside[copy % world.beside.size()],
           .seed = Rng(world.seed, "application", copy).Next64(),
           .cpu_limit = kCpuLimit};
+}
+
+std::vector<std::string> VariablesOf(const sim::ApplicationWorld& world, uint32_t copy) {
+  std::vector<std::string> servers;
+  std::vector<std::string> sentinels;
+  for (const sim::NodeInfo& info : *world.nodes) {
+    if (info.present)
+      (info.is_sentinel ? sentinels : servers).push_back(absl::StrCat(info.ip, ":", info.port));
+  }
+  std::vector<std::string> variables = {"NODES=" + Joined(servers, ","),
+                                        absl::StrCat("APP_COPY=", copy)};
+  if (sentinels.empty()) return variables;
+  variables.push_back("SENTINELS=" + Joined(sentinels, ","));
+  variables.push_back("PRIMARY_NAME=" + world.scenario->group->primary_name);
+  return variables;
 }
 
 // Returns "exits with code 1".
@@ -92,12 +108,8 @@ ApplicationCopy::~ApplicationCopy() {
 // ---- The supervisor ----
 
 void ApplicationCopy::Start() {
-  std::vector<std::string> addresses;
-  for (const sim::NodeInfo& info : *world_.nodes) {
-    if (info.present) addresses.push_back(absl::StrCat(info.ip, ":", info.port));
-  }
   log_.started = now();
-  absl::StatusOr<Executable> executable = resolve_(Joined(addresses, ","), copy_);
+  absl::StatusOr<Executable> executable = resolve_(VariablesOf(world_, copy_));
   if (!executable.ok()) {
     const absl::Status& status = executable.status();
     return Abort(status.code(), absl::StrCat("cannot start: ", status.message()));
@@ -220,7 +232,14 @@ Route ApplicationCopy::RouteTo(uint32_t ip, uint16_t port) const {
 std::unique_ptr<StreamTap> ApplicationCopy::OnConnect(uint32_t /*machine*/, uint32_t ip,
                                                       uint16_t port) {
   const std::string address = AddressText(ip, port);
-  if (!IsOtherService(ip, port)) return std::make_unique<WireTap>(&wire_, address);
+  if (!IsOtherService(ip, port)) {
+    // What a library asks a Sentinel is like its requests for a slot map.
+    if (world_.scenario->group && port == sim::kSentinelPort) {
+      wire_.has_connected = true;
+      return nullptr;
+    }
+    return std::make_unique<WireTap>(&wire_, address);
+  }
   OnOtherService("connect to " + address,
                  "connects to " + address + ", which is no node of the cluster");
   return nullptr;

@@ -28,7 +28,7 @@ class ApplicationCopy final : private Environment {
  public:
   // Returns the program for the values of NODES and APP_COPY, which a start script may use.
   using Resolver =
-      std::function<absl::StatusOr<Executable>(const std::string& nodes, uint32_t copy)>;
+      std::function<absl::StatusOr<Executable>(const std::vector<std::string>& variables)>;
 
   // `world` and `names` outlive it, and the world's log has an entry for this copy.
   ApplicationCopy(const sim::ApplicationWorld& world, const ClusterNames& names, Resolver resolve,

@@ -38,6 +38,11 @@ class ClusterNames {
 
   Instant now() const { return world_.streams->scheduler().now(); }
   uint32_t IpOf(const sim::NodeInfo& info) const;
+  bool IsRunning(const sim::NodeInfo& info) const {
+    return info.present && world_.streams->servers().node(info.index.value) != nullptr;
+  }
+  Duration Delay() const;
+  // A group without Sentinels has only its primary behind the name.
   std::vector<uint32_t> RunningIps() const;
   void Watch();
 

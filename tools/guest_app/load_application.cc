@@ -92,12 +92,12 @@ class GuestApplication final : public sim::Application {
       : command_(std::move(command)), variables_(std::move(variables)) {}
 
   // A version manager's script takes longer than a short run, so the results are kept.
-  absl::StatusOr<Executable> Resolve(const std::string& nodes, uint32_t copy) const {
+  absl::StatusOr<Executable> Resolve(const std::vector<std::string>& own) const {
     const std::scoped_lock lock(mutex_);
-    const auto [entry, is_new] = resolved_.try_emplace({nodes, copy});
+    const auto [entry, is_new] = resolved_.try_emplace(own);
     if (is_new) {
       // The user's own variables come later, and take precedence.
-      std::vector<std::string> all = {"NODES=" + nodes, absl::StrCat("APP_COPY=", copy)};
+      std::vector<std::string> all = own;
       all.insert(all.end(), variables_.begin(), variables_.end());
       entry->second = ResolveCommand(command_, all);
     }
@@ -119,7 +119,7 @@ class GuestApplication final : public sim::Application {
   const std::string command_;
   const std::vector<std::string> variables_;
   mutable std::mutex mutex_;
-  mutable std::map<std::pair<std::string, uint32_t>, absl::StatusOr<Executable>> resolved_;
+  mutable std::map<std::vector<std::string>, absl::StatusOr<Executable>> resolved_;
 };
 
 }  // namespace
@@ -128,7 +128,10 @@ absl::StatusOr<std::shared_ptr<const sim::Application>> LoadApplication(
     const std::string& command, const std::vector<std::string>& variables) {
   const auto application = std::make_shared<const GuestApplication>(command, variables);
   // A wrong command is reported before the first run.
-  const absl::Status status = application->Resolve(kSampleNodes, 0).status();
+  const absl::Status status = application
+                                  ->Resolve({absl::StrCat("NODES=", kSampleNodes), "APP_COPY=0",
+                                             "SENTINELS=10.0.0.7:26379", "PRIMARY_NAME=mymaster"})
+                                  .status();
   if (!status.ok()) return status;
   return application;
 }

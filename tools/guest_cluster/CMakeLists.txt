@@ -5,6 +5,14 @@ if(TARGET gossamer_guest)
     aof_check.cc aof_check.h
     binary.cc binary.h
     bus_tap.cc bus_tap.h
+    cluster_topology.cc cluster_topology.h
+    cluster_watch.cc cluster_watch.h
+    group/failover_log.cc group/failover_log.h
+    group/group.cc group/group.h
+    group/members.cc group/members.h
+    group/sentinel_files.cc group/sentinel_files.h
+    group/watches.cc group/watches.h
+    topology.h
     command_fuzzer.cc command_fuzzer.h
     compared_data.cc compared_data.h
     debugger.cc debugger.h

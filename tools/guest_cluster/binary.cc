@@ -94,6 +94,11 @@ absl::Status BinarySet::AddEntry(std::string_view entry) {
   const bool has_rules = equals < entry.find('/');
   const auto programs = real::FindPrograms(has_rules ? entry.substr(equals + 1) : entry);
   if (!programs.ok()) return programs.status();
+  if (entry.starts_with("sentinel=")) {
+    absl::StatusOr<Binary> binary = LoadBinary(programs->front());
+    if (binary.ok()) sentinel_ = *binary;
+    return binary.status();
+  }
   for (const real::Program& program : real::WithReplicas(*programs)) {
     if (Find(program.path) != nullptr) continue;
     absl::StatusOr<Binary> binary = LoadBinary(program);
@@ -126,6 +131,13 @@ const Binary* BinarySet::ForRules(const std::string& rules) const {
 
 const Binary& BinarySet::ForNode(const sim::NodeInfo& node) const {
   return *Find(real::ProgramOfNode(by_shard_, node.shard, node.starts_as_primary).path);
+}
+
+const Binary* BinarySet::ForSentinels() const {
+  if (sentinel_) return sentinel_->program.ours() ? nullptr : &*sentinel_;
+  const auto found =
+      std::ranges::find_if(all_, [](const Binary& one) { return !one.program.ours(); });
+  return found == all_.end() ? nullptr : &*found;
 }
 
 bool BinarySet::AllKnow(std::string_view constant) const {

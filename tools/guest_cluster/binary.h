@@ -44,12 +44,15 @@ class BinarySet {
   // `diff` is the text of a unified diff that leads to these programs.
   absl::Status FindChangedLines(const std::string& diff);
 
-  const std::vector<Binary>& all() const { return all_; }
+  const std::vector<Binary>& all() const { return all_; }  // the servers
+  const std::optional<Binary>& sentinel() const { return sentinel_; }
   const std::map<std::string, std::string>& paths_by_rules() const { return paths_by_rules_; }
   // Returns the binary for nodes to which the scenario gives these rules, or null.
   const Binary* ForRules(const std::string& rules) const;
   // Returns the binary for other nodes.
   const Binary& ForNode(const sim::NodeInfo& node) const;
+  // Returns that of the entry sentinel=PROGRAM, or else the first that is not ours, or null.
+  const Binary* ForSentinels() const;
   bool AllKnow(std::string_view constant) const;
 
  private:
@@ -59,6 +62,7 @@ class BinarySet {
   std::vector<real::Program> by_shard_;
   std::map<std::string, std::string> paths_by_rules_;
   std::vector<Binary> all_;
+  std::optional<Binary> sentinel_;
 };
 
 }  // namespace gossamer::guest

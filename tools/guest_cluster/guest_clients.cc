@@ -23,6 +23,7 @@ class GuestClients::Backend final : public sim::ServersBackend {
   explicit Backend(GuestClients* owner) : ServersBackend(owner->world_.servers), owner_(*owner) {}
 
   std::shared_ptr<const sim::ClientMap> FirstMap() override {
+    if (owner_.directory_ != nullptr) return Map(static_cast<uint32_t>(servers_.size() - 1));
     for (uint32_t node = 0; node < servers_.size(); ++node) {
       if (Answers(node) && servers_.node(node)->state().health.ok) return owner_.RecentMap(node);
     }
@@ -30,6 +31,7 @@ class GuestClients::Backend final : public sim::ServersBackend {
   }
 
   std::shared_ptr<const sim::ClientMap> Map(uint32_t node) override {
+    if (owner_.directory_ != nullptr) return owner_.directory_->MapFrom(node);
     const sim::MapFetcher::Result& latest = owner_.maps_.latest(node);
     if (now() <= latest.at + kMapPoll) return latest.map;
     owner_.maps_.Fetch(node);
@@ -56,15 +58,19 @@ class GuestClients::Backend final : public sim::ServersBackend {
 };
 
 GuestClients::GuestClients(const sim::GuestWorld& world, sim::ByteStreams* streams,
-                           std::vector<uint32_t> beside)
+                           std::vector<uint32_t> beside, const Directory* directory)
     : world_(world),
       spec_(*world.scenario->workload),
       streams_(*streams),
+      directory_(directory),
       history_(static_cast<size_t>(spec_.keys)),
       maps_(streams),
       requests_(spec_, streams,
-                [this](const auto&... answer) {
-                  if (!stopped_) clients_.OnAnswered(answer...);
+                [this](uint32_t node, const sim::DataRequest& request, sim::DataReply reply) {
+                  // The client of a group closes such a connection, and asks for the primary again.
+                  if (directory_ != nullptr && reply.error_code == "READONLY")
+                    reply = {.answer = sim::Answer::kClosed};
+                  if (!stopped_) clients_.OnAnswered(node, request, reply);
                 }),
       clients_(spec_, world.run.seed, std::move(beside), std::make_shared<Backend>(this),
                world.run.queue, &history_.writes) {

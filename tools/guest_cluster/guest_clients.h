@@ -18,6 +18,7 @@
 #include "sim/model/common/client_side.h"
 #include "sim/model/host/guests.h"
 #include "tools/guest_cluster/compared_data.h"
+#include "tools/guest_cluster/topology.h"
 
 namespace gossamer::guest {
 
@@ -25,7 +26,7 @@ class GuestClients {
  public:
   // Begins at once. The world has a workload, and it and the streams outlive the clients.
   GuestClients(const sim::GuestWorld& world, sim::ByteStreams* streams,
-               std::vector<uint32_t> beside);
+               std::vector<uint32_t> beside, const Directory* directory);
 
   void Handle(const sim::TimedEvent& event) {
     if (!stopped_) clients_.Handle(event);
@@ -53,6 +54,7 @@ class GuestClients {
   const sim::GuestWorld& world_;
   const sim::WorkloadSpec& spec_;
   sim::ByteStreams& streams_;
+  const Directory* const directory_;  // may be null
   sim::WorkloadHistory history_;
   sim::MapFetcher maps_;
   sim::RequestPool requests_;

@@ -15,6 +15,8 @@
 #include "sim/model/outside/command_effects.h"
 #include "sim/model/timeline/node_actions.h"
 #include "sim/scenario/expect/run_length.h"
+#include "tools/guest_cluster/cluster_topology.h"
+#include "tools/guest_cluster/group/group.h"
 #include "tools/guest_cluster/line_watch.h"
 #include "tools/guest_cluster/stored_values.h"
 #include "tools/real_server/log_line.h"
@@ -30,9 +32,6 @@ constexpr uint32_t kPausedByHang = UINT32_MAX - 1;
 // Linux's vm.dirty_expire_centisecs.
 constexpr Duration kWriteBackInterval = Seconds(30);
 
-// Servers write it under a temporary name.
-bool IsNodesConf(const std::string& path) { return path.find("nodes.conf") != std::string::npos; }
-
 }  // namespace
 
 GuestCluster::GuestCluster(const sim::GuestWorld& world, const BinarySet& binaries,
@@ -46,6 +45,11 @@ GuestCluster::GuestCluster(const sim::GuestWorld& world, const BinarySet& binari
       streams_(world.run.seed, world.servers, &scheduler_),
       operators_(&streams_, {.on_command = std::bind_front(&GuestCluster::NoteCommand, this)}),
       directives_(DirectivesOfNodes(world)) {
+  if (world.scenario->group) {
+    topology_ = std::make_unique<Group>(world_, config_, &scheduler_, static_cast<Console*>(this));
+  } else {
+    topology_ = std::make_unique<ClusterTopology>(world_, config_, static_cast<Console*>(this));
+  }
   if (const auto& workload = world.scenario->workload)
     streams_.set_buffer_bytes(static_cast<size_t>(workload->socket_buffer_bytes));
   operators_.set_databases(DatabasesOf(*world.scenario));
@@ -81,7 +85,7 @@ void GuestCluster::WarmUp() {
   Rng rng(world_.run.seed, "warm-up");
   Duration length = spread + Millis(1);
   if (formed) {
-    length += FirstSyncTime(config_, directives_) +
+    length += FirstSyncTime(config_, directives_) + topology_->SettlingTime() +
               std::min((LongestWay(scenario) + scenario.fsync) * 20, Seconds(600));
     // gossamer-server waits for such a replica before it serves.
     if (std::ranges::any_of(directives_, NeverSyncs) &&
@@ -92,7 +96,9 @@ void GuestCluster::WarmUp() {
   scheduler_.RunBeforeStart(length, [&] {
     for (const sim::NodeInfo& info : *world_.nodes) {
       if (!info.present) continue;
-      scheduler_.At(now() + Micros(rng.Between(0, spread.us)), [this, &info] { FirstStart(info); });
+      const uint32_t node = info.index.value;
+      scheduler_.At(now() + topology_->StartDelay(node) + Micros(rng.Between(0, spread.us)),
+                    [this, node] { StartFirst(node); });
     }
   });
   for (uint32_t i = 0; i < nodes_.size(); ++i) {
@@ -103,42 +109,20 @@ void GuestCluster::WarmUp() {
   }
 }
 
-void GuestCluster::FirstStart(const sim::NodeInfo& info) {
-  const uint32_t node = info.index.value;
-  bool failed = false;
-  bool has_slots = false;
-  if (std::optional<NodesConf> conf = FirstNodesConf(world_, info)) {
-    uint16_t& flags = conf->nodes[conf->myself()].flags;
-    failed = (flags & flag::kFail) != 0;
-    has_slots = !conf->nodes[conf->myself()].slots.empty();
-    flags &= static_cast<uint16_t>(~(flag::kFail | flag::kPfail));
-    nodes_[node].machine.disk().Install(kNodesConfPath,
-                                        WriteNodesConf(*conf, BinaryOf(node).program.Format()));
-  }
-  OnRestart(node, /*with_disk=*/true);
-  if (NeverSyncs(directives_[node])) world_.replication->NoteEmptied(node);
-  if (failed) return world_.hosts->Kill(node);
-  // With a prepared nodes.conf and no other files, the shard looks as if it had lost its record.
-  const auto sync = directives_[node].find("sync-replication");
-  if (has_slots && sync != directives_[node].end() && Lower(sync->second) == "yes")
-    EnableSync(node);
-}
-
-void GuestCluster::EnableSync(uint32_t node) {
-  const auto refusals = std::make_shared<std::vector<std::string>>();
-  Send(node, {"CLUSTER", "SYNC", "ENABLE"}, refusals.get(), [this, node, refusals] {
-    // It is refused until the node has checked its data.
-    if (!refusals->empty())
-      WhileRunning(node, now() + Millis(100), [this, node] { EnableSync(node); });
+void GuestCluster::StartFirst(uint32_t node) {
+  topology_->StartFirst(LaunchOf(node), [this, node] {
+    OnRestart(node, /*with_disk=*/true);
+    if (NeverSyncs(directives_[node])) world_.replication->NoteEmptied(node);
   });
 }
 
 void GuestCluster::Begin(std::vector<uint32_t> clients_beside) {
   begun_ = true;
+  topology_->Begin();
   for (Node& node : nodes_) node.machine.SetLongestDelay(world_.scenario->thread_delay);
   for (auto& news : std::exchange(early_news_, {})) Notify(std::move(news));
   if (world_.scenario->workload) {
-    clients_.emplace(world_, &streams_, std::move(clients_beside));
+    clients_.emplace(world_, &streams_, std::move(clients_beside), topology_->directory());
     inspector_.emplace(world_.run.seed, &clients_->compared(), &report_);
     clients_run_ = true;
     for (uint32_t i = 0; i < nodes_.size(); ++i) CheckAofRepeatedly(i, Seconds(4));
@@ -158,6 +142,7 @@ void GuestCluster::UpdateMirrors() {
     nodes_[i].watch->Invalidate();
     OnBlocked(i);
   }
+  topology_->EndMeasurement(&report_);
 }
 
 sim::ClientSide GuestCluster::client_side() {
@@ -185,7 +170,11 @@ sim::ClientSide GuestCluster::client_side() {
     const auto loads = [](const Node& n) { return n.machine.running() && n.watch->starting(); };
     return std::ranges::any_of(nodes_, loads);
   };
-  side.after_final_read = [this] { CheckAnswers(); };
+  if (const Directory* const directory = topology_->directory()) {
+    side.named_primary = [directory] { return directory->primary(); };
+  } else {
+    side.after_final_read = [this] { CheckAnswers(); };
+  }
   return side;
 }
 
@@ -276,6 +265,7 @@ void GuestCluster::Notify(std::function<void(sim::Observer*)> notify) {
 // ---- Processes ----
 
 const Binary& GuestCluster::BinaryOf(uint32_t node) const {
+  if ((*world_.nodes)[node].is_sentinel) return *binaries_.ForSentinels();
   const std::string& rules = host(node).named_rules;
   return rules.empty() ? binaries_.ForNode((*world_.nodes)[node]) : *binaries_.ForRules(rules);
 }
@@ -292,7 +282,8 @@ void GuestCluster::OnRestart(uint32_t node, bool with_disk) {
   const auto conf = h.file_changes.files.find(sim::kNodesConfName);
   if (!with_disk || (conf != h.file_changes.files.end() && conf->second.value_or("").empty()))
     h.remains = nullptr;
-  if (std::exchange(h.saves_no_data, false)) disk.ClearHome({kNodesConfPath, kSyncConfPath});
+  if (std::exchange(h.saves_no_data, false))
+    disk.ClearHome({kNodesConfPath, kSyncConfPath, kConfigPath});
   const bool has_loaded = n.watch && !n.watch->starting();
   n.has_damaged_files = !h.file_changes.files.empty() || (n.has_damaged_files && !has_loaded);
   if (n.has_damaged_files) {
@@ -304,7 +295,7 @@ void GuestCluster::OnRestart(uint32_t node, bool with_disk) {
   ChangeNodeFiles(std::exchange(h.file_changes, {}), &disk);
   if (n.found_corrupt_file) disk.Install(kNodesConfPath, "damaged\n");
   for (const auto& [name, value] : h.edited_directives) directives_[node][name] = value;
-  InstallConfig(*n.binary, (*world_.nodes)[node], config_, directives_[node], &disk);
+  const std::vector<std::string> arguments = topology_->Configure(LaunchOf(node));
   n.crash = {};
   n.memory_map.clear();
   n.started_at = now();
@@ -312,8 +303,7 @@ void GuestCluster::OnRestart(uint32_t node, bool with_disk) {
   n.console.reset();
   n.blocked_since.reset();
   n.last_blocked = {};
-  n.watch.emplace(node, world_, *n.binary, &n.machine);
-  const std::string arguments[] = {kConfigPath};
+  n.watch = topology_->NewWatch(LaunchOf(node));
   absl::Status status = n.machine.Start(n.binary->executable, arguments);
   if (status.ok()) status = WatchChangedLines(*n.binary, &n.machine);
   // A new node chooses its ID now.
@@ -329,8 +319,9 @@ bool GuestCluster::BeginShutdown(uint32_t node) {
 
 Instant GuestCluster::SilentUntil(uint32_t node) {
   const Machine& machine = nodes_[node].machine;
-  // How long the loading takes is not known.
-  if (machine.running() && nodes_[node].watch->starting()) return now() + Seconds(3600);
+  // How long the loading takes is not known. The mirror of a group's server shows when it ends.
+  if (machine.running() && nodes_[node].watch->starting() && !world_.scenario->group)
+    return now() + Seconds(3600);
   return !machine.running() || machine.SleepsUntil() ? now() : machine.BlockedUntil();
 }
 
@@ -399,22 +390,19 @@ void GuestCluster::NoteCommand(uint32_t node, const std::vector<std::string>& ar
 }
 
 std::string GuestCluster::Command(uint32_t node, std::vector<std::string> arguments) {
-  // Operators repeat this command until the node has met its primary.
-  if (arguments[0] == "REPLICATE" &&
-      !host(node).node->state().peers.Find(*NodeName::Parse(arguments[1])).valid()) {
-    nodes_[node].watch->Invalidate();
-    return "ERR Unknown node " + arguments[1];
-  }
-  arguments.insert(arguments.begin(), "CLUSTER");
-  Send(node, arguments, refusals_);
-  return {};
+  std::string error = topology_->Command(node, std::move(arguments), refusals_);
+  // The mirror may be out of date.
+  if (!error.empty()) nodes_[node].watch->Invalidate();
+  return error;
 }
 
 void GuestCluster::Configure(uint32_t node, const Directives& directives) {
+  if ((*world_.nodes)[node].is_sentinel) return;
   for (const auto& [name, value] : directives) {
     directives_[node][name] = value;
     if (world_.hosts->running(node))
-      Send(node, {"CONFIG", "SET", BinaryOf(node).NameOf(name).value_or(name), value}, refusals_);
+      Send(node, {"CONFIG", "SET", BinaryOf(node).NameOf(name).value_or(name), value}, refusals_,
+           nullptr);
   }
 }
 
@@ -462,8 +450,8 @@ std::unique_ptr<StreamTap> GuestCluster::NewTap(uint32_t node, const sim::Socket
 }
 
 void GuestCluster::OnFileWrite(uint32_t node, const std::string& path, std::string_view bytes) {
+  nodes_[node].watch->OnFileWrite(path, bytes);
   if (!IsNodesConf(path)) return;
-  nodes_[node].watch->OnSave(bytes);
   if (!host(node).disk.full()) host(node).disk.Format({});
   if (begun_) Notify([&](sim::Observer* o) { o->OnSave(now(), {node}); });
 }
@@ -487,7 +475,9 @@ void GuestCluster::OnLog(uint32_t node, std::string_view line) {
 void GuestCluster::OnBlocked(uint32_t node) {
   if (finished_) return;
   if (const auto failure = nodes_[node].watch->Update())
-    Report(node, *failure, " if a client sends CLUSTER NODES, CLUSTER INFO and INFO");
+    Report(node, *failure,
+           world_.scenario->group ? " if a client sends INFO"
+                                  : " if a client sends CLUSTER NODES, CLUSTER INFO and INFO");
   TrackEmptied(node);
   TrackBlocking(node);
 }

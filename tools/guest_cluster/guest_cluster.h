@@ -24,12 +24,13 @@
 #include "tools/guest_cluster/output_checks.h"
 #include "tools/guest_cluster/programs.h"
 #include "tools/guest_cluster/start_files.h"
+#include "tools/guest_cluster/topology.h"
 #include "tools/real_server/crash_log.h"
 #include "tools/real_server/log_line.h"
 
 namespace gossamer::guest {
 
-class GuestCluster final : public sim::Guests, private Environment {
+class GuestCluster final : public sim::Guests, private Environment, private Topology::Console {
  public:
   // `binaries` and `options` outlive it.
   GuestCluster(const sim::GuestWorld& world, const BinarySet& binaries,
@@ -60,10 +61,16 @@ class GuestCluster final : public sim::Guests, private Environment {
   }
   void EndBlackhole(uint32_t number) override { streams_.EndBlackhole(number); }
   bool BeginShutdown(uint32_t node) override;
-  void OnExit(uint32_t node) override { nodes_[node].machine.Kill(); }
+  void OnExit(uint32_t node) override {
+    nodes_[node].machine.Kill();
+    topology_->OnProcessChange();
+  }
   void OnPowerLoss(uint32_t node) override { nodes_[node].machine.LosePower(); }
   void OnRestart(uint32_t node, bool with_disk) override;
-  void SetPaused(uint32_t node, bool paused) override { nodes_[node].machine.SetPaused(paused); }
+  void SetPaused(uint32_t node, bool paused) override {
+    nodes_[node].machine.SetPaused(paused);
+    topology_->OnProcessChange();
+  }
   sim::FileSet FilesOf(uint32_t node) override {
     return ReadNodeFiles(nodes_[node].machine.disk());
   }
@@ -75,7 +82,7 @@ class GuestCluster final : public sim::Guests, private Environment {
 
     // These belong to its latest process.
     const Binary* binary = nullptr;
-    std::optional<NodeWatch> watch;
+    std::unique_ptr<NodeWatch> watch;
     real::CrashLog crash;
     std::string memory_map;  // from the beginning of a crash
     Instant started_at;
@@ -113,8 +120,10 @@ class GuestCluster final : public sim::Guests, private Environment {
   Instant now() const { return scheduler_.now(); }
   sim::Host& host(uint32_t node) const;
   const Binary& BinaryOf(uint32_t node) const;
-  void FirstStart(const sim::NodeInfo& info);
-  void EnableSync(uint32_t node);
+  Topology::Launch LaunchOf(uint32_t node) {
+    return {node, &BinaryOf(node), &directives_[node], &nodes_[node].machine};
+  }
+  void StartFirst(uint32_t node);
   // Follows which nodes have copied a replica that never synced.
   void TrackEmptied(uint32_t node);
   void TrackBlocking(uint32_t node);
@@ -129,11 +138,9 @@ class GuestCluster final : public sim::Guests, private Environment {
   // The interval doubles, so that the total cost is proportional to the final size of the files.
   void CheckAofRepeatedly(uint32_t node, Duration interval);
   void AttachDebugger();
-  // Runs the task then, unless the node's process has ended.
-  void WhileRunning(uint32_t node, Instant at, sim::Scheduler::Task task);
-  // Sends an operator's command from the node's own machine, as soon as the process listens.
+  void WhileRunning(uint32_t node, Instant at, sim::Scheduler::Task task) override;
   void Send(uint32_t node, const std::vector<std::string>& arguments,
-            std::vector<std::string>* refusals, const std::function<void()>& on_reply = nullptr);
+            std::vector<std::string>* refusals, const std::function<void()>& on_reply) override;
   void NoteCommand(uint32_t node, const std::vector<std::string>& arguments);
   // Observers get what has happened in the warm-up when they begin to watch.
   void Notify(std::function<void(sim::Observer*)> notify);
@@ -162,6 +169,7 @@ class GuestCluster final : public sim::Guests, private Environment {
   bool finished_ = false;
   bool clients_run_ = false;
   bool has_stray_keys_ = false;  // a command or a damaged file may have left keys without a slot
+  std::unique_ptr<Topology> topology_;
   std::optional<GuestClients> clients_;
   std::optional<Inspector> inspector_;  // with clients_
   std::deque<Node> nodes_;

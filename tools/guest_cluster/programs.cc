@@ -34,6 +34,7 @@ class Programs final : public sim::GuestPrograms {
   std::string ConfigPath() const override { return options_.config.path; }
   std::string Text() const override {
     std::string text = JoinedOf(binaries_.all(), [](const Binary& one) { return one.Text(); });
+    if (binaries_.sentinel()) text += ", Sentinel " + binaries_.sentinel()->Text();
     if (options_.config.path.empty()) return text;
     const auto hash = static_cast<uint16_t>(HashText(options_.config.Text()));
     return absl::StrCat(text, " with configuration ", absl::Hex(hash, absl::kZeroPad4));

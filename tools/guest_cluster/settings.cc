@@ -8,6 +8,7 @@
 
 #include "absl/strings/str_cat.h"
 #include "core/base/strings.h"
+#include "core/base/words.h"
 #include "tools/guest/probe.h"
 #include "tools/guest_cluster/start_files.h"
 #include "tools/real_server/directives.h"

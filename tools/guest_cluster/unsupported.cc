@@ -21,7 +21,7 @@
 #include "sim/scenario/schema/fault_table.h"
 #include "sim/scenario/schema/schema_table.h"
 #include "sim/scenario/types/triggers.h"
-#include "tools/guest_cluster/node_watch.h"
+#include "tools/guest_cluster/cluster_watch.h"
 #include "tools/real_server/directives.h"
 
 namespace gossamer::guest {
@@ -73,6 +73,12 @@ class Remover {
     Reset(&s_.replication, "a replication lag", "use the fault 'delay'");
     Reset(&s_.bandwidth_bytes_per_s, "a bandwidth per node", "use the fault 'bandwidth'");
     CheckDirectives(&s_.config);
+    if (s_.group && s_.group->sentinels > 0 && binaries_.ForSentinels() == nullptr) {
+      found_.push_back({{1, 1},
+                        "gossamer-server has no Sentinel mode",
+                        "install valkey-server or redis-server, or name one: --binary "
+                        "gossamer-server,sentinel=PROGRAM"});
+    }
   }
 
   void CheckLayout() {

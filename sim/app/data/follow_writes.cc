@@ -7,7 +7,6 @@
 #include <set>
 #include <utility>
 
-#include "core/slots/key_slot.h"
 #include "sim/app/data/repeated_writes.h"
 #include "sim/app/data/replay_keys.h"
 #include "sim/app/data/version_tree.h"
@@ -142,7 +141,7 @@ class Replay {
       if (key != log_.key_numbers.end()) {
         AddVersion(key->second, write);
       } else {
-        slots_[KeySlot(name.name)].has_hidden_keys = true;
+        slots_[log_.SlotOf(name.name)].has_hidden_keys = true;
       }
     }
     is_followed = is_followed && has_version;
@@ -176,7 +175,7 @@ class Replay {
   }
 
   bool IsReliable(const KeyReading& reading) const {
-    const SlotState& slot = slots_[KeySlot(log_.keys[reading.key].name)];
+    const SlotState& slot = slots_[log_.SlotOf(log_.keys[reading.key].name)];
     return slot.diverged_order <= keys_[reading.key].read_order &&
            reading.order <= slot.hidden_loss_order;
   }
@@ -189,7 +188,7 @@ class Replay {
     if (state.is_final) return;
     const Fingerprint expected = values_.FingerprintOf(name, reading.wall);
     const std::optional<Fingerprint> found = values_.Put(name, reading.value, reading.wall);
-    SlotState& slot = slots_[KeySlot(name.name)];
+    SlotState& slot = slots_[log_.SlotOf(name.name)];
     const bool is_expected = found && AreSame(expected, *found, reading.wall);
     if (!is_expected) {
       Explain(index, found);

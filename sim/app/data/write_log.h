@@ -17,6 +17,7 @@
 
 #include "core/base/time.h"
 #include "core/keyspace/entry.h"
+#include "core/slots/key_slot.h"
 #include "core/slots/slot_set.h"
 #include "sim/app/wire/reply_scanner.h"
 #include "sim/judge/application_writes.h"
@@ -103,6 +104,10 @@ struct KeyReading {
 };
 
 struct WriteLog {
+  // Without cluster mode, a command may use any keys together.
+  Slot SlotOf(std::string_view key) const { return is_of_group ? 0 : KeySlot(key); }
+
+  bool is_of_group = false;
   std::vector<DatabaseKey> keys;
   std::map<DatabaseKey, uint32_t> key_numbers;
   std::deque<Execution> executions;

@@ -7,7 +7,6 @@
 #include <utility>
 
 #include "core/base/integer_text.h"
-#include "core/slots/key_slot.h"
 #include "sim/app/wire/conversation.h"
 
 namespace gossamer::sim::app {
@@ -230,8 +229,10 @@ class WriteRecorder::Tap final : public NodeEndTap, private Conversation::Listen
 };
 
 WriteRecorder::WriteRecorder(const ByteStreams* streams, const judge::RunLog* run,
-                             ReadKeys read_keys)
-    : streams_(*streams), run_(*run), read_keys_(std::move(read_keys)) {}
+                             ReadKeys read_keys, bool is_of_group)
+    : streams_(*streams), run_(*run), read_keys_(std::move(read_keys)) {
+  log_.is_of_group = is_of_group;
+}
 
 std::unique_ptr<NodeEndTap> WriteRecorder::NewTap(uint32_t node) {
   return std::make_unique<Tap>(this, node);
@@ -261,7 +262,7 @@ uint32_t WriteRecorder::Prepare(uint32_t node, DatabaseKey key) {
   const uint32_t number = entry->second;
   if (is_new) {
     log_.keys.push_back(entry->first);
-    keys_.push_back({std::nullopt, KeySlot(entry->first.name)});
+    keys_.push_back({std::nullopt, log_.SlotOf(entry->first.name)});
     keys_by_slot_[keys_.back().slot].push_back(number);
   }
   const State* const s = ServingState(node);

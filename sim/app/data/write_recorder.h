@@ -26,7 +26,8 @@ class WriteRecorder {
   static constexpr size_t kMaxCommandBytes = size_t{1} << 30;
 
   // The pointers outlive it, and its taps are not called after its destruction.
-  WriteRecorder(const ByteStreams* streams, const judge::RunLog* run, ReadKeys read_keys);
+  WriteRecorder(const ByteStreams* streams, const judge::RunLog* run, ReadKeys read_keys,
+                bool is_of_group);
 
   std::unique_ptr<NodeEndTap> NewTap(uint32_t node);
   // Reads the keys that have no final reading yet. `owners` are by slot. Returns whether nothing is

@@ -14,6 +14,7 @@ uint64_t CaseCounts::exempt() const {
   return all;
 }
 
+bool Checker::NeedsCluster() const { return !JudgesGroups(name()); }
 bool Checker::NeedsModel() const { return !JudgesPrograms(name()); }
 
 bool Checker::ExpectedByName() const {

@@ -68,6 +68,7 @@ class Checker : public Observer {
   void OnStart(const World& world) final { Attach(ProbeOf(world)); }
   bool WatchesLinks() const override { return false; }
   bool NeedsModel() const override;
+  bool NeedsCluster() const override;
 
  protected:
   // Is the first call after Attach.

@@ -37,6 +37,14 @@ class WorldProbe : public ClusterProbe {
   std::vector<NodeIndex> sync_quorum(NodeIndex node) const override {
     return world_.SyncQuorum(node);
   }
+  std::optional<std::vector<uint32_t>> monitors() const override {
+    if (!world_.scenario().group) return std::nullopt;
+    std::vector<uint32_t> sentinels;
+    for (uint32_t i = 0; i < world_.node_count(); ++i) {
+      if (world_.info(NodeIndex{i}).is_sentinel) sentinels.push_back(i);
+    }
+    return sentinels;
+  }
   bool lacks_writes(NodeIndex node) const override { return world_.LacksWrites(node); }
   bool holds_sync_term(NodeIndex node) const override {
     const ClusterNode* core = world_.node(node);

@@ -88,6 +88,8 @@ class ClusterProbe {
   virtual Instant lease_end(NodeIndex /*node*/) const { return kNever; }
   // The nodes of which it needs a majority in place of the voters; none in asynchronous shards.
   virtual std::vector<NodeIndex> sync_quorum(NodeIndex /*node*/) const { return {}; }
+  // The Sentinels of a group, which take the place of the voters. Nothing for a cluster.
+  virtual std::optional<std::vector<uint32_t>> monitors() const { return std::nullopt; }
   // Its data are incomplete, or outside the in-sync set.
   virtual bool lacks_writes(NodeIndex /*node*/) const { return false; }
   virtual bool holds_sync_term(NodeIndex /*node*/) const { return false; }

@@ -43,6 +43,10 @@ bool Reach::Connected(uint32_t a, uint32_t b) const {
 }
 
 std::vector<uint32_t> Reach::LiveVoters() const {
+  if (std::optional<std::vector<uint32_t>> monitors = probe_->monitors()) {
+    std::erase_if(*monitors, [this](uint32_t node) { return !probe_->live(NodeIndex{node}); });
+    return *std::move(monitors);
+  }
   std::vector<uint32_t> voters;
   for (uint32_t i = 0; i < cut_off_.size(); ++i) {
     const PeerTable* peers = probe_->peers(NodeIndex{i});
@@ -91,6 +95,8 @@ bool Reach::ReachesVoters(uint32_t node) const {
 void Reach::LookAtCuts() {
   voters_ = LiveVoters();
   for (uint32_t i = 0; i < cut_off_.size(); ++i) cut_off_[i] = any_cut() && !ReachesMost(i);
+  // The primary of a group serves without a majority, as long as nobody else has one.
+  if (probe_->monitors() && std::ranges::count(cut_off_, false) == 0) cut_off_.flip();
 }
 
 void Reach::LookAtVoters(Instant at) {

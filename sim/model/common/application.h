@@ -35,6 +35,7 @@ struct ApplicationWorld {
   std::function<void(const absl::Status&)> abort;
   // See Observer::OnApplicationFile.
   std::function<void(uint32_t copy, const std::string& name, std::string_view bytes)> on_file;
+  std::function<uint32_t()> named_primary;  // see ClientSide
 };
 
 class RunningApplication {

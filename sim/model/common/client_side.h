@@ -55,6 +55,8 @@ struct ClientSide {
   // Says whether the application is still shutting down, and so may change keys. May be null.
   std::function<bool()> application_runs = nullptr;
   app::ReadKeys read_keys = nullptr;
+  // Returns the node of a group to which clients are directed. Null for a cluster.
+  std::function<uint32_t()> named_primary = nullptr;
 };
 
 }  // namespace gossamer::sim

@@ -3,6 +3,7 @@
 #define GOSSAMER_SIM_MODEL_COMMON_NODE_INFO_H_
 
 #include <cstdint>
+#include <optional>
 #include <string>
 
 #include "core/base/ids.h"
@@ -26,6 +27,9 @@ struct NodeInfo {
   std::string previous_ip;  // until `moved_at`; empty if it never moved
   Instant moved_at;
   bool present = true;  // false before add-node and after remove-node
+  // A Sentinel is a node too. It looks like a primary without slots, in a shard that has no keys.
+  bool is_sentinel = false;
+  std::optional<NodeIndex> beside = std::nullopt;  // the server whose host a Sentinel shares
 };
 
 }  // namespace gossamer::sim

@@ -181,6 +181,8 @@ class Observer {
   virtual bool AwaitsFinalRead() const { return false; }
   // If it does, it is left out of runs with real programs.
   virtual bool NeedsModel() const { return false; }
+  // If it does, it is left out of runs with a group.
+  virtual bool NeedsCluster() const { return false; }
   virtual void OnProgramFailure(const ProgramFailure&) {}
   // With real programs, this is the last call.
   virtual void OnProgramReport(const ProgramReport&) {}

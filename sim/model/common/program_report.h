@@ -4,10 +4,12 @@
 #define GOSSAMER_SIM_MODEL_COMMON_PROGRAM_REPORT_H_
 
 #include <map>
+#include <optional>
 #include <set>
 #include <string>
 
 #include "sim/clients/client_result.h"
+#include "sim/model/common/group_report.h"
 
 namespace gossamer::sim {
 
@@ -21,6 +23,10 @@ struct ProgramReport {
   std::set<std::string> changed_lines;
   // With RunOptions::keeps_files: the nodes' files and other evidence, by relative path.
   std::map<std::string, std::string> files;
+  // These are of a group, at the end of the measured run.
+  std::optional<GroupReport> group;
+  HistoryVerdict one_leader;
+  HistoryVerdict group_settles;
 };
 
 }  // namespace gossamer::sim

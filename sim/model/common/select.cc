@@ -11,18 +11,27 @@ bool Among(const std::vector<T>& list, const U& value) {
   return list.empty() || std::find(list.begin(), list.end(), value) != list.end();
 }
 
+// A Sentinel that is named by its own number needs no `process`.
+bool IsProcessOf(const Target& target, const NodeInfo& info) {
+  if (std::ranges::count(target.nodes, info.index.value) > 0 && info.is_sentinel) return true;
+  if (!Among(target.nodes, info.beside.value_or(info.index).value)) return false;
+  return target.process == Target::Process::kHost ||
+         info.is_sentinel == (target.process == Target::Process::kSentinel);
+}
+
 bool Meets(const Target& target, const SelectView& view, Selectable which, uint32_t node) {
-  const NodeInfo& info = (*view.nodes)[node];
+  const NodeInfo& own = (*view.nodes)[node];
+  const NodeInfo& info = own.beside ? (*view.nodes)[own.beside->value] : own;
   if (!Among(target.shards, info.shard) || !Among(target.zones, info.zone)) return false;
-  if (!Among(target.hosts, info.host)) return false;
-  if (!Among(target.nodes, static_cast<int64_t>(node))) return false;
+  if (!Among(target.hosts, info.host) || !IsProcessOf(target, own)) return false;
   if (target.killed.has_value()) {
     if (*target.killed != view.is_down(node)) return false;
   } else if (which == Selectable::kUp && view.is_down(node)) {
     return false;
   }
   if (target.role == Target::Role::kAny) return true;
-  return view.is_primary(node) == (target.role == Target::Role::kPrimary);
+  return !info.is_sentinel &&
+         view.is_primary(info.index.value) == (target.role == Target::Role::kPrimary);
 }
 
 // Returns how many of `population` the target asks for.
@@ -90,6 +99,13 @@ std::vector<NodeIndex> AbsentMatches(const Target& target, const SelectView& vie
 std::vector<NodeIndex> Select(const Target& target, const SelectView& view, Selectable which,
                               Rng* rng) {
   std::vector<NodeIndex> matches = Matches(target, view, which);
+  // A host is drawn once, through its server.
+  const std::vector<NodeIndex> all =
+      target.process == Target::Process::kHost ? matches : std::vector<NodeIndex>();
+  const auto is_beside = [&view](const std::vector<NodeIndex>& servers, NodeIndex node) {
+    return std::ranges::count(servers, (*view.nodes)[node.value].beside) > 0;
+  };
+  std::erase_if(matches, [&](NodeIndex node) { return is_beside(all, node); });
   if (target.of == Target::Of::kPrimaries || target.of == Target::Of::kReplicas) {
     const bool primaries = target.of == Target::Of::kPrimaries;
     std::erase_if(matches,
@@ -112,6 +128,9 @@ std::vector<NodeIndex> Select(const Target& target, const SelectView& view, Sele
     });
   }
   if (wanted < matches.size()) matches.resize(wanted);
+  for (const NodeIndex node : all) {
+    if (is_beside(matches, node)) matches.push_back(node);
+  }
   std::sort(matches.begin(), matches.end());
   return matches;
 }

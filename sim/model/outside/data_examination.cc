@@ -85,7 +85,7 @@ DataExamination::DataExamination(const Scenario& scenario, const std::vector<Nod
       logger_(scenario, nodes, hosts, side_, hazards) {
   if (scenario.workload->initial_keys) initial_keys_.emplace(scenario, side_);
   if (!scenario.app) return;
-  application_.emplace(side_.streams, &logger_.log(), side_.read_keys);
+  application_.emplace(side_.streams, &logger_.log(), side_.read_keys, scenario.group.has_value());
   side_.streams->set_node_end_taps([this](uint32_t node) { return application_->NewTap(node); });
 }
 
@@ -160,7 +160,8 @@ void DataExamination::Conclude(const judge::Readings& readings, RunResult* resul
   const bool claims_data =
       !scenario_.app || HasDefaultLimits(scenario_) || measured_.application.unknown > 0;
   for (const uint32_t node : findings.unverified_by) {
-    if (claims_data && !emptied.contains(nodes_[node].shard)) unverified.insert(nodes_[node].shard);
+    if (claims_data && !nodes_[node].is_sentinel && !emptied.contains(nodes_[node].shard))
+      unverified.insert(nodes_[node].shard);
   }
   result->unverified_shards.assign(unverified.begin(), unverified.end());
   result->lost_initial_keys = findings.lost_initial_keys;

@@ -10,6 +10,7 @@
 #include "sim/clients/map_fetcher.h"
 #include "sim/clients/snapshot_reader.h"
 #include "sim/clients/traffic/values.h"
+#include "sim/scenario/types/groups.h"
 
 namespace gossamer::sim {
 namespace {
@@ -67,8 +68,17 @@ FinalRead::FinalRead(const Scenario& scenario, const judge::Guarantees& guarante
   }
 }
 
+std::vector<uint32_t> FinalRead::Owners() const {
+  std::vector<uint32_t> owners = SlotClaimants(side_.streams->servers());
+  // A replaced primary of a group does not know that it is one.
+  if (side_.named_primary && owners.front() != side_.named_primary())
+    owners.assign(kSlots, kNoServer);
+  return owners;
+}
+
 // A dead replication link ends after repl-timeout, and a data check has a timeout of its own.
 Duration FinalRead::RecoveryLimit() const {
+  if (scenario_.group) return Seconds(70) + SettlingBound(*scenario_.group);
   return Seconds(90) + guarantees_.node_timeout * 10 + guarantees_.step * 50;
 }
 
@@ -95,7 +105,7 @@ bool FinalRead::ReadFromOwners(judge::KeyReadings* readings) {
                    [&](uint32_t key, uint32_t node, std::vector<uint32_t> versions) {
                      (*readings)[key] = {node, now(), std::move(versions)};
                    });
-  const std::vector<uint32_t> owners = SlotClaimants(side_.streams->servers());
+  const std::vector<uint32_t> owners = Owners();
   for (const auto& [key, node] : keys_) {
     if (!readings->contains(key)) reader.Read(key, owners[KeySlot(KeyText(key))]);
   }
@@ -187,8 +197,7 @@ void FinalRead::AwaitReplicas() {
 
 judge::Readings FinalRead::ReadKeys(app::WriteRecorder* application) {
   const auto read_application = [&] {
-    return application == nullptr ||
-           application->ReadFinalValues(SlotClaimants(side_.streams->servers()));
+    return application == nullptr || application->ReadFinalValues(Owners());
   };
   side_.streams->set_buffer_bytes(ByteStreams::kDefaultBufferBytes);
   const size_t changes = logger_.log().changes().size();
@@ -218,7 +227,7 @@ size_t FinalRead::ReadMixedKeys() {
   std::set<uint32_t> served;
   const auto read = [&] {
     traffic::SnapshotReader reader(spec, side_.streams, &side_.history->commands);
-    const std::vector<uint32_t> owners = SlotClaimants(side_.streams->servers());
+    const std::vector<uint32_t> owners = Owners();
     for (uint32_t key = 0; key < count; ++key) {
       if (!served.contains(key)) reader.Read(key, owners[traffic::SlotOfTag(traffic::TagOf(key))]);
     }

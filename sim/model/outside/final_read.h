@@ -46,6 +46,8 @@ class FinalRead {
   // Polls at growing intervals. Returns whether `done` came true within the limit.
   bool Await(Duration limit, absl::FunctionRef<bool()> done);
   // Returns how long a healed cluster may take to recover.
+  // Returns by slot which node to read from.
+  std::vector<uint32_t> Owners() const;
   Duration RecoveryLimit() const;
   bool aborted() const { return aborted_; }
 

@@ -487,6 +487,10 @@ void RunLogger::OnCommand(Instant at, NodeIndex node, std::span<const std::strin
     NoteDeletions(at, node.value, arguments);
   if (IsCommand(arguments, "config resetstat")) SampleAll(at);
   if (IsCommand(arguments, "cluster")) return OnClusterCommand(at, node.value, arguments);
+  // These lose what the replica has not received. The first node is a server of any group.
+  if (IsCommand(arguments, "sentinel failover") || IsCommand(arguments, "replicaof") ||
+      IsCommand(arguments, "slaveof") || IsCommand(arguments, "failover"))
+    log_.Add(EntryKind::kForcedFailoverCommand, at, 0);
   if (IsCommand(arguments, "save")) log_.Add(EntryKind::kSave, at, node.value);
   // Only a script that waits for the clock takes time, and only on a binary.
   const bool was_busy =

@@ -18,6 +18,7 @@
 #include "sim/model/start/start_parts.h"
 #include "sim/scenario/layout/layout.h"
 #include "sim/scenario/types/added_nodes.h"
+#include "sim/scenario/types/groups.h"
 
 namespace gossamer::sim {
 namespace {
@@ -134,6 +135,18 @@ void AppendNode(const Scenario& scenario, uint64_t seed, int64_t shard, int64_t 
   nodes->push_back(std::move(info));
 }
 
+void AppendSentinels(const Scenario& scenario, uint64_t seed, std::vector<NodeInfo>* nodes) {
+  for (uint32_t i = 0; i < scenario.group->sentinels; ++i) {
+    AppendNode(scenario, seed, 0, i, nodes);
+    NodeInfo& info = nodes->back();
+    info.shard = 1;
+    info.is_sentinel = info.starts_as_primary = true;
+    info.port = kSentinelPort;
+    info.cport = kSentinelPort + (kBusPort - kClientPort);
+    if (!scenario.group->own_hosts) info.beside = NodeIndex{i};
+  }
+}
+
 std::vector<NodeInfo> GeneratedNodes(const Scenario& scenario, uint64_t seed) {
   std::vector<NodeInfo> nodes;
   for (int64_t shard = 0; shard < scenario.shards; ++shard) {
@@ -144,6 +157,7 @@ std::vector<NodeInfo> GeneratedNodes(const Scenario& scenario, uint64_t seed) {
       AppendNode(scenario, seed, shard, place, &nodes);
     }
   }
+  if (scenario.group) AppendSentinels(scenario, seed, &nodes);
   return nodes;
 }
 

@@ -56,15 +56,15 @@ std::string RepeatedWritesText(const RepeatedWrites& repeated) {
   return Joined(parts, ", ");
 }
 
-std::string ApplicationClause(const ApplicationOutcome& outcome) {
+std::string ApplicationClause(const ApplicationOutcome& outcome, const Terms& terms) {
   const Duration recovery = outcome.recovery.value_or(Duration{});
   switch (outcome.state) {
     case ApplicationState::kUnaffected:
       return "the application is not affected" + ProcessClause(outcome);
     case ApplicationState::kRecovered:
       return (recovery == Duration{}
-                  ? "the application recovers with the cluster"
-                  : "the application recovers " + LengthText(recovery) + " after the cluster") +
+                  ? absl::StrCat("the application recovers with ", terms.system)
+                  : "the application recovers " + LengthText(recovery) + " after " + terms.system) +
              ProcessClause(outcome);
     case ApplicationState::kFinished:
       return "the application exits with code 0";
@@ -83,7 +83,7 @@ std::vector<ClientLine> ApplicationLines(const RunReport& report) {
       {"application",
        EscapeBytes(report.application->command()) +
            (outcome.copies > 1 ? absl::StrCat(", ", outcome.copies, " copies") : "")},
-      {"result", ApplicationClause(outcome)},
+      {"result", ApplicationClause(outcome, TermsOf(report.group != nullptr))},
       {"commands", absl::StrCat(CountText(outcome.commands), ", of which ",
                                 CountText(outcome.failed), " failed on the wire and ",
                                 CountText(outcome.hanging), " have no reply at the end")},

@@ -7,13 +7,14 @@
 #include <vector>
 
 #include "sim/measure/run_report.h"
+#include "sim/measure/terms.h"
 #include "sim/report/common/client_report.h"
 #include "sim/text/paint.h"
 
 namespace gossamer::sim {
 
 // Returns "the application recovers 2.6 s after the cluster", or its problem.
-std::string ApplicationClause(const ApplicationOutcome& outcome);
+std::string ApplicationClause(const ApplicationOutcome& outcome, const Terms& terms);
 
 // Returns "1 command is applied twice", or nothing if retries and lost replies have done no harm.
 std::string RepeatedWritesText(const RepeatedWrites& repeated);

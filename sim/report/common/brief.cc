@@ -9,7 +9,9 @@
 #include "absl/strings/str_join.h"
 #include "core/base/strings.h"
 #include "sim/measure/outcome_text.h"
+#include "sim/measure/terms.h"
 #include "sim/report/common/application_text.h"
+#include "sim/report/common/group_text.h"
 #include "sim/report/common/headline.h"
 #include "sim/report/common/rounded_text.h"
 #include "sim/report/common/step_text.h"
@@ -58,9 +60,10 @@ void SetStatus(const SeedsReport& seeds, Brief* brief) {
 // ---- The tiles ----
 
 Tile SlotsTile(const RunReport& run, const Outcome& o) {
-  const std::string title = "Slots unavailable";
+  const std::string title = TermsOf(o.is_group).unavailable;
   if (const uint32_t no_server = o.slots_out_at_end + o.slots_unassigned; no_server > 0) {
     std::string note = o.unserved_shards.empty() ? "" : Capitalized(ShardsText(o.unserved_shards));
+    if (o.is_group) note = "No primary serves";
     if (o.slots_unassigned > 0) note += note.empty() ? "Never assigned" : ", and unassigned slots";
     if (o.slots_unserved > o.slots_out_at_end) {
       const bool read_only = o.slots_read_only_at_end == o.slots_unserved - o.slots_out_at_end;
@@ -84,6 +87,7 @@ Tile SlotsTile(const RunReport& run, const Outcome& o) {
     for (const SlotOutage& outage : run.outages) shards.insert(outage.shard);
     const auto all = std::max(static_cast<size_t>(run.scenario.shards), shards.size());
     std::string note = absl::StrCat(CountText(shards.size()), " of ", Plural(all, "shard"));
+    if (o.is_group) note = "No primary serves";
     if (o.down_in_turn()) note += ", in turn";
     return {title, ShareOfSlots(o.down_in_turn() ? o.slots_out_peak : o.slots_out), OutageLength(o),
             note, o.unstable};
@@ -94,12 +98,12 @@ Tile SlotsTile(const RunReport& run, const Outcome& o) {
                 RoundedLength(o.refused_worst),
             "Their primaries are running", o.unstable};
   }
-  return {title, "0 %", "", "Every slot has a server throughout"};
+  return {title, "0 %", "", Capitalized(TermsOf(o.is_group).never_down)};
 }
 
-Tile ApplicationTile(const ApplicationOutcome& app) {
+Tile ApplicationTile(const ApplicationOutcome& app, const Terms& terms) {
   const std::string title = "What the application saw";
-  const std::string note = Capitalized(ApplicationClause(app));
+  const std::string note = Capitalized(ApplicationClause(app, terms));
   if (app.state == ApplicationState::kStuck && app.hanging > 0) {
     return {title, RoundedCount(app.hanging), app.hanging == 1 ? "command hangs" : "commands hang",
             "Of " + RoundedPlural(app.commands, "command"), true};
@@ -113,7 +117,7 @@ Tile ClientsTile(const RunReport& run, const Outcome& o) {
   const std::string title = "What clients saw";
   // The details have both.
   if (o.application && (!o.clients || o.clients->recovery() < Recovery::kUndecided))
-    return ApplicationTile(*o.application);
+    return ApplicationTile(*o.application, TermsOf(o.is_group));
   if (!o.clients)
     return {title, "", "Not measured",
             run.scenario.workload ? "The workload has no clients" : "The scenario has no workload"};
@@ -225,11 +229,14 @@ std::string RecoveryNote(const Outcome& o) {
   }
   if (o.all_clients() == Recovery::kRecovered) return "Until no request fails or hangs";
   return o.slots_unassigned > 0 ? "Until every assigned slot is served"
-                                : "Until every slot is served";
+                                : absl::StrCat("Until ", TermsOf(o.is_group).all_served);
 }
 
 Tile RecoveryTile(const RunReport& run, const Outcome& o) {
   const std::string title = "Recovery";
+  const Terms& terms = TermsOf(o.is_group);
+  const std::string meanwhile = o.down_at_end() ? Capitalized(terms.still_down) + ", too"
+                                                : absl::StrCat("Although ", terms.all_served);
   const Damage damage = DamageOf(o);
   if (o.service() == Recovery::kNever) {
     return {title, "None", "by the end of the run",
@@ -242,24 +249,24 @@ Tile RecoveryTile(const RunReport& run, const Outcome& o) {
             true};
   }
   if (o.application && o.application->state > ApplicationState::kUndecided) {
-    const char* const note = ApplicationIs(o, ApplicationState::kFailed) ? "The program has failed"
-                             : o.down_at_end() ? "Slots are still down, too"
-                                               : "Although every slot is served";
+    const std::string note =
+        ApplicationIs(o, ApplicationState::kFailed) ? "The program has failed" : meanwhile;
     return {title, "None", "for the application", note, true};
   }
   if (damage.Has(DamageKind::kClientsStuck)) {
     return {
         title, "None",
         absl::StrCat("for ", o.clients->unrecovered, " of ", Plural(o.clients->count, "client")),
-        o.down_at_end() ? "Slots are still down, too" : "Although every slot is served", true};
+        meanwhile, true};
   }
   if (ApplicationIs(o, ApplicationState::kUndecided) && !o.down_at_end())
-    return {title, "Unknown", "for the application", "Every slot is served at the end", true};
+    return {title, "Unknown", "for the application", Capitalized(terms.all_served) + " at the end",
+            true};
   if (damage.Has(DamageKind::kUndecided)) {
     return {title, "Not yet", "", "The run ends too soon to tell", true};
   }
   if (damage.Has(DamageKind::kErasedShards)) {
-    return {title, "Without data", "", "The slots are served again, but their keys are gone", true};
+    return {title, "Without data", "", Capitalized(terms.served_without_keys), true};
   }
   if (damage.Has(DamageKind::kOutageExtent)) {
     return {title, RoundedLength(o.recovery_time.value_or(Duration{})),
@@ -290,7 +297,7 @@ std::string MicrosText(int64_t us) { return RoundedLength(Micros(us)); }
 std::string AmountText(int64_t count) { return RoundedCount(static_cast<uint64_t>(count)); }
 
 constexpr SeedMeasure kSeedMeasures[] = {
-    {"Longest outage of a slot", 0, [](const Outcome&) { return true; },
+    {"Longest outage of a key", 0, [](const Outcome&) { return true; },
      [](const Outcome& o) {
        const Duration worst = o.slots_out > 0 ? o.out_worst : o.refused_worst;
        return IsRecovered(o.service()) ? Measured(worst.us) : Measured();
@@ -372,9 +379,12 @@ std::vector<std::string> SetupOf(const SeedsReport& seeds) {
   const Scenario& scenario = run.scenario;
   std::string size = Plural(static_cast<uint64_t>(scenario.node_count()), "node") + ", " +
                      Plural(static_cast<uint64_t>(scenario.shards), "shard");
+  if (scenario.group) size = GroupSizeText(scenario);
   if (scenario.zones.size() > 1) size += ", " + Plural(scenario.zones.size(), "zone");
   std::vector<std::string> setup = {size, NodesText(run),
-                                    "node timeout " + RoundedLength(run.node_timeout)};
+                                    scenario.group
+                                        ? GroupControlText(*scenario.group)
+                                        : "node timeout " + RoundedLength(run.node_timeout)};
   if (scenario.workload && scenario.workload->library != "none") {
     setup.push_back(scenario.workload->library);
   }

@@ -6,6 +6,7 @@
 
 #include "absl/strings/str_cat.h"
 #include "sim/measure/outcome_text.h"
+#include "sim/measure/terms.h"
 #include "sim/report/common/brief.h"
 #include "sim/report/common/rounded_text.h"
 #include "sim/report/common/step_text.h"
@@ -38,6 +39,11 @@ std::string DataLossEffect(const Outcome& o) {
 
 // ---- Service ----
 
+std::string Part(const Outcome& o, uint32_t slots) {
+  return TermsOf(o.is_group).Part(ShareOfSlots(slots));
+}
+std::string Whole(const Outcome& o) { return TermsOf(o.is_group).whole; }
+
 void AddLastingOutage(const Outcome& o, Effects* effects) {
   const size_t lost = o.lost_shards.size();
   if (lost > 0 && o.lost_shards != o.emptied_shards) {
@@ -47,12 +53,12 @@ void AddLastingOutage(const Outcome& o, Effects* effects) {
   const uint32_t read_only = o.slots_read_only_at_end;
   const uint32_t down = SlotsDownAtEnd(o) - read_only;
   if (read_only == 0 && (o.refused_at_end || down >= kSlots)) {
-    effects->emplace_back("stops the whole cluster");
+    effects->push_back("stops " + Whole(o));
   } else if (down > 0) {
     effects->push_back("leaves " + ShareOfSlots(down) + " of the slots down");
   }
   if (read_only > 0) {
-    effects->push_back("blocks writes to " + ShareOfSlots(read_only) + " of the slots");
+    effects->push_back("blocks writes to " + Part(o, read_only));
     if (!o.too_soon) effects->back() += " to the end";
     if (!o.downtime_cause.empty()) effects->back() += " (" + o.downtime_cause + ")";
   }
@@ -71,8 +77,7 @@ void AddServiceEffects(const Outcome& o, Effects* effects) {
                      o.outage_periods > 1 ? Plural(o.outage_periods, "time") : "at a time",
                      " (each slot ", OutageLength(o), ")"));
   } else if (o.slots_out > 0) {
-    effects->push_back(
-        absl::StrCat("takes ", ShareOfSlots(o.slots_out), " of the slots down ", OutageLength(o)));
+    effects->push_back(absl::StrCat("takes ", Part(o, o.slots_out), " down ", OutageLength(o)));
   }
   if (o.slots_unassigned > 0) {
     effects->push_back("leaves " + ShareOfSlots(o.slots_unassigned) + " of the slots unassigned");
@@ -80,12 +85,12 @@ void AddServiceEffects(const Outcome& o, Effects* effects) {
   // The clause about the downtime includes a read-only period.
   if (o.refused_within_outage() || (o.refuses_only_writes && !o.downtime_cause.empty())) return;
   if (o.refused >= kNotableRefusal || (o.slots_out == 0 && o.refused > Duration{})) {
-    effects->push_back((o.refuses_only_writes ? "makes the whole cluster refuse writes for "
-                                              : "stops the whole cluster for ") +
+    effects->push_back((o.refuses_only_writes ? "makes " + Whole(o) + " refuse writes for "
+                                              : "stops " + Whole(o) + " for ") +
                        RoundedLength(o.refused));
   } else if (o.slots_out == 0 && o.slots_refused > 0 && o.downtime_cause.empty()) {
     effects->push_back(absl::StrCat(o.refuses_only_writes ? "blocks writes to " : "blocks ",
-                                    ShareOfSlots(o.slots_refused), " of the slots for ",
+                                    Part(o, o.slots_refused), " for ",
                                     RoundedLength(o.refused_worst)));
   }
 }

@@ -13,6 +13,7 @@
 #include "core/base/check.h"
 #include "core/base/strings.h"
 #include "sim/measure/outcome_text.h"
+#include "sim/measure/terms.h"
 #include "sim/report/common/application_text.h"
 #include "sim/text/text_format.h"
 
@@ -166,11 +167,16 @@ std::string NeedlessOfSeeds(const Seeds& s) {
 
 uint32_t SlotsBack(const Outcome& o) { return o.slots_out - o.slots_out_at_end; }
 
+// Returns "33.3 % of the slots have no server for ".
+std::string NoServerFor(const Outcome& o, uint32_t slots) {
+  const Terms& terms = TermsOf(o.is_group);
+  return absl::StrCat(terms.Part(SlotShareText(slots)), " ", terms.has_no_server, " for ");
+}
+
 std::string OutageText(const Outcome& o) {
   const bool one_length = LengthText(o.out_worst) == LengthText(o.out_median);
   std::string text =
-      absl::StrCat(o.slots_out_at_end > 0 ? "another " : "", SlotShareText(SlotsBack(o)),
-                   " of the slots have no server for ",
+      absl::StrCat(o.slots_out_at_end > 0 ? "another " : "", NoServerFor(o, SlotsBack(o)),
                    one_length && o.down_unevenly() ? "up to " : "", LengthText(o.out_median));
   if (one_length) return text;
   return absl::StrCat(text, " (median; the last of them for ", LengthText(o.out_worst), ")");
@@ -189,8 +195,7 @@ std::string InTurnOfSeeds(const Seeds& s) {
 }
 
 std::string OutageOfSeeds(const Seeds& s) {
-  return absl::StrCat(s.InSome(), SlotShareText(s.Median(SlotsBack)),
-                      " of the slots have no server for ",
+  return absl::StrCat(s.InSome(), NoServerFor(s.first().impact, s.Median(SlotsBack)),
                       s.Spread([](const Outcome& o) { return o.out_median; },
                                [](const Outcome& o) { return o.out_worst; }, LengthText));
 }
@@ -215,9 +220,10 @@ std::string LostShardsText(const std::vector<int64_t>& shards) {
   return ShardsText(shards) + (shards.size() == 1 ? " is lost" : " are lost");
 }
 
-// Returns " refuses requests" or " refuses writes".
+// Returns "the whole cluster refuses writes".
 std::string Refuses(const Outcome& o) {
-  return o.refuses_only_writes ? " refuses writes" : " refuses requests";
+  return absl::StrCat(TermsOf(o.is_group).whole,
+                      o.refuses_only_writes ? " refuses writes" : " refuses requests");
 }
 
 std::string DowntimeText(const Outcome& o) {
@@ -285,7 +291,9 @@ bool ApplicationIs(const Outcome& o) {
   return o.application && o.application->state == kState;
 }
 
-std::string ApplicationText(const Outcome& o) { return ApplicationClause(*o.application); }
+std::string ApplicationText(const Outcome& o) {
+  return ApplicationClause(*o.application, TermsOf(o.is_group));
+}
 
 std::string ApplicationOfSeeds(const Seeds& s) {
   const std::string text = ApplicationText(s.first().impact);
@@ -351,18 +359,15 @@ constexpr Statement kStatements[] = {
                            ": it goes down again without a new fault",
                            worst.slots_unserved > 0 ? ", and " + UpTo(UnservedText(worst)) : "");
      }},
-    {[](O o) { return o.refused_at_end; },
-     [](O o) { return "the whole cluster" + Refuses(o) + " up to the end"; },
-     [](S s) {
-       return "the whole cluster" + Refuses(s.first().impact) + " up to the end" + s.In();
-     }},
+    {[](O o) { return o.refused_at_end; }, [](O o) { return Refuses(o) + " up to the end"; },
+     [](S s) { return Refuses(s.first().impact) + " up to the end" + s.In(); }},
     {[](O o) { return !o.lost_shards.empty(); }, [](O o) { return LostShardsText(o.lost_shards); },
      [](S s) {
        return absl::StrCat("shards are lost", s.In(), ": ",
                            ShardsText(s.Shards(&Outcome::lost_shards)));
      }},
     {[](O o) { return o.service() == Recovery::kUnaffected && o.slots_unassigned == 0; },
-     [](O) { return std::string("every slot is served all the time"); }},
+     [](O o) { return absl::StrCat(TermsOf(o.is_group).all_served, " all the time"); }},
     {[](O o) { return o.slots_unassigned > 0; },
      [](O o) { return SlotShareText(o.slots_unassigned) + " of the slots are never assigned"; },
      [](S s) {
@@ -373,10 +378,9 @@ constexpr Statement kStatements[] = {
     {[](O o) { return o.down_in_turn(); },
      [](O o) { return InTurnText(o.slots_out_peak, o.outage_periods) + LengthText(o.out_worst); },
      InTurnOfSeeds},
-    {IsWholeRefusalOver,
-     [](O o) { return "the whole cluster" + Refuses(o) + " for " + LengthText(o.refused); },
+    {IsWholeRefusalOver, [](O o) { return Refuses(o) + " for " + LengthText(o.refused); },
      [](S s) {
-       return absl::StrCat(s.InSome(), "the whole cluster", Refuses(s.first().impact), " for ",
+       return absl::StrCat(s.InSome(), Refuses(s.first().impact), " for ",
                            s.Lengths([](O o) { return o.refused; }));
      }},
     // Otherwise the sentence about the whole cluster includes this.
@@ -451,8 +455,8 @@ constexpr Statement kStatements[] = {
     {ApplicationIs<ApplicationState::kRecovered>, ApplicationText,
      [](S s) {
        return absl::StrCat(
-           s.InSome(), "the application recovers after the cluster, by ",
-           s.Lengths([](O o) { return o.application->recovery.value_or(Duration{}); }));
+           s.InSome(), "the application recovers after ", TermsOf(s.first().impact.is_group).system,
+           ", by ", s.Lengths([](O o) { return o.application->recovery.value_or(Duration{}); }));
      }},
     {ApplicationIs<ApplicationState::kUnaffected>, ApplicationText},
 

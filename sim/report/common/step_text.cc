@@ -55,12 +55,28 @@ StepWords StepWordsOf(const TimelineItem& item) {
   return FaultInfoOf(item.fault).words;
 }
 
+// Returns "a primary and a Sentinel".
+std::string MembersText(const RunReport& run, const ClusterHistory::Step& step) {
+  const auto sentinels = static_cast<size_t>(std::ranges::count_if(
+      step.nodes, [&run](NodeIndex node) { return node.value > run.scenario.replicas_per_shard; }));
+  // The mirror of a Sentinel is a primary.
+  const size_t primaries = step.primaries - std::min(sentinels, step.primaries);
+  std::vector<std::string> parts;
+  for (const auto& [count, noun] : {std::pair(primaries, "primary"),
+                                    {step.nodes.size() - primaries - sentinels, "replica"},
+                                    {sentinels, "Sentinel"}}) {
+    if (count > 0) parts.push_back(count == 1 ? absl::StrCat("a ", noun) : Plural(count, noun));
+  }
+  return ListText(parts);
+}
+
 // Returns "zone a", "host w1", "shard 3", "a primary" or "60 of 200 nodes".
 std::string TargetText(const RunReport& run, const ClusterHistory::Step& step) {
   const ClusterHistory& history = run.history;
   const size_t count = step.nodes.size();
   if (count == 0) return "no node";
   if (run.scenario.timeline[step.number].Is(ActionKind::kAddNode)) return Plural(count, "node");
+  if (run.group != nullptr) return MembersText(run, step);
   if (count == 1) return step.primaries == 1 ? "a primary" : "a replica";
   const Target& target = run.scenario.timeline[step.number].target;
   Target whole_host;

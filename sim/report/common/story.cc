@@ -11,6 +11,8 @@
 
 #include "absl/strings/str_cat.h"
 #include "sim/measure/outcome_text.h"
+#include "sim/measure/terms.h"
+#include "sim/report/common/group_text.h"
 #include "sim/report/common/rounded_text.h"
 #include "sim/report/common/step_text.h"
 #include "sim/text/text_format.h"
@@ -43,17 +45,23 @@ struct TransitionWords {
   const char* one;
   const char* many;
 };
-constexpr TransitionWords kTransitionWords[] = {
-    {"goes down", "go down"},
-    {"is cut off from the majority", "are cut off from the majority"},
-    {"is back", "are back"},
-    {"is suspected (PFAIL)", "are suspected (PFAIL)"},
-    {"is marked as failed (FAIL)", "are marked as failed (FAIL)"},
-    {"asks for votes", "ask for votes"},
-    {"takes over", "take over"},
-    {"becomes a replica", "become replicas"},
-};
-using ChangesByTransition = std::array<std::vector<NodeChange>, std::size(kTransitionWords)>;
+constexpr size_t kTransitions = static_cast<size_t>(Transition::kDemoted) + 1;
+using ChangesByTransition = std::array<std::vector<NodeChange>, kTransitions>;
+
+TransitionWords WordsOf(const RunReport& run, Transition kind) {
+  const Terms& terms = TermsOf(run.group != nullptr);
+  const std::array<TransitionWords, kTransitions> words = {{
+      {"goes down", "go down"},
+      {"is cut off from the majority", "are cut off from the majority"},
+      {"is back", "are back"},
+      {terms.suspected[0], terms.suspected[1]},
+      {terms.failed[0], terms.failed[1]},
+      {"asks for votes", "ask for votes"},
+      {"takes over", "take over"},
+      {"becomes a replica", "become replicas"},
+  }};
+  return words[static_cast<size_t>(kind)];
+}
 
 // Says whether the sentence of a fault or an action already covers the change.
 bool IsPartOfStep(const ClusterHistory& history, const NodeChange& change) {
@@ -93,13 +101,21 @@ ChangesByTransition Classify(const ClusterHistory& history) {
   return out;
 }
 
+// Returns "replica of shard 2".
+std::string RoleText(const RunReport& run, NodeIndex node, bool is_primary) {
+  const std::string role = is_primary ? "primary" : "replica";
+  if (run.group == nullptr)
+    return absl::StrCat(role, " of shard ", run.history.nodes[node.value].shard);
+  return node.value > run.scenario.replicas_per_shard ? "Sentinel" : role;
+}
+
 std::string OneNodeText(const RunReport& run, Transition kind, const NodeChange& change) {
   const ClusterHistory::Node& node = run.history.nodes[change.node.value];
   const std::string label = NodeLabel(run, change.node);
-  std::string text = absl::StrCat(run.names.empty() ? Capitalized(label) : label, " (",
-                                  change.state.primary ? "primary" : "replica", " of shard ",
-                                  node.shard, node.zone.empty() ? "" : ", zone ", node.zone, ") ",
-                                  kTransitionWords[static_cast<size_t>(kind)].one);
+  std::string text =
+      absl::StrCat(run.names.empty() ? Capitalized(label) : label, " (",
+                   RoleText(run, change.node, change.state.primary),
+                   node.zone.empty() ? "" : ", zone ", node.zone, ") ", WordsOf(run, kind).one);
   if (change.replaces != NodeIndex{} && kind == Transition::kCandidate) {
     text += " to replace " + NodeLabel(run, change.replaces);
   } else if (change.replaces != NodeIndex{} && kind == Transition::kPromoted) {
@@ -126,8 +142,7 @@ StoryEntry GroupEntry(const RunReport& run, Transition kind, std::span<const Nod
     if (distinct.size() <= kMaxStoryNodes) entry.nodes.push_back(node);
   }
   if (distinct.size() > 1) {
-    entry.text = absl::StrCat(RolesText(primaries, distinct.size()), " ",
-                              kTransitionWords[static_cast<size_t>(kind)].many);
+    entry.text = absl::StrCat(RolesText(primaries, distinct.size()), " ", WordsOf(run, kind).many);
   }
   return entry;
 }
@@ -174,12 +189,12 @@ void AddSteps(const RunReport& run, Story* story) {
     StoryEntry entry = {step.at, label};
     const size_t count = step.nodes.size();
     const bool mixed = step.primaries > 0 && step.primaries < count;
-    if (step.sides.empty() && mixed) entry.text += ": " + RolesText(step.primaries, count);
+    if (step.sides.empty() && mixed && run.group == nullptr)
+      entry.text += ": " + RolesText(step.primaries, count);
     const TimelineItem& item = run.scenario.timeline[step.number];
     const bool primary = item.Is(ActionKind::kAddNode) ? !item.to_shard : step.primaries == 1;
     if (count == 1) {
-      absl::StrAppend(&entry.text, " (", primary ? "primary" : "replica", " of shard ",
-                      run.history.nodes[step.nodes.front().value].shard, ")");
+      absl::StrAppend(&entry.text, " (", RoleText(run, step.nodes.front(), primary), ")");
     }
     entry.text += ".";
     if (count <= kMaxStoryNodes) entry.nodes = step.nodes;
@@ -214,7 +229,8 @@ void AddServicePeriods(const RunReport& run, const Outcome& outcome, Story* stor
       refusals,
       {"The cluster refuses all requests (CLUSTERDOWN).", "The cluster accepts requests again."},
       story);
-  AddPeriods(outcome.details.interruptions, {nullptr, "Every slot is served again."}, story);
+  const std::string served = Capitalized(TermsOf(outcome.is_group).all_served) + " again.";
+  AddPeriods(outcome.details.interruptions, {nullptr, served.c_str()}, story);
 }
 
 void AddClientPeriods(const ClientResult& seen, const ClientOutcome& outcome, Story* story) {
@@ -270,8 +286,8 @@ std::string EndText(const Outcome& outcome) {
   std::string problem = ServiceProblem(outcome);
   if (problem.empty()) problem = ApplicationProblem(outcome);
   if (problem.empty()) problem = ClientProblem(outcome);
-  return problem.empty() ? "The run ends with every slot served."
-                         : "The run ends. " + Capitalized(problem) + ".";
+  if (problem.empty()) problem = TermsOf(outcome.is_group).all_served;
+  return "The run ends. " + Capitalized(problem) + ".";
 }
 
 Story JoinedByMillisecond(Story story, Instant zero) {
@@ -308,6 +324,7 @@ std::vector<StoryEntry> StoryOf(const RunReport& run, const Outcome& outcome) {
       AddTransitions(run, static_cast<Transition>(kind), some, &story);
     }
   }
+  AddGroupEvents(run, &story);
   AddServicePeriods(run, outcome, &story);
   if (outcome.clients) AddClientPeriods(*run.result.clients, *outcome.clients, &story);
   if (run.app) AddApplicationPeriods(*run.app, &story);

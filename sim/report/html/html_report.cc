@@ -6,6 +6,7 @@
 
 #include "absl/strings/str_cat.h"
 #include "core/base/strings.h"
+#include "sim/measure/terms.h"
 #include "sim/report/common/brief.h"
 #include "sim/report/common/story.h"
 #include "sim/report/html/dot_plot.h"
@@ -48,7 +49,8 @@ std::string ReplaySection(const RunReport& run, const Outcome& outcome,
                           std::span<const StoryEntry> story) {
   if (run.history.nodes.empty()) return {};
   const ServedLine line = ServedLineOf(run);
-  return Card("Slots served", "With JavaScript, this is a replay with a map of the cluster.",
+  return Card(TermsOf(outcome.is_group).served,
+              "With JavaScript, this is a replay with a map of the nodes.",
               absl::StrCat(ServedChart({&line, 1}), R"(<script type="application/json">)",
                            ScriptEscape(ReplayData(run, outcome, story)), "</script>"),
               "replay");

@@ -8,6 +8,7 @@
 #include <vector>
 
 #include "nlohmann/json.hpp"
+#include "sim/measure/terms.h"
 #include "sim/report/common/brief.h"
 #include "sim/report/common/rounded_text.h"
 #include "sim/report/common/step_text.h"
@@ -180,11 +181,15 @@ Json RefusalsData(const RunReport& run, const ReplayClock& clock) {
 }
 
 Json LabelsData(const Outcome& outcome) {
+  const Terms& terms = TermsOf(outcome.is_group);
   const std::string refused =
       outcome.refused_at_end ? "to the end" : "for " + RoundedLength(outcome.refused);
   return {
       {"down", RoundedShare(outcome.slots_out_peak + outcome.slots_unassigned, kSlots) + " down"},
-      {"refused", "All requests refused " + refused}};
+      {"refused", "All requests refused " + refused},
+      {"served", terms.served},
+      {"map", terms.map},
+      {"strip", terms.strip}};
 }
 
 // ---- Faults and clients ----
@@ -341,6 +346,10 @@ std::string ReplayData(const RunReport& run, const Outcome& outcome,
     data["story"].push_back({clock(entry.at), entry.text, nodes});
   }
   data["labels"] = LabelsData(outcome);
+  if (run.group != nullptr) {
+    data["first_sentinel"] = 1 + run.scenario.replicas_per_shard;
+    data["shard"] = std::vector<int>(run.history.nodes.size());
+  }
   return data.dump(-1, ' ', false, Json::error_handler_t::replace);
 }
 

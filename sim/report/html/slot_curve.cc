@@ -94,7 +94,7 @@ std::string ServedChart(std::span<const ServedLine> lines) {
                     us == 0 ? "0" : "+" + TickSeconds(us) + " s", "</text>");
   }
   return Element("div", "served",
-                 absl::StrCat(R"(<svg role="img" aria-label="Slots served over time">)", marks,
+                 absl::StrCat(R"(<svg role="img" aria-label="Availability over time">)", marks,
                               R"(<svg viewBox="0 0 100 100" preserveAspectRatio="none">)", paths,
                               "</svg></svg>")) +
          "\n";

@@ -7,6 +7,7 @@
 
 #include "core/base/utf8.h"
 #include "sim/model/common/application.h"
+#include "sim/model/common/group_report.h"
 #include "sim/report/common/application_text.h"
 #include "sim/scenario/expect/run_values.h"
 
@@ -74,7 +75,7 @@ void ApplicationFields(const RunReport& run, JsonFields& out) {
           "argument of --app");
   out.Add("state", kApplicationStateNames[static_cast<size_t>(outcome.state)],
           "how the worst copy came through the run", Words(kApplicationStateNames));
-  out.Add("text", ApplicationClause(outcome), "the same in words");
+  out.Add("text", ApplicationClause(outcome, TermsOf(run.group != nullptr)), "the same in words");
   out.Add("recovery_us", outcome.recovery, about("app-recovery"));
   out.Add("copies", outcome.copies, "processes that ran the command");
   out.Add("unrecovered", outcome.stuck_copies, about("app-unrecovered"));
@@ -102,6 +103,25 @@ void ApplicationFields(const RunReport& run, JsonFields& out) {
   DataFields(app, out);
 }
 
+void FailoverFields(const GroupFailover& one, JsonFields& out) {
+  out.Add("primary", one.primary, "the node to be replaced");
+  out.Add("down_at_us", one.down_at, "when its process stopped or was paused");
+  out.Add("requested_at_us", one.requested_at, "when an operator asked for the failover");
+  out.Add("sdown_at_us", one.suspected_at, "when the first Sentinel saw it down");
+  out.Add("odown_at_us", one.agreed_at, "when a quorum did");
+  out.Add("elected_at_us", one.elected_at, "when a Sentinel won the election");
+  out.Add("promoted_at_us", one.promoted_at, "when the successor was promoted");
+  out.Add("successor", one.promoted_at ? std::optional(one.successor) : std::nullopt, "that node");
+  out.Add("attempts", one.attempts, "elections that Sentinels have started");
+  out.Add("obstacle", one.promoted_at ? "" : one.obstacle, "why there was no failover");
+}
+
+void GroupFields(const RunReport& run, JsonFields& out) {
+  const GroupReport group = run.group != nullptr ? *run.group : GroupReport();
+  out.List("failovers", group.failovers, "the occasions for replacing the primary", FailoverFields);
+  out.Add("two_primaries_us", group.two_primaries, RunValueNamed("two-primaries").about);
+}
+
 }  // namespace
 
 void ProgramFields(const RunReport& run, JsonFields& out) {
@@ -114,6 +134,8 @@ void ProgramFields(const RunReport& run, JsonFields& out) {
   }
   if (out.Optional(run.app.has_value()))
     out.Object("application", run, "only with --app", ApplicationFields);
+  if (out.Optional(run.group != nullptr))
+    out.Object("group", run, "only with `sentinel` or `standalone`", GroupFields);
 }
 
 }  // namespace gossamer::sim

@@ -7,6 +7,7 @@ class ClusterMap {
       this[part] = root.querySelector(`.${part}`);
     }
     const kinds = new Set(["primary", "replica", ...run.allStates().map(glyphKind)]);
+    if (run.first_sentinel < run.shard.length) kinds.add("sentinel");
     this.kinds = Object.keys(GLYPH_NAMES).filter(kind => kinds.has(kind));
     this["in-force"].hidden = !run.faults.some(fault => fault.sides);
     this.map.classList.toggle("large", run.shards > 14);
@@ -74,7 +75,7 @@ class ClusterMap {
       text(0, top + height / 2 + 12, state, harm ? "harm" : "");
     const down = this.run.downAt(this.view.now);
     const refused = this.run.servedAt(this.view.now) < 1;
-    let out = caption(this.layout.strip, "Slots",
+    let out = caption(this.layout.strip, this.run.labels.strip,
       down > 0 ? `${shareText(down)} down` : refused ? "refused" : "all served", refused);
     for (const band of this.layout.bands) {
       const away = band.nodes.map(node => this.states[node].presence).filter(is => is !== "up");
@@ -165,9 +166,10 @@ class ClusterMap {
   describe(shard) {
     const {run} = this;
     const lines = run.members[shard].map(node => {
-      const {primary, presence, flag, election} = this.states[node];
+      const {primary, presence, flag, election, sentinel} = this.states[node];
+      const role = sentinel ? "Sentinel" : primary ? "primary" : "replica";
       const zone = run.zones[run.zone[node]];
-      const words = [primary ? "primary" : "replica", presence, flag, election].filter(Boolean);
+      const words = [role, presence, flag, election].filter(Boolean);
       return `${run.nameOf(node)}${zone ? `, zone ${zone}` : ""}: ${words.join(", ")}`;
     });
     return [`Shard ${shard}: ${this.shards[shard]}`, ...lines].join("\n");

@@ -4,6 +4,7 @@
 const GLYPH_NAMES = {
   primary: "primary",
   replica: "replica",
+  sentinel: "Sentinel",
   candidate: "candidate",
   promoted: "promoted",
   unnoticed: "unnoticed",
@@ -13,16 +14,16 @@ const GLYPH_NAMES = {
 };
 const MIN_SIGN_SIZE = 10;
 
-function glyphKind({primary, presence, flag, election}) {
+function glyphKind({primary, presence, flag, election, sentinel}) {
   if (presence !== "up") return flag || "unnoticed";
   if (flag) return "flagged";
-  return election || (primary ? "primary" : "replica");
+  return election || (sentinel ? "sentinel" : primary ? "primary" : "replica");
 }
 
 // Returns the outline of a glyph as path commands that begin at its centre.
 function glyphBody(kind, primary, size) {
   const half = px(size / 2);
-  if (kind === "candidate") {
+  if (kind === "candidate" || kind === "sentinel") {
     const d = px(half * 1.15);
     return `m0 ${-d}l${d} ${d} ${-d} ${d} ${-d} ${-d}z`;
   }

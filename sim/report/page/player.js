@@ -3,7 +3,7 @@
 const PLAYER_MARKUP = `<div class="two">
   <div><div class="time" role="slider" tabindex="0" aria-label="Time since the first fault"></div>
   </div>
-  <div><div class="head"><h2>Cluster at <span class="clock"></span></h2>
+  <div><div class="head"><h2><span class="subject"></span> at <span class="clock"></span></h2>
     <span class="note status"></span></div>
     <div class="map" role="img"></div><p class="note in-force"></p><ul class="legend"></ul></div>
   </div>
@@ -29,6 +29,7 @@ class Player {
     this.root = root;
     this.frame = 0;
     root.innerHTML = PLAYER_MARKUP;
+    this.part("subject").textContent = run.labels.map;
     root.classList.add("live");
     root.classList.toggle("without-clients", !run.requests);
     this.slider = this.part("time");
@@ -117,7 +118,7 @@ class Player {
     slider.setAttribute("aria-valuemax", run.until / 1000);
     slider.setAttribute("aria-valuenow", Math.floor(now) / 1000);
     slider.setAttribute("aria-valuetext",
-      `${clockText(now)}, ${shareText(run.servedAt(now))} of the slots served`);
+      `${clockText(now)}, ${run.labels.served}: ${shareText(run.servedAt(now))}`);
     this.time.drawCursor();
     this.shards.drawCursor();
     this.map.draw();

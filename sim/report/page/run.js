@@ -59,7 +59,8 @@ class Run {
     for (let i = 0, at = this.from; i < changes.length && (at += changes[i]) <= time; i += 3) {
       codes[changes[i + 1]] = changes[i + 2];
     }
-    return codes.map(decodeState);
+    return codes.map((code, node) => node >= this.first_sentinel ?
+      {...decodeState(code), primary: false, sentinel: true} : decodeState(code));
   }
 
   // Returns every state that a node has at some time.

@@ -88,7 +88,8 @@ class TimeChart {
   drawSlots() {
     const {run, view, x, right} = this;
     const lane = this.lanes[0];
-    const frame = this.drawLane(lane, "Slots served", 1, [0, 0.5, 1], share => `${share * 100} %`);
+    const frame =
+      this.drawLane(lane, run.labels.served, 1, [0, 0.5, 1], share => `${share * 100} %`);
     const times = [view.from, ...run.slotChanges().filter(t => t > view.from && t <= view.to)];
     const steps = shareAt => `M${PLOT_LEFT} ${lane.y(shareAt(view.from))}` +
       times.map(time => `H${x(time)}V${lane.y(shareAt(time))}`).join("") + `H${right}`;

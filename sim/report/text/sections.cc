@@ -8,6 +8,7 @@
 #include "absl/strings/str_format.h"
 #include "core/base/strings.h"
 #include "sim/measure/phases.h"
+#include "sim/report/common/group_text.h"
 #include "sim/report/text/seeds_report.h"
 #include "sim/report/text/text_report.h"
 #include "sim/scenario/schema/schema_table.h"
@@ -147,6 +148,10 @@ void WriteIncidents(const RunReport& report, Document* out) {
 
 void WriteTotals(const RunReport& report, Document* out) {
   const auto line = [&](const auto&... parts) { out->Paragraph(absl::StrCat(parts...)); };
+  if (report.group != nullptr) {
+    for (const std::string& text : FailoverLines(report)) line(text);
+    return;
+  }
   const ElectionTotals& e = report.elections;
   uint64_t refused = 0;
   for (const uint64_t count : e.votes_refused) refused += count;
@@ -178,6 +183,7 @@ void WriteTotals(const RunReport& report, Document* out) {
 }
 
 void WriteTraffic(const RunReport& report, Document* out) {
+  if (report.group != nullptr) return;
   const TrafficTotals& traffic = report.result.traffic;
   const uint64_t seconds = std::max<uint64_t>(report.virtual_us() / 1000000, 1);
   const uint64_t nodes = static_cast<uint64_t>(report.scenario.node_count());

@@ -11,6 +11,7 @@
 #include "sim/measure/stages.h"
 #include "sim/report/common/application_text.h"
 #include "sim/report/common/brief.h"
+#include "sim/report/common/group_text.h"
 #include "sim/report/common/rounded_text.h"
 #include "sim/report/text/text_report.h"
 #include "sim/text/text_format.h"
@@ -112,6 +113,9 @@ std::string SummaryText(const SeedsReport& seeds, const Paint& paint) {
   std::string out = WrapItems(seeds.first().scenario.name + ":", SetupOf(seeds), ",", 0) + "\n";
   out += paint.First(brief.tone, brief.status, Wrap(brief.status + ": " + brief.verdict, 0)) + "\n";
   for (const Tile& tile : brief.tiles) out += TileLines(tile, paint);
+  const std::vector<std::string> failovers = FailoverLines(ShownRun(seeds));
+  if (!failovers.empty()) out += "\n";
+  for (const std::string& line : failovers) out += Wrap(line, 2);
   return out + "\n";
 }
 

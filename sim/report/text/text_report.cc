@@ -12,6 +12,7 @@
 #include "sim/measure/impact.h"
 #include "sim/report/common/application_text.h"
 #include "sim/report/common/client_report.h"
+#include "sim/report/common/group_text.h"
 #include "sim/report/common/impact_text.h"
 #include "sim/report/common/processor_text.h"
 #include "sim/report/common/run_command.h"
@@ -325,10 +326,13 @@ std::string ScenarioText(const RunReport& report, std::string_view impact, const
   const Scenario& s = report.scenario;
   std::string out = absl::StrCat(paint(Tone::kTitle, s.name), "\n", Wrap(impact, 2), "\n");
   if (!s.about.empty()) out += Wrap(s.about, 2);
-  out += Wrap(absl::StrCat(CountText(static_cast<uint64_t>(s.node_count())), " nodes (",
-                           Plural(static_cast<uint64_t>(s.shards), "shard"), ToAbsl(ShardSize(s)),
-                           "), node timeout ", SecondsText(report.node_timeout), " s, ",
-                           NodesText(report), ", cpu ", CpuText(report.cpu), TransportText(report)),
+  const std::string size =
+      s.group ? GroupSizeText(s) + ", " + GroupControlText(*s.group)
+              : absl::StrCat(CountText(static_cast<uint64_t>(s.node_count())), " nodes (",
+                             Plural(static_cast<uint64_t>(s.shards), "shard"), ToAbsl(ShardSize(s)),
+                             "), node timeout ", SecondsText(report.node_timeout), " s");
+  out += Wrap(absl::StrCat(size, ", ", NodesText(report), ", cpu ", CpuText(report.cpu),
+                           TransportText(report)),
               2);
   const std::string rules = RulesNote(report);
   return rules.empty() ? out : out + Wrap(rules, 2);

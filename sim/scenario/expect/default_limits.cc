@@ -45,7 +45,7 @@ void SetDefaultLimits(Scenario* scenario) {
   if (workload && workload->initial_keys) AddLimit("lost-initial-keys", 0, scenario);
   if (has_clients || scenario->app || scenario->replication.write_bytes_per_s > 0)
     AddLimit("loss-window", ExplainedLoss(*scenario).us, scenario);
-  AddLimit("unserved-slots", 0, scenario);
+  AddLimit(scenario->group ? "down-at-end" : "unserved-slots", 0, scenario);
   if (scenario->start == StartKind::kNodesConf) AddLimit("unassigned-slots", 0, scenario);
   AddLimit("unstable", 0, scenario);
   if (has_clients) AddLimit("client-unrecovered", 0, scenario);

@@ -369,7 +369,18 @@ std::string FormatMetric(std::string_view name, int64_t value) {
 bool NeedsPrograms(std::string_view invariant) {
   constexpr std::string_view kOfPrograms[] = {"no_crash", "no_hang", "valid_replies", "no_alarm",
                                               "consistent_info"};
-  return std::ranges::count(kOfPrograms, invariant) > 0;
+  return NeedsGroup(invariant) || std::ranges::count(kOfPrograms, invariant) > 0;
+}
+
+bool NeedsGroup(std::string_view invariant) {
+  return invariant == "one_leader" || invariant == "group_settles";
+}
+
+bool JudgesGroups(std::string_view invariant) {
+  constexpr std::string_view kOfData[] = {
+      "all", "no_lost_write", "kept_writes", "confirmed_writes", "replica_data", "restored_data"};
+  return std::ranges::count(kOfData, invariant) > 0 ||
+         (NeedsPrograms(invariant) && invariant != "consistent_info");
 }
 
 bool JudgesPrograms(std::string_view invariant) {
@@ -480,6 +491,10 @@ constexpr NameInfo kInvariants[] = {
     {"no_alarm", "with --binary, no server logs a critical error or a protocol error"},
     {"consistent_info",
      "with --binary, a node's answers about itself agree with each other and with its keys"},
+    {"one_leader", "at most one Sentinel is elected in an epoch"},
+    {"group_settles",
+     "a group that is left alone agrees on one working primary, unless its settings or its lost "
+     "members rule that out"},
     {"operations_finish",
      "with a workload, every planned failover, slot migration and sync that has begun is finished "
      "at the end, whatever else has happened"},

@@ -164,6 +164,9 @@ bool IsInAll(std::string_view invariant);
 // them.
 bool NeedsPrograms(std::string_view invariant);
 bool JudgesPrograms(std::string_view invariant);
+// The same two for groups, which are real programs without cluster mode.
+bool NeedsGroup(std::string_view invariant);
+bool JudgesGroups(std::string_view invariant);
 
 }  // namespace gossamer::sim
 

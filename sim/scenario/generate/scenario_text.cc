@@ -59,10 +59,13 @@ std::string_view WordAt(Section section, std::string_view key, Enum value) {
   return SchemaSection(section).Find(key)->words()[static_cast<size_t>(value)];
 }
 
-std::string TargetText(const Target& target) {
+// `names_process`: it must not get the default of its fault.
+std::string TargetText(const Target& target, bool names_process = false) {
   Map map;
   map.AddIf(target.role != Target::Role::kAny, "role",
             WordAt(Section::kTarget, "role", target.role));
+  map.AddIf(names_process || target.process != Target::Process::kServer, "process",
+            WordAt(Section::kTarget, "process", target.process));
   map.AddIf(!target.shards.empty(), "shard", Numbers(target.shards));
   map.AddIf(!target.zones.empty(), "zone", Names(target.zones));
   map.AddIf(!target.hosts.empty(), "host", Names(target.hosts));
@@ -170,7 +173,7 @@ void AddPod(const PodSpec& pod, Map* map) {
   if (pod.rules) map->Add("rules", RulesText(*pod.rules, pod.bugs));
 }
 
-std::string ItemText(const TimelineItem& item) {
+std::string ItemText(const TimelineItem& item, bool has_sentinels) {
   Map map;
   map.Add("at", item.spread.us == 0
                     ? FormatDuration(item.at)
@@ -184,10 +187,10 @@ std::string ItemText(const TimelineItem& item) {
                                        : ActionKinds()[static_cast<size_t>(item.action)];
   map.Add(item.is_fault ? "fault" : "action", kind.word);
   if (item.between.empty()) {
-    map.AddIf(HasTarget(item), "target", TargetText(item.target));
+    map.AddIf(HasTarget(item), "target", TargetText(item.target, has_sentinels && item.is_fault));
   } else {
     std::vector<std::string> sides;
-    for (const Target& side : item.between) sides.push_back(TargetText(side));
+    for (const Target& side : item.between) sides.push_back(TargetText(side, has_sentinels));
     map.Add("between", List(sides));
   }
   map.AddIf(item.direction != Direction::kBoth, "direction",
@@ -260,7 +263,29 @@ std::string HostsText(const Scenario& s) {
   return "[" + JoinedOf(s.hosts, [](const HostSpec& host) { return InFlow(host.name); }) + "]";
 }
 
+std::string GroupText(const Scenario& s) {
+  const GroupSpec& group = *s.group;
+  Map map;
+  map.Add("replicas", std::to_string(s.replicas_per_shard));
+  map.AddIf(!s.zones.empty(), "zones", Names(s.zones));
+  Map nested;
+  if (group.control != GroupSpec::Control::kSentinel) {
+    nested.Add("failover_after", FormatDuration(group.failover_after));
+    nested.Add("dns_ttl", FormatDuration(group.dns_ttl));
+    map.AddIf(group.control == GroupSpec::Control::kEndpoint, "endpoint", nested.Braces());
+    return "standalone: " + map.Braces() + "\n";
+  }
+  map.Add("sentinels", std::to_string(group.sentinels));
+  map.AddIf(group.own_hosts, "own_hosts", "true");
+  map.Add("quorum", std::to_string(group.quorum));
+  map.AddIf(group.primary_name != GroupSpec().primary_name, "name", InFlow(group.primary_name));
+  for (const auto& [name, value] : group.config) nested.Add(name, std::to_string(value));
+  map.AddIf(!nested.empty(), "config", nested.Braces());
+  return "sentinel: " + map.Braces() + "\n";
+}
+
 std::string ClusterText(const Scenario& s) {
+  if (s.group) return GroupText(s);
   std::string out = "cluster:\n";
   if (s.layout != nullptr) {
     out += LayoutText(*s.layout);
@@ -474,7 +499,7 @@ std::string ScenarioText(const Scenario& s) {
   std::string out = "version: " + std::to_string(s.version) + "\nname: " + InFlow(s.name) + "\n";
   if (!s.about.empty()) out += "about: " + InFlow(s.about) + "\n";
   out += "seed: " + std::to_string(s.seed) + "\n";
-  if (s.rules != Scenario().rules || !s.bugs.empty()) {
+  if (!s.group && (s.rules != Scenario().rules || !s.bugs.empty())) {
     out += "rules: " + RulesText(s.rules, s.bugs) + "\n";
   }
   if (const std::string cpu = CpuText(s.cpu); cpu != "none") out += "cpu: " + cpu + "\n";
@@ -484,7 +509,8 @@ std::string ScenarioText(const Scenario& s) {
   if (s.app) out += "app: " + AppText(*s.app) + "\n";
   out += "duration: " + FormatDuration(s.duration) + "\n";
   if (!s.timeline.empty()) out += "timeline:\n";
-  for (const TimelineItem& item : s.timeline) out += "  - " + ItemText(item) + "\n";
+  for (const TimelineItem& item : s.timeline)
+    out += "  - " + ItemText(item, s.group && s.group->sentinels > 0) + "\n";
   std::string expect;
   for (const Expectation& e : s.expect) {
     if (!e.is_default_limit) expect += "  - " + ExpectationText(e, s.duration) + "\n";

@@ -33,6 +33,11 @@ bool IsWordCharacter(char c) {
 }  // namespace
 
 NodeNames::NodeNames(const Scenario& scenario) {
+  if (scenario.group && scenario.group->sentinels > 0) {
+    names_.resize(static_cast<size_t>(1 + scenario.replicas_per_shard));
+    for (int64_t i = 0; i < scenario.group->sentinels; ++i)
+      names_.push_back("sentinel-" + std::to_string(i));
+  }
   if (scenario.layout == nullptr) return;
   for (const LayoutNode& node : RunningNodes(*scenario.layout)) {
     names_.push_back(NameOf(scenario.layout->nodes[node.line]));

@@ -231,6 +231,10 @@ void AddDefaultsOfVersion1(Scenario* scenario) {
 }
 
 void ReadList(const MapReader& root, LoadContext* context) {
+  if (context->scenario->group && !HasDefaultLimits(*context->scenario) && !root.Has("expect")) {
+    ErrorAt(context->sink, root.KeyNode(root.Has("sentinel") ? "sentinel" : "standalone"),
+            "the default expectations of version 1 need a cluster", "write version: 2");
+  }
   if (!root.Has("expect")) {
     if (!HasDefaultLimits(*context->scenario)) AddDefaultsOfVersion1(context->scenario);
     return;

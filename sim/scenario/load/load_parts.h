@@ -78,6 +78,13 @@ bool LoadTarget(const TreeNode& node, LoadContext* context, Target* target);
 void LoadTree(const TreeNode& tree, const TextReader& read, DiagnosticSink* sink,
               Scenario* scenario, const LoadOptions& options = {});
 
+// Reads `sentinel` or `standalone` in place of `cluster`. Returns false if the file has neither.
+bool LoadGroup(const MapReader& root, LoadContext* context);
+// A group always holds keys. To be called after LoadWorkload.
+void LoadWorkloadOfGroup(const MapReader& root, LoadContext* context);
+// Refuses what needs a cluster, and fills in the default of `process`.
+void AdaptItemToGroup(const MapReader& reader, const GroupSpec& group, TimelineItem* item);
+
 // These read sections of the root map. LoadCluster comes before the others.
 void LoadCluster(const MapReader& root, LoadContext* context);
 void LoadNetwork(const MapReader& root, LoadContext* context);

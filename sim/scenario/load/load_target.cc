@@ -203,6 +203,12 @@ bool LoadTarget(const TreeNode& node, LoadContext* context, Target* target) {
     return false;
   }
   bool good = ReadEnum(reader, Section::kTarget, "role", &target->role);
+  good &= ReadEnum(reader, Section::kTarget, "process", &target->process);
+  const std::optional<GroupSpec>& group = context->scenario->group;
+  if (reader.Has("process") && (!group || group->sentinels == 0)) {
+    ErrorAt(context->sink, reader.KeyNode("process"), "'process' needs Sentinels", "remove it");
+    return false;
+  }
   if (reader.Has("shard")) good &= reader.Read("shard", &target->shards);
   if (reader.Has("zone")) good &= reader.Read("zone", &target->zones);
   if (reader.Has("host")) good &= reader.Read("host", &target->hosts);

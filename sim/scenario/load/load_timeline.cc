@@ -438,6 +438,7 @@ bool LoadItem(const TreeNode& node, LoadContext* context, std::vector<TimelineIt
   const bool good = ReadRepeat(reader, *context, item->latest(), &every, &times);
   ReadAddedNodes(reader, times, context, item);
   if (kind == nullptr || !has_time || !good) return false;
+  if (context->scenario->group) AdaptItemToGroup(reader, *context->scenario->group, item);
   item->text = Describe(*item);
   for (int64_t i = 0; i < times && items->size() <= kMaxItems; ++i) {
     items->push_back(made);

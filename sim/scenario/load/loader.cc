@@ -85,14 +85,15 @@ void LoadTree(const TreeNode& tree, const TextReader& read, DiagnosticSink* sink
   root.Read("seed", &scenario->seed);
   context.duration_known = root.Read("duration", &scenario->duration) || !root.Has("duration");
   LoadRulesAndCpu(root, &context);
-  LoadCluster(root, &context);
+  if (!LoadGroup(root, &context)) LoadCluster(root, &context);
   LoadNetwork(root, &context);
   LoadData(root, &context);
   LoadWorkload(root, &context);
   LoadApp(root, &context);
+  if (scenario->group) LoadWorkloadOfGroup(root, &context);
   LoadTimeline(root, &context);
   LoadExpect(root, &context);
-  WarnEarlyFault(*scenario, sink);
+  if (!scenario->group) WarnEarlyFault(*scenario, sink);
   if (context.duration_known && !sink->has_errors()) WarnShortRun(*scenario, sink);
   WarnIgnoredPercent(tree, *scenario, sink);
 }

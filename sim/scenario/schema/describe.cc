@@ -24,7 +24,13 @@ std::string Listed(const std::vector<int64_t>& numbers) {
   return Joined(ranges) + (more ? ", ..." : "");
 }
 
+bool IsAnySentinel(const Target& target) {
+  return target.process == Target::Process::kSentinel && target.role == Target::Role::kAny &&
+         target.nodes.empty();
+}
+
 std::string Noun(const Target& target, bool one) {
+  if (IsAnySentinel(target)) return one ? "Sentinel" : "Sentinels";
   if (target.of == Target::Of::kShards) return one ? "shard" : "shards";
   switch (target.role) {
     case Target::Role::kPrimary:
@@ -158,6 +164,9 @@ std::string Describe(const Target& target) {
   if (target.killed) out += *target.killed ? "killed " : "running ";
   out += Noun(target, one_node || target.triggered || (target.count && *target.count == 1));
   if (!target.nodes.empty()) out += " " + Listed(target.nodes);
+  if (target.process == Target::Process::kHost) out += " (whole hosts)";
+  if (target.process == Target::Process::kSentinel && !IsAnySentinel(target))
+    out = "the Sentinel of " + out;
   if (!target.shards.empty()) {
     out += target.shards.size() == 1 ? " of shard " : " of shards ";
     out += Listed(target.shards);

@@ -9,6 +9,7 @@
 #include "sim/scenario/expect/expectations.h"
 #include "sim/scenario/schema/schema_app.h"
 #include "sim/scenario/schema/schema_data.h"
+#include "sim/scenario/schema/schema_group.h"
 #include "sim/scenario/schema/schema_timeline.h"
 #include "sim/scenario/schema/schema_workload.h"
 
@@ -28,6 +29,7 @@ Words InvariantWords() { return NamesOf(InvariantNames()); }
 Words PresetWords() { return {"none", "redis-7", "redis-7-debug", "gossamer"}; }
 Words StartWords() { return {"formed", "cold", "meet"}; }
 Words RoleWords() { return {"any", "primary", "replica"}; }
+Words ProcessWords() { return {"server", "sentinel", "host"}; }
 Words OfWords() { return {"nodes", "primaries", "replicas", "shards"}; }
 Words VanishedWords() { return {"drop", "refuse", "unreachable"}; }
 Words AboutWords() { return {"any", "live", "victims", "survivors"}; }
@@ -71,6 +73,14 @@ constexpr KeyInfo kScenarioKeys[] = {
      .child = Section::kCpu,
      .words = PresetWords},
     {.key = "cluster", .type = kSection, .about = "the nodes", .child = Section::kCluster},
+    {.key = "sentinel",
+     .type = kSection,
+     .about = "in place of `cluster`: a primary with replicas and Sentinels",
+     .child = Section::kSentinel},
+    {.key = "standalone",
+     .type = kSection,
+     .about = "in place of `cluster`: a primary with replicas, and perhaps a managed endpoint",
+     .child = Section::kStandalone},
     {.key = "network",
      .type = kSection,
      .about = "the network between the nodes",
@@ -292,6 +302,11 @@ constexpr KeyInfo kTargetKeys[] = {
      .about = "role at that moment, in the node's own view",
      .default_text = "any",
      .words = RoleWords},
+    {.key = "process",
+     .type = kWord,
+     .about = "with `sentinel`, what is hit on the matching hosts; by default `host` for host-loss "
+              "and for faults of links and clocks, else `server`",
+     .words = ProcessWords},
     {.key = "shard", .type = kNumbers, .about = "shards, from 0", .max = kMaxScenarioNodes - 1},
     {.key = "zone", .type = kNames, .about = "zones"},
     {.key = "host", .type = kNames, .about = "hosts, as cluster.hosts names them"},
@@ -395,6 +410,10 @@ constexpr SectionInfo kSectionTable[] = {
     {"expectation", "one condition for a pass", kExpectationKeys},
     {"app", "your own client program", kAppKeys},
     {"http", "requests to an application that is a web service", kHttpKeys},
+    {"sentinel", "a primary with replicas and Sentinels", kSentinelKeys},
+    {"sentinel.config", "settings of the Sentinels", kSentinelConfigKeys},
+    {"standalone", "a primary with replicas, without Sentinel", kStandaloneKeys},
+    {"endpoint", "a managed endpoint that follows the primary", kEndpointKeys},
 };
 static_assert(std::size(kSectionTable) == kSectionCount);
 

@@ -79,8 +79,12 @@ enum class Section : uint8_t {
   kExpectation,
   kApp,
   kHttp,
+  kSentinel,
+  kSentinelConfig,
+  kStandalone,
+  kEndpoint,
 };
-inline constexpr size_t kSectionCount = static_cast<size_t>(Section::kHttp) + 1;
+inline constexpr size_t kSectionCount = static_cast<size_t>(Section::kEndpoint) + 1;
 
 using WordList = std::vector<std::string_view> (*)();
 

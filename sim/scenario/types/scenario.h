@@ -54,6 +54,8 @@ struct LatencySpec {
 struct Target {
   enum class Role : uint8_t { kAny, kPrimary, kReplica };
   enum class Of : uint8_t { kNodes, kPrimaries, kReplicas, kShards };
+  // Of a group with Sentinels. The other conditions describe the host, whose role is its server's.
+  enum class Process : uint8_t { kServer, kSentinel, kHost };
 
   Role role = Role::kAny;          // the role at the moment of selection, in the node's own view
   std::vector<int64_t> shards;     // empty: any
@@ -67,6 +69,7 @@ struct Target {
   bool keep_one_per_shard = false;  // never all live nodes of a shard
   SourcePlace place;
   bool triggered = false;  // only the node on which the item's trigger happened
+  Process process = Process::kServer;
 
   friend bool operator==(const Target&, const Target&) = default;
 };
@@ -485,6 +488,35 @@ struct AppSpec {
   friend bool operator==(const AppSpec&, const AppSpec&) = default;
 };
 
+// A GroupSpec describes a primary with replicas, without cluster mode. It is one shard, whose
+// servers are the first nodes. Its Sentinels follow them.
+struct GroupSpec {
+  // What replaces a primary that has failed.
+  enum class Control : uint8_t { kNone, kSentinel, kEndpoint };
+
+  Control control = Control::kNone;
+  int64_t sentinels = 0;
+  int64_t quorum = 0;
+  bool own_hosts = false;  // otherwise each Sentinel is on the host of the server with its number
+  std::string primary_name = "mymaster";
+  std::map<std::string, int64_t> config;  // of the Sentinels
+  Duration failover_after = Seconds(10);  // of an endpoint
+  Duration dns_ttl = Seconds(5);
+
+  // Returns for how long a primary may be down before anything is done about it.
+  Duration DetectionTime() const {
+    const auto set = config.find("down-after-milliseconds");
+    if (control != Control::kSentinel) return failover_after;
+    return set == config.end() ? Seconds(30) : Millis(set->second);
+  }
+  Duration FailoverTimeout() const {
+    const auto set = config.find("failover-timeout");
+    return set == config.end() ? Seconds(180) : Millis(set->second);
+  }
+
+  friend bool operator==(const GroupSpec&, const GroupSpec&) = default;
+};
+
 struct Scenario {
   std::string file;
   std::string name;
@@ -527,9 +559,11 @@ struct Scenario {
   Duration thread_delay = {};                 // the longest; only for real programs
   // An application's connects to a lost machine or a vacant address fail with EHOSTUNREACH.
   bool unreachable_vanished = false;
+  std::optional<GroupSpec> group = std::nullopt;  // in place of a cluster; see MakeGroup
 
   // Counts the nodes of the start; added_nodes.h has the others.
   int64_t node_count() const {
+    if (group) return 1 + replicas_per_shard + group->sentinels;
     return layout != nullptr ? layout_nodes : shards * (1 + replicas_per_shard);
   }
 

@@ -111,7 +111,7 @@ TEST_F(RecoveryTest, ALostShardIsNotTheApplicationsFault) {
   SendAll(0, 10'000, 60'000, Result::kError);
   SendAll(1, 0, 10'000);
   // One thread may wait for the lost shard.
-  ExpectVerdict(State::kUndecided, "slots are down");
+  ExpectVerdict(State::kUndecided, "shards are down");
   SendAll(1, 10'000, 60'000);
   ExpectVerdict(State::kWorksInPart);
 }

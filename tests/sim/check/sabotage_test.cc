@@ -405,8 +405,8 @@ TEST(SabotageTest, EveryCheckerFindsItsRuleBroken) {
   // The checkers of client histories and the two of synchronous replication are tested in
   // tests/sim/history, and those that run only by name in liveness_test.cc. Scenarios with planted
   // bugs test needed_eviction, owned_keys, sync_rules, disk_waits and durable_claim. binary_test.py
-  // tests no_crash and no_hang, and judge_test.py those of OutsideChecker.
-  ASSERT_EQ(std::size(kSabotages) + kHistoryRules + 20, named.all.size());
+  // tests no_crash and no_hang, and judge_test.py and group_test.py those of OutsideChecker.
+  ASSERT_EQ(std::size(kSabotages) + kHistoryRules + 22, named.all.size());
   for (const Sabotage& sabotage : kSabotages) {
     SCOPED_TRACE(sabotage.checker);
     Checkers checkers = MakeCheckers();

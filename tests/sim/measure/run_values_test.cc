@@ -3,10 +3,12 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
+#include <memory>
 #include <set>
 #include <string>
 
 #include "sim/measure/phase_facts.h"
+#include "sim/model/common/group_report.h"
 #include "tests/sim/measure/run_text.h"
 
 namespace gossamer::sim {
@@ -24,6 +26,7 @@ timeline:
     run.app.emplace().outcome.recovery = Duration{};
     run.app->outcome.http_requests = 1;
     run.app->process.is_supervised = true;
+    run.group = std::make_shared<GroupReport>();
     RunFacts facts;
     AddRunValues(run, OutcomeOf(run), &facts);
     for (const auto& [name, value] : facts.metrics) measured.insert(name.substr(0, name.find('.')));

@@ -129,8 +129,10 @@ TEST(ScenarioPageTest, ListOfScenariosIsCurrent) {
     constexpr std::string_view kHead = "\n# Fails with: ";
     const size_t head = text.find(kHead);
     const size_t bug = head + kHead.size();
-    const char* const otherwise =
-        text.find("\n# Binaries violate: ") == std::string::npos ? "a study" : "a bug of binaries";
+    const char* const otherwise = path.starts_with("groups/") ? "real servers"
+                                  : text.find("\n# Binaries violate: ") == std::string::npos
+                                      ? "a study"
+                                      : "a bug of binaries";
     rows += "| " + path + " | " + study->cells.at(0).scenario.about + " | " +
             (head == std::string::npos ? otherwise : text.substr(bug, text.find('\n', bug) - bug)) +
             " |\n";

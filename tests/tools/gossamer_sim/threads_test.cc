@@ -68,7 +68,7 @@ TEST(ThreadsTest, ChangeNothingInTheScenarios) {
   size_t shared = 0;
   for (const std::string& path : paths) {
     const std::optional<ScenarioFile> file = ReadScenarioFile(path);
-    if (!file->scenario || file->scenario->node_count() > 30) continue;
+    if (!file->scenario || file->scenario->group || file->scenario->node_count() > 30) continue;
     shared += ExpectSameOn(kThreadCounts[runs++ % 3], *file->scenario, 1) ? 1 : 0;
   }
   EXPECT_GT(shared, 80u);

@@ -4,16 +4,20 @@
 #include <cstddef>
 #include <cstdint>
 #include <cstdio>
+#include <filesystem>
+#include <initializer_list>
 #include <optional>
 #include <string_view>
 #include <utility>
 
 #include "core/base/utf8.h"
 #include "core/base/words.h"
+#include "sim/scenario/load/tree.h"
 #include "sim/scenario/types/units.h"
 #include "tools/gossamer_sim/cli/command_line.h"
 #include "tools/gossamer_sim/run/scenario_file.h"
 #include "tools/guest_cluster/programs.h"
+#include "tools/real_server/program.h"
 
 namespace gossamer::tool {
 namespace {
@@ -77,6 +81,53 @@ std::optional<std::string> ReadDiff(const BinaryArguments& binary) {
   return text;
 }
 
+// Returns the key `sentinel` or `standalone` if the file has one. Its loader reports any error.
+std::string GroupKeyOf(const std::string& path) {
+  std::error_code error;
+  if (!std::filesystem::is_regular_file(path, error)) return {};
+  const std::string text = ReadWholeFile(path, kMaxScenarioBytes).value_or("");
+  sim::DiagnosticSink sink(text, path);
+  const std::optional<sim::TreeNode> tree = sim::ReadTree(text, &sink);
+  for (const char* key : {"sentinel", "standalone"}) {
+    if (tree && tree->Find(key) != nullptr) return key;
+  }
+  return {};
+}
+
+// Returns the first of these programs that is installed, or nothing.
+std::string FirstInstalled(std::initializer_list<const char*> names) {
+  for (const char* name : names) {
+    if (real::FindPrograms(name).ok()) return name;
+  }
+  return {};
+}
+
+// Groups have no model, so their programs come from the PATH unless --binary names them.
+void AddProgramsOfGroups(Arguments* arguments) {
+  std::vector<std::string> keys;
+  for (const std::string& path : arguments->files) keys.push_back(GroupKeyOf(path));
+  if (const FuzzArguments& fuzz = arguments->fuzz; !fuzz.topology.empty()) {
+    if (fuzz.beyond || fuzz.data_only || fuzz.sync_only || fuzz.protocol_only || fuzz.errors_only ||
+        fuzz.procedures_only || !fuzz.against.empty() || !arguments->binary.base_text.empty())
+      throw UsageError("--topology has one kind of runs, and takes no option that selects another");
+    keys = {fuzz.topology};
+  }
+  if (keys.empty() || std::ranges::count(keys, "") > 0) return;
+  std::vector<std::string>& texts = arguments->binary.texts;
+  if (texts.empty()) texts = {FirstInstalled({"valkey-server", "redis-server", "gossamer-server"})};
+  if (texts.front().empty())
+    throw UsageError(
+        "a group runs real servers: install valkey-server or redis-server, or name one with "
+        "--binary");
+  for (std::string& text : texts) {
+    const auto programs = real::FindPrograms(text);
+    if (std::ranges::count(keys, "sentinel") == 0 || !programs.ok() || !programs->front().ours())
+      continue;
+    if (const std::string other = FirstInstalled({"valkey-server", "redis-server"}); !other.empty())
+      text += ",sentinel=" + other;
+  }
+}
+
 std::shared_ptr<const sim::GuestPrograms> LoadOrThrow(const std::string& option,
                                                       const std::string& text,
                                                       const guest::ProgramOptions& options) {
@@ -127,6 +178,7 @@ void AddBinaryOptions(CLI::App* app, BinaryArguments* out) {
 
 void ReadBinaries(Arguments* arguments) {
   BinaryArguments& binary = arguments->binary;
+  AddProgramsOfGroups(arguments);
   if (binary.texts.empty()) return;
   RefuseModelOptions(*arguments);
   const std::optional<guest::Breakpoint> breakpoint = ReadBreakpoint(*arguments);

@@ -107,6 +107,12 @@ void AddProfileOptions(CLI::App* command, FuzzArguments* fuzz) {
       ->check(RefuseEmptyBase)
       ->group("What runs");
   command
+      ->add_option("--topology", fuzz->topology,
+                   "Groups in place of clusters: sentinel, or standalone with a managed endpoint")
+      ->check(CLI::IsMember({"sentinel", "standalone"}))
+      ->excludes("--nodes")
+      ->group("What runs");
+  command
       ->add_flag("--procedures", fuzz->procedures_only,
                  "Only runs in which an operator follows the server's manual while faults occur")
       ->excludes("--protocol", "--against", "--rules")

@@ -33,6 +33,7 @@ struct FuzzArguments {
   bool sync_only = false;
   bool procedures_only = false;
   bool errors_only = false;
+  std::string topology;  // empty for a cluster
   bool protocol_only = false;
   std::string against;                // rules for a second opinion, also of shrink; empty: none
   std::string out;                    // path of the results; empty: none, or a shard's

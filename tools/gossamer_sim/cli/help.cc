@@ -131,6 +131,7 @@ constexpr std::pair<std::string_view, std::string_view> kValueNames[] = {
     {"--block", "N"},
     {"--budget", "TIME"},
     {"--nodes", "A..B"},
+    {"--topology", "KIND"},
     {"--stop-at", "TIME"},
     {"--max-events", "N"},
     {"--node-log", "DIRECTORY"},

@@ -84,20 +84,20 @@ struct Work {
   std::vector<ScenarioFile> files;
 };
 
-// Says whether the file is a study. Studies are not run, as their cells vary what other scenarios
-// hold already.
-bool IsStudy(const fs::path& path) {
+// Studies are not run, as their cells vary what other scenarios hold already. The digest of a group
+// depends on its servers.
+bool HasNoDigest(const fs::path& path) {
   const std::optional<std::string> text = ReadWholeFile(path.string(), kMaxScenarioBytes);
   if (!text) return false;
   std::vector<sim::Diagnostic> diagnostics;
   const std::optional<sim::Study> study = ParseStudy(*text, path.string(), &diagnostics);
-  return study && !study->axes.empty();
+  return study && (!study->axes.empty() || study->cells.front().scenario.group);
 }
 
 ExitCode ReadWork(const Arguments& arguments, const fs::path& directory, Work* work) {
   ExitCode code = ExitCode::kPass;
   for (const std::string& name : ScenariosBelow(directory)) {
-    if (IsStudy(directory / name)) continue;
+    if (HasNoDigest(directory / name)) continue;
     std::vector<ScenarioFile> files;
     code = Worse(code, ReadScenarioFiles({(directory / name).string()}, false, &files));
     if (files.empty() || !files.front().scenario) continue;

@@ -83,6 +83,7 @@ FuzzPlan PlanOf(const Arguments& arguments) {
   plan.wishes.errors_only = arguments.fuzz.errors_only;
   plan.wishes.protocol_only = arguments.fuzz.protocol_only;
   plan.wishes.against = arguments.fuzz.against;
+  plan.wishes.topology = arguments.fuzz.topology;
   plan.wishes.min_nodes = arguments.fuzz.min_nodes;
   plan.wishes.max_nodes = arguments.fuzz.max_nodes;
   if (const sim::GuestPrograms* programs = arguments.binary.programs()) {
@@ -120,7 +121,8 @@ class Fuzz {
   explicit Fuzz(const Arguments& arguments)
       : arguments_(arguments), plan_(PlanOf(arguments)), progress_(arguments) {
     // The model could not run the settings of a program.
-    if (plan_.wishes.for_programs && plan_.wishes.against.empty() && plan_.application.empty())
+    if (plan_.wishes.for_programs && plan_.wishes.against.empty() && plan_.application.empty() &&
+        plan_.wishes.topology.empty())
       plan_.wishes.settings = arguments.binary.programs()->DiscoverSettings(&crashes_);
     if (arguments.binary.base) base_.emplace(arguments.binary.base, plan_.wishes.settings);
   }

@@ -290,13 +290,13 @@ void FuzzCampaign::Take(Trial* trial, size_t jobs) {
   }
   if (report.app && report.app->outcome.state != sim::ApplicationState::kUndecided)
     one.judged[kJudgedApplication] = 1;
-  if (!wishes_.for_application && (one.points & ~found_.points).any()) {
+  if (wishes_.can_be_varied() && (one.points & ~found_.points).any()) {
     one.kept = 1;
     corpus_[CorpusOf(sim::ProfileOf(drawn), sim::HasProcedure(drawn))].push_back(drawn);
   }
   if (const auto& programs = report.result.programs; programs && !programs->changed_lines.empty()) {
     for (const std::string& line : programs->changed_lines) one.changed_lines[line] = 1;
-    if (!wishes_.for_application) change_corpus_.emplace_back(drawn, programs->changed_lines);
+    if (wishes_.can_be_varied()) change_corpus_.emplace_back(drawn, programs->changed_lines);
   }
   if (const std::optional<sim::Symptom> symptom = Judge(trial, jobs, &one)) {
     one.findings[symptom->Kind()] = FindingOf(*symptom, report, drawn.duration);

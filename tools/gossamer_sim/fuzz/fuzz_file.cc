@@ -37,6 +37,7 @@ Json PlanJson(const FuzzPlan& plan) {
   if (plan.wishes.protocol_only) json["protocol"] = true;
   if (plan.wishes.procedures_only) json["procedures"] = true;
   if (plan.wishes.errors_only) json["errors"] = true;
+  if (!plan.wishes.topology.empty()) json["topology"] = plan.wishes.topology;
   if (!plan.wishes.against.empty()) json["against"] = plan.wishes.against;
   if (!plan.programs.empty()) json.update({{"programs", plan.programs}, {"binary", plan.binary}});
   if (!plan.config_path.empty()) json["config"] = plan.config_path;
@@ -65,6 +66,7 @@ bool ReadPlan(const Json& json, FuzzPlan* plan) {
   ReadField(json, "protocol", &plan->wishes.protocol_only);
   ReadField(json, "procedures", &plan->wishes.procedures_only);
   ReadField(json, "errors", &plan->wishes.errors_only);
+  ReadField(json, "topology", &plan->wishes.topology);
   ReadField(json, "against", &plan->wishes.against);
   ReadField(json, "programs", &plan->programs);
   ReadField(json, "binary", &plan->binary);

@@ -61,6 +61,7 @@ void PrintIdleCheckers(const FuzzPlan& plan, const FuzzBlock& found) {
     // false_fail only counts events, and has no cases.
     if (name == "all" || name == "false_fail" || found.judged.contains(name)) continue;
     if (!binary && sim::NeedsPrograms(name)) continue;
+    if (plan.wishes.topology.empty() ? sim::NeedsGroup(name) : !sim::JudgesGroups(name)) continue;
     if (name == "operations_finish" && plan.base.empty()) continue;
     (binary && !sim::JudgesPrograms(name) ? unable : idle).push_back(name);
   }

@@ -124,6 +124,10 @@ bool CheckPrograms(const Programs& programs, const ScenarioFile& file, sim::Scen
       sink.Add(sim::Severity::kError, part.place, 1, part.message, part.help);
     }
   }
+  if (scenario.group && servers == nullptr) {
+    sink.Add(sim::Severity::kError, {1, 1}, 1, "a group runs real servers, and needs --binary here",
+             "add --binary valkey-server");
+  }
   for (const std::string_view key : sim::KeysForPrograms(scenario)) {
     if (servers != nullptr) break;
     sink.Add(sim::Severity::kError, {1, 1}, 1, std::string(key) + " needs --binary",
