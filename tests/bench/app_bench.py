@@ -1,7 +1,7 @@
 #!/usr/bin/env python3
 """Measures what --app costs: the CPU time of a virtual minute with a failover, for Python and Node at two request rates.
 
-tests/interop/preset_libraries.py installs the libraries, and needs micromamba, npm and Node 20.
+tests/interop/preset_libraries.py installs the libraries, and needs micromamba, npm and Node.js 26.
 """
 
 import argparse

@@ -34,10 +34,8 @@ class Libraries(Background):
     """Each client reads and writes its keys in rounds. It prints `ok` for a round that had no error and found what the last one wrote."""
 
     def begin_clients(self, port):
-        if int(self.run_program("node", "--version")[1:].split(".")[0]) < 20:
-            self.skipTest("the libraries need Node 20")
         shutil.copytree(os.path.join(case.HERE, "libraries"), self.directory, dirs_exist_ok=True)
-        self.run_program("npm", "ci", "--ignore-scripts", "--no-audit", "--no-fund", cwd=self.directory, timeout=300)
+        self.run_program("npm", "ci", "--engine-strict", "--ignore-scripts", "--no-audit", "--no-fund", cwd=self.directory, timeout=300)
         node, python = (shutil.copy(os.path.join(case.HERE, "clients", name), self.directory) for name in ("rounds.cjs", "rounds.py"))
         clients = {name: self.begin(name, "node", node, name, port) for name in ("ioredis", "iovalkey", "node-redis", "valkey-glide")}
         return {**clients, "redis-py": self.begin("redis-py", PYTHON, python, port)}

@@ -101,7 +101,7 @@ class ClientsTest(case.Case):
         self.converse(PYTHON, os.path.join(case.HERE, "clients/redis_py.py"))
 
     def test_ioredis(self):
-        self.assertTrue(shutil.which("npm"), "no npm: apt-get install -y nodejs npm")
+        self.assertTrue(shutil.which("npm"), "no npm: install Node.js 26")
         for name in ("package.json", "package-lock.json"):
             shutil.copy(os.path.join(case.HERE, "ioredis", name), self.directory)
         self.run_program("npm", "ci", "--prefer-offline", "--ignore-scripts", "--no-audit", "--no-fund", cwd=self.directory, timeout=180)

@@ -4,7 +4,7 @@ A program connects to the nodes in NODES with the library's default options, and
 whatever becomes of earlier ones. It prints `begin`, and then `ok` or `error`, with the number of the request and the time in
 milliseconds.
 
-Three libraries come from npm (Node 20), redis-py and a Go compiler from conda-forge, and go-redis from Debian's suite forky, which
+Three libraries come from npm (Node.js 26), redis-py and a Go compiler from conda-forge, and go-redis from Debian's suite forky, which
 offers one version at a time. They are kept in the build directory.
 """
 
@@ -46,8 +46,8 @@ def fetch(installer: str, *arguments: object, cwd: pathlib.Path | None = None) -
 
 
 def node_program(preset: str, directory: pathlib.Path) -> Program:
-    if int(fetch("node", "--version")[1:].split(".")[0]) < 20:
-        raise unittest.SkipTest("needs Node 20")
+    if int(fetch("node", "--version")[1:].split(".")[0]) < 26:
+        raise unittest.SkipTest("needs Node.js 26")
     wanted, installed = (SOURCES / "package-lock.json").read_bytes(), directory / "installed.json"
     if not installed.exists() or installed.read_bytes() != wanted:
         for name in ("package.json", "package-lock.json"):

@@ -121,6 +121,10 @@ class DebianPackages(Case):
         depends = self.run_program("dpkg-deb", "--field", packages["gossamer-server"], "Depends")
         self.assertIn("adduser", depends)
         self.assertIn("libssl3", depends)
+        # Debian's C++ library is older than the compiler's, so no program may need it.
+        for program in self.work.glob("gossamer*/usr/bin/gossamer-*"):
+            if program.name != "gossamer-backup":
+                self.assertNotRegex(self.run_program("ldd", program), r"libstdc\+\+")
         self.run_program("dpkg-deb", "--control", packages["gossamer-server"], self.work / "control")
         self.assert_files(self.work / "control", ("postinst", "prerm", "postrm"))
         server = self.work / "gossamer-server/usr"

@@ -19,6 +19,7 @@ endfunction()
 
 find_package(absl CONFIG QUIET)
 gossamer_require(absl::status libabsl-dev)
+include("${CMAKE_CURRENT_LIST_DIR}/GossamerAbseil.cmake")
 
 # Debian 12 ships protobuf without a package config, newer distributions with one.
 find_package(Protobuf CONFIG QUIET)

@@ -16,6 +16,15 @@ function(gossamer_install_manual destination)
     CODE "gossamer_install_linked_files([[${PROJECT_SOURCE_DIR}]] [[${destination}]])" ${ARGN})
 endfunction()
 
+# gossamer_install_licenses(<destination> <prefix of the names> <option of install()>...): those of the libraries that the programs
+# contain, where the system has them at Debian's paths.
+function(gossamer_install_licenses destination prefix)
+  foreach(package libabsl-dev libasio-dev libcli11-dev libprotobuf-dev libyaml-cpp-dev nlohmann-json3-dev)
+    file(REAL_PATH "/usr/share/doc/${package}/copyright" copyright)
+    install(FILES "${copyright}" RENAME ${prefix}${package} DESTINATION "${destination}" OPTIONAL ${ARGN})
+  endforeach()
+endfunction()
+
 # ---- runtime ----
 
 install(TARGETS gossamer-sim RUNTIME COMPONENT runtime)
@@ -43,6 +52,7 @@ install(FILES "${PROJECT_SOURCE_DIR}/third_party/uplot/LICENSE" RENAME copyright
   DESTINATION "${CMAKE_INSTALL_DATADIR}/doc/gossamer" COMPONENT runtime)
 install(FILES "${PROJECT_SOURCE_DIR}/third_party/lua/LICENSE" RENAME copyright.lua
   DESTINATION "${CMAKE_INSTALL_DATADIR}/doc/gossamer" COMPONENT runtime)
+gossamer_install_licenses("${CMAKE_INSTALL_DATADIR}/doc/gossamer" copyright. COMPONENT runtime)
 
 # ---- server ----
 
@@ -59,6 +69,7 @@ if(TARGET gossamer-server)
     DESTINATION "${CMAKE_INSTALL_DATADIR}/doc/gossamer-server" COMPONENT server)
   install(FILES "${PROJECT_SOURCE_DIR}/third_party/jemalloc/LICENSE" RENAME copyright.jemalloc
     DESTINATION "${CMAKE_INSTALL_DATADIR}/doc/gossamer-server" COMPONENT server)
+  gossamer_install_licenses("${CMAKE_INSTALL_DATADIR}/doc/gossamer-server" copyright. COMPONENT server)
 endif()
 
 # ---- development ----
@@ -96,8 +107,10 @@ configure_package_config_file("${CMAKE_CURRENT_LIST_DIR}/gossamer-config.cmake.i
 write_basic_package_version_file("${PROJECT_BINARY_DIR}/gen/gossamer-config-version.cmake"
   VERSION "${PROJECT_VERSION}" COMPATIBILITY AnyNewerVersion)
 install(FILES
-  "${PROJECT_BINARY_DIR}/gen/gossamer-config.cmake" "${CMAKE_CURRENT_LIST_DIR}/GossamerLua.cmake" "${PROJECT_BINARY_DIR}/gen/gossamer-config-version.cmake"
+  "${PROJECT_BINARY_DIR}/gen/gossamer-config.cmake" "${PROJECT_BINARY_DIR}/gen/gossamer-config-version.cmake"
+  "${CMAKE_CURRENT_LIST_DIR}/GossamerAbseil.cmake" "${CMAKE_CURRENT_LIST_DIR}/GossamerLua.cmake"
   DESTINATION "${config}" COMPONENT development)
+install(DIRECTORY "${CMAKE_CURRENT_LIST_DIR}/abseil" DESTINATION "${config}" COMPONENT development)
 
 install(FILES "${PROJECT_SOURCE_DIR}/LICENSE" RENAME copyright
   DESTINATION "${CMAKE_INSTALL_DATADIR}/doc/libgossamer-dev" COMPONENT development)

@@ -50,7 +50,7 @@ set(trial "${PROJECT_BINARY_DIR}/gen/header_self_test")
 file(WRITE "${trial}/needs_string.h" "#pragma once\nstd::string Name();\n")
 file(WRITE "${trial}/one.cc" "int One() { return 1; }\n")
 file(WRITE "${trial}/CMakeLists.txt" [[
-cmake_minimum_required(VERSION 3.25)
+cmake_minimum_required(VERSION 4.4)
 project(trial CXX)
 set(CMAKE_VERIFY_INTERFACE_HEADER_SETS ON)
 add_library(trial STATIC one.cc)

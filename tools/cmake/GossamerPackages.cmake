@@ -45,14 +45,11 @@ set(CPACK_DEBIAN_SERVER_PACKAGE_CONTROL_EXTRA
   "${server_files}/postinst" "${server_files}/prerm" "${server_files}/postrm")
 if(CMAKE_CROSSCOMPILING)
   # dpkg-shlibdeps knows installed libraries only. The target's are of the same Debian release, and so have the same names.
-  execute_process(COMMAND dpkg-query -W -f "\${Depends}, " libabsl-dev libc6-dev libprotobuf-dev libssl-dev libyaml-cpp-dev
-    OUTPUT_VARIABLE depends)
-  string(REGEX MATCHALL "lib(absl|protobuf|ssl)[0-9][0-9a-z]*|libc6 \\(= [0-9.]+" libraries "${depends}")
+  execute_process(COMMAND dpkg-query -W -f "\${Depends}, " libc6-dev libssl-dev OUTPUT_VARIABLE depends)
+  string(REGEX MATCHALL "libssl[0-9][0-9a-z]*|libc6 \\(= [0-9.]+" libraries "${depends}")
   list(TRANSFORM libraries REPLACE "= (.*)" ">= \\1)")
-  string(REGEX MATCH "libyaml-cpp[0-9.]+" yaml "${depends}")
-  string(REGEX MATCH "^[0-9]+" gcc "${CMAKE_CXX_COMPILER_VERSION}")
-  string(JOIN ", " libraries ${libraries} libgcc-s1 "libstdc++6 (>= ${gcc})")
-  set(CPACK_DEBIAN_RUNTIME_PACKAGE_DEPENDS "${libraries}, ${yaml}")
+  list(JOIN libraries ", " libraries)
+  set(CPACK_DEBIAN_RUNTIME_PACKAGE_DEPENDS "${libraries}")
   string(APPEND CPACK_DEBIAN_SERVER_PACKAGE_DEPENDS ", ${libraries}")
 else()
   set(CPACK_DEBIAN_RUNTIME_PACKAGE_SHLIBDEPS ON)

@@ -56,6 +56,7 @@ function(gossamer_layer name)
   endif()
   add_library(gossamer::${name} ALIAS ${target})
   set_target_properties(${target} PROPERTIES EXPORT_NAME ${name})
+  # The installed headers need only C++20, so that a program that includes them keeps its own standard.
   target_compile_features(${target} ${scope} cxx_std_20)
   target_include_directories(${target} ${scope} "$<BUILD_INTERFACE:${PROJECT_SOURCE_DIR}>")
   if(arg_HEADERS AND GOSSAMER_TESTS)
@@ -82,7 +83,7 @@ function(gossamer_cold target)
   elseif(GOSSAMER_SANITIZE AND NOT GOSSAMER_FUZZ)
     target_compile_options(${target} PRIVATE -O0)
   endif()
-  # clang++ and g++ 14 reject a header that was precompiled at another level.
+  # clang++ and g++ reject a header that was precompiled at another level.
   if(GOSSAMER_PCH AND NOT target STREQUAL pch)
     set_target_properties(${target} PROPERTIES PRECOMPILE_HEADERS_REUSE_FROM ${pch})
   endif()
@@ -158,6 +159,15 @@ function(gossamer_program name)
   target_include_directories(${name} PRIVATE "${PROJECT_SOURCE_DIR}")
   target_link_libraries(${name} PRIVATE ${arg_DEPS} gossamer_flags)
   gossamer_reuse_pch(${name})
+endfunction()
+
+# gossamer_self_contained(<program>): the program needs only the C library and OpenSSL, because the systems on which it is installed
+# have an older C++ library than the compiler. The libraries that are written in C++ go in too, so that the process has only one.
+function(gossamer_self_contained program)
+  if(PROJECT_IS_TOP_LEVEL AND NOT GOSSAMER_SANITIZE)
+    target_link_options(${program} PRIVATE -static-libstdc++ -static-libgcc LINKER:--as-needed)
+    set_target_properties(${program} PROPERTIES CXX_LINKER_LAUNCHER "${CMAKE_CURRENT_FUNCTION_LIST_DIR}/link_statically.sh")
+  endif()
 endfunction()
 
 # gossamer_pch(<name> HEADERS ... [DEPS ...] [TEST]): a library of nothing but these headers, compiled. Targets reuse it.

@@ -1,6 +1,6 @@
 # Language level, launcher, linker, and the one interface target that carries our private compile flags.
 
-set(CMAKE_CXX_STANDARD 20)
+set(CMAKE_CXX_STANDARD 23)
 set(CMAKE_CXX_STANDARD_REQUIRED ON)
 set(CMAKE_CXX_EXTENSIONS OFF)
 set(CMAKE_CXX_SCAN_FOR_MODULES OFF)
@@ -16,8 +16,15 @@ set(CMAKE_UNITY_BUILD_BATCH_SIZE 20)
 set(CMAKE_RUNTIME_OUTPUT_DIRECTORY "${PROJECT_BINARY_DIR}/bin")
 set(CMAKE_ARCHIVE_OUTPUT_DIRECTORY "${PROJECT_BINARY_DIR}/lib")
 
-if(NOT CMAKE_CXX_COMPILER_ID MATCHES "^(GNU|Clang|AppleClang)$")
-  message(FATAL_ERROR "Gossamer needs g++ 12 or newer, or clang++ 14 or newer; found ${CMAKE_CXX_COMPILER_ID}")
+set(oldest_GNU 16)
+set(oldest_Clang 22)
+if(CMAKE_CROSSCOMPILING)
+  # Neither Debian nor conda-forge has a newer cross compiler.
+  set(oldest_GNU 15)
+endif()
+if(NOT CMAKE_CXX_COMPILER_VERSION VERSION_GREATER_EQUAL "${oldest_${CMAKE_CXX_COMPILER_ID}}" OR NOT oldest_${CMAKE_CXX_COMPILER_ID})
+  message(FATAL_ERROR "Gossamer needs g++ ${oldest_GNU} or clang++ ${oldest_Clang}, or newer, but ${CMAKE_CXX_COMPILER} is "
+    "${CMAKE_CXX_COMPILER_ID} ${CMAKE_CXX_COMPILER_VERSION}. After you change the compiler, delete ${PROJECT_BINARY_DIR}.")
 endif()
 
 # ccache makes the paths below its base directory relative, so that clones in different directories share its results.
@@ -82,8 +89,8 @@ if(CMAKE_CXX_COMPILER_ID STREQUAL "GNU")
     -Wshadow=compatible-local
     -Wduplicated-branches
     -Wduplicated-cond
-    # False positives of g++ 12 inside std::string at -O2 (GCC bug 105651).
-    -Wno-restrict -Wno-array-bounds -Wno-stringop-overflow
+    # These two report paths inside the standard library that cannot be taken (GCC bugs 56456 and 88443).
+    -Wno-array-bounds -Wno-stringop-overflow
     # No garbage collection in the compiler below 1 GiB, which saves a twentieth of its time.
     --param=ggc-min-heapsize=1048576)
 else()
@@ -92,6 +99,16 @@ else()
     $<$<NOT:$<BOOL:${GOSSAMER_UNITY}>>:-Wshadow>
     -Wunreachable-code
     -Wthread-safety)
+endif()
+
+# Left alone, clang++ takes the C++ library of the system's GCC, which may be too old.
+find_program(GOSSAMER_GXX_PROGRAM g++)
+if(CMAKE_CXX_COMPILER_ID STREQUAL "Clang" AND GOSSAMER_GXX_PROGRAM AND PROJECT_IS_TOP_LEVEL)
+  execute_process(COMMAND "${GOSSAMER_GXX_PROGRAM}" -print-libgcc-file-name OUTPUT_VARIABLE libgcc COMMAND_ERROR_IS_FATAL ANY)
+  cmake_path(GET libgcc PARENT_PATH gcc)
+  cmake_path(NORMAL_PATH gcc)
+  target_compile_options(gossamer_flags INTERFACE "--gcc-install-dir=${gcc}")
+  target_link_options(gossamer_flags INTERFACE "--gcc-install-dir=${gcc}" "LINKER:-rpath,${gcc}")
 endif()
 
 # Our own code does not see the declarations that core/compat and sim/compat keep for users of earlier releases.

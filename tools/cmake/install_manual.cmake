@@ -1,6 +1,6 @@
 # Included at install time, so that a new page or link needs no new configuration.
 
-cmake_policy(VERSION 3.25)
+cmake_policy(VERSION 4.4)
 
 # Installs README.md and everything that its links lead to, directly or through other pages. lint_pages ensures that this is the whole
 # manual. Files keep their paths in the repository, so relative links work unchanged.

@@ -2,5 +2,6 @@ gossamer_program(gossamer-reconcile
   SOURCES agent.cc agent.h connections.cc connections.h main.cc pod_api.cc pod_api.h system.cc system.h
   DEPS gossamer::reconcile gossamer_server_tool nlohmann_json::nlohmann_json)
 gossamer_cold(gossamer-reconcile)
+gossamer_self_contained(gossamer-reconcile)
 # Of the server's library, it needs only the sockets.
-target_link_options(gossamer-reconcile PRIVATE LINKER:--gc-sections,--as-needed)
+target_link_options(gossamer-reconcile PRIVATE LINKER:--gc-sections)

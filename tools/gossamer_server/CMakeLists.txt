@@ -62,6 +62,7 @@ target_link_libraries(gossamer_server_tool
 gossamer_reuse_pch(gossamer_server_tool)
 
 gossamer_program(gossamer-server SOURCES main.cc DEPS gossamer_server_tool)
+gossamer_self_contained(gossamer-server)
 target_compile_definitions(gossamer-server PRIVATE "GOSSAMER_VERSION=\"${PROJECT_VERSION}\"")
 
 # A sanitizer brings its own heap. tools/manual/evidence/benchmarks.md compares the allocators.

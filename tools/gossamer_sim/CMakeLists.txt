@@ -143,6 +143,7 @@ gossamer_program(gossamer-sim
   DEPS gossamer_sim_arguments gossamer_sim_tool gossamer_sweep gossamer_fidelity gossamer_real_cluster gossamer_input_log
     absl::time nlohmann_json::nlohmann_json OpenSSL::SSL)
 gossamer_cold(gossamer-sim ONCE)
+gossamer_self_contained(gossamer-sim)
 
 # The man page and the shells' completions, from the program's own description of its command line.
 set(man "${PROJECT_BINARY_DIR}/share/man/man1")

@@ -8,10 +8,9 @@ add_library(gossamer_shim MODULE EXCLUDE_FROM_ALL
   shim/batch.cc shim/batch.h shim/breakpoints.h shim/channel.h shim/direct_calls.cc shim/filter.cc shim/shim.cc shim/shim.h
   shim/signals.cc shim/signals.h shim/spin_check.h shim/static_program.cc)
 target_include_directories(gossamer_shim PRIVATE "${PROJECT_SOURCE_DIR}")
-target_compile_features(gossamer_shim PRIVATE cxx_std_20)
 target_compile_options(gossamer_shim PRIVATE -O2 -Wall -Wextra -fno-exceptions -fno-sanitize=all -fvisibility=hidden
   -fno-stack-protector "-ffile-prefix-map=${PROJECT_SOURCE_DIR}/=")
-target_link_options(gossamer_shim PRIVATE -fno-sanitize=all "LINKER:-z,initfirst,-z,now,--as-needed,-e,ProgramEntry")
+target_link_options(gossamer_shim PRIVATE -fno-sanitize=all -static-libgcc "LINKER:-z,initfirst,-z,now,--as-needed,-e,ProgramEntry")
 set_target_properties(gossamer_shim PROPERTIES LIBRARY_OUTPUT_DIRECTORY "${CMAKE_CURRENT_BINARY_DIR}")
 set(shim "${CMAKE_CURRENT_BINARY_DIR}/libgossamer_shim.so")
 

@@ -1,26 +1,15 @@
 #!/usr/bin/env bash
-# Checks that every C++ file of ours is formatted as .clang-format says; --fix formats them. With another version than 14,
-# --fix formats only files with uncommitted changes.
+# Checks that every C++ file of ours is formatted as .clang-format says; --fix formats them.
 #
 #   tools/lint/format.sh [--fix | --self-test] [file]...
 set -euo pipefail
 
 root=$(CDPATH='' cd "$(dirname "${BASH_SOURCE[0]}")/../.." && pwd)
 
-# The pinned version first: another one formats a few constructs differently.
-find_tool() {
-  local name
-  for name in clang-format-14 clang-format; do
-    if command -v "$name" >/dev/null; then
-      echo "$name"
-      return
-    fi
-  done
-}
-
-tool=$(find_tool)
-if [[ -z $tool ]]; then
-  echo "format: clang-format is not installed: skipped (apt-get install -y clang-format)"
+# Other versions format a few constructs differently.
+tool=clang-format-22
+if ! command -v $tool >/dev/null; then
+  echo "format: $tool is not installed: skipped (apt-get install -y $tool)"
   exit 77
 fi
 
@@ -56,14 +45,7 @@ case ${1:-} in
 esac
 
 files=("$@")
-if [[ ${#files[@]} -eq 0 && $("$tool" --version) != *' version 14.'* ]]; then
-  if [[ $mode == check ]]; then
-    echo "skipped: the tree is formatted with clang-format 14, and other versions break some lines differently"
-    exit 77
-  fi
-  cd "$root"
-  mapfile -t files < <(git diff --name-only --diff-filter=d HEAD -- '*.h' '*.cc' && git ls-files -o --exclude-standard '*.h' '*.cc')
-elif [[ ${#files[@]} -eq 0 ]]; then
+if [[ ${#files[@]} -eq 0 ]]; then
   cd "$root"
   mapfile -t files < <(find core sim tools tests -name build -prune -o \( -name '*.h' -o -name '*.cc' \) -print | sort)
 fi

@@ -113,7 +113,7 @@ def self_test(compiler: str, nm: str, objdump: str) -> int:
             source, compiled = os.path.join(directory, "a.cc"), os.path.join(directory, "a.cc.o")
             with open(source, "w", encoding="utf-8") as file:
                 file.write(code)
-            run(compiler, "-std=c++20", "-O1", "-c", source, "-o", compiled)
+            run(compiler, "-std=c++23", "-O1", "-c", source, "-o", compiled)
             findings = common.Findings("symbols")
             check_library(compiled, nm, objdump, findings)
             return findings.rules()

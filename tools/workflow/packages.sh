@@ -6,20 +6,18 @@
 packages_libraries=(libabsl-dev libprotobuf-dev libcli11-dev nlohmann-json3-dev libyaml-cpp-dev liblua5.1-0-dev libasio-dev libssl-dev
   libjemalloc-dev)
 packages_build=(
-  g++ cmake ninja-build ccache mold python3 protobuf-compiler "${packages_libraries[@]}" libgtest-dev libgmock-dev libbenchmark-dev)
+  g++ ninja-build ccache mold python3 protobuf-compiler "${packages_libraries[@]}" libgtest-dev libgmock-dev libbenchmark-dev)
 packages_servers=(redis-server redis-tools openssl)
 packages_basic=(redis-tools)
-packages_test=(clang-format shellcheck flake8 mypy python3-jsonschema python3-yaml python3-prometheus-client python3-junitparser
+packages_test=(clang-format-22 shellcheck flake8 mypy python3-jsonschema python3-yaml python3-prometheus-client python3-junitparser
   python3-markdown-it mandoc zsh fish tshark dpkg-dev file chromium "${packages_servers[@]}" python3-redis iproute2
   curl gdb git parallel rsync eslint node-css-tree lintian systemd)
-# npm comes with Node wherever that was installed otherwise; Debian's would fight with it.
-command -v npm >/dev/null || packages_test+=(nodejs npm)
 packages_slow=(debootstrap mmdebstrap umoci crun containernetworking-plugins iptables)
 packages_picture=(chromium fonts-inter)
 packages_package=(dpkg-dev file)
-packages_arm64=(g++-aarch64-linux-gnu qemu-user mmdebstrap umoci)
-packages_clang=(clang libclang-rt-dev)
-packages_lint=(clang-tidy git)
+packages_arm64=(qemu-user mmdebstrap umoci)
+packages_clang=(clang-22 libclang-rt-22-dev)
+packages_lint=(clang-tidy-22 git)
 packages_coverage=(gcovr)
 packages_simulators=(libns3-dev libsimgrid-dev)
 
@@ -97,7 +95,7 @@ Then run the same command again. GOSSAMER_INSTALL=no goes on with what is instal
 # The libraries for tools/cmake/arm64.cmake. They are only unpacked, so nothing of them runs.
 make_sysroot() {
   local sysroot=build/arm64-sysroot release
-  # They must match this machine's protoc and cross compiler.
+  # They must match this machine's protoc.
   release=$(sed -n 's/^VERSION_CODENAME=//p' /etc/os-release)
   [[ ! -d $sysroot/usr/include/jemalloc ]] || return 0
   say "unpack Debian's libraries for arm64 into $sysroot"

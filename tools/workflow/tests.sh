@@ -55,6 +55,7 @@ test_basic() {
 # build_tests [target]...
 build_tests() {
   install "${packages_build[@]}" "${packages_test[@]}"
+  provide_node
   build_preset test "$@"
 }
 
@@ -172,12 +173,10 @@ command_test() {
 }
 
 command_tidy() {
-  local tool
   packages_for tidy
-  tool=$(command -v clang-tidy-14 || command -v clang-tidy) || fail "tidy: clang-tidy is not installed"
   build_preset tidy generated_sources
   say "clang-tidy $*"
-  tools/lint/tidy.py --tool "$tool" --build build/tidy --jobs "$jobs" "$@"
+  tools/lint/tidy.py --tool clang-tidy-22 --build build/tidy --jobs "$jobs" "$@"
 }
 
 command_lint() {

@@ -1,6 +1,6 @@
 """tools/dev when packages cannot be installed: it stops before it builds, with apt's error and the remedy.
 
-install_test.py, from the repository's root. apt-get, dpkg-query and cmake are stand-ins in a directory of their own, so
+install_test.py, from the repository's root. The installers and the tools are stand-ins in a directory of their own, so
 nothing is installed or built.
 """
 
@@ -41,16 +41,27 @@ FAILURES = {
         "E: Sub-process /usr/bin/dpkg returned an error code (1)",
         r"apt-get install g\+\+"),
 }
+CMAKE_VERSION = '[ "$1" = --version ] && echo cmake version 4.4.0 && exit 0'
+# Writes a compiler that prints its version, and its arguments to the standard error.
+MICROMAMBA = """echo "fetches $8"
+mkdir -p "$5/bin" "$5/lib/gcc/target/16"
+echo '%{!static:-rpath /lib}' >"$5/lib/gcc/target/16/specs"
+printf '#!/bin/sh\\necho 16; echo "$*" >&2' >"$5/bin/$(uname -m)-conda-linux-gnu-g++"
+chmod +x "$5"/bin/*"""
 
 
-class InstallTest(unittest.TestCase):
+class Case(unittest.TestCase):
     def setUp(self):
         directory = tempfile.TemporaryDirectory()
         self.addCleanup(directory.cleanup)
         self.directory = directory.name
+        # tools/dev takes this directory for the repository, so what it fetches does not reach the real one.
+        os.symlink(os.path.abspath("tools"), f"{self.directory}/tools")
+        self.stand_in("g++", "echo 16")
+        self.stand_in("node", "echo v26.0.0")
         self.stand_in("sudo", 'exec "$@"')
         self.stand_in("dpkg-query", "exit 1")
-        self.stand_in("cmake", "echo it builds; exit 9")
+        self.stand_in("cmake", f"{CMAKE_VERSION}\necho it builds; exit 9")
         self.stand_in("ctest", "echo it tests; exit 9")
 
     def stand_in(self, name, script):
@@ -65,10 +76,12 @@ class InstallTest(unittest.TestCase):
         self.stand_in("apt-get", f'[ "$1" = update ] && exit 0\ncat "{self.directory}/words" >&2; exit 100')
 
     def dev(self, *words, **environment):
-        path = f"{self.directory}{os.pathsep}{os.environ['PATH']}"
+        path = f"{self.directory}:/usr/bin:/bin"
         return subprocess.run(["tools/dev", *words], env={**os.environ, "GOSSAMER_INSTALL": "yes", "PATH": path, **environment},
-                              stdout=subprocess.PIPE, stderr=subprocess.PIPE, text=True, check=False)
+                              stdout=subprocess.PIPE, stderr=subprocess.PIPE, text=True, check=False, cwd=self.directory)
 
+
+class InstallTest(Case):
     def test_every_failure_is_reported_with_apts_error_and_the_remedy(self):
         for name, (words, remedy) in FAILURES.items():
             with self.subTest(name):
@@ -102,6 +115,38 @@ class InstallTest(unittest.TestCase):
     def test_who_installs_otherwise_says_so(self):
         self.apt_says("E: no")
         self.assertIn("it builds", self.dev("build", GOSSAMER_INSTALL="no").stderr)
+
+
+class ToolchainTest(Case):
+    def setUp(self):
+        super().setUp()
+        self.stand_in("apt-get", "exit 0")
+        self.stand_in("micromamba", MICROMAMBA)
+
+    def test_tools_that_are_new_enough_are_used(self):
+        self.stand_in("g++", "echo 17.1.0")
+        done = self.dev("test", "--full")
+        self.assertNotIn("fetches", done.stdout)
+        self.assertIn("it builds", done.stderr)
+
+    def test_an_old_compiler_is_replaced_once(self):
+        self.stand_in("g++", "echo 9")
+        self.stand_in("cmake", f"{CMAKE_VERSION}\ng++ a.cc; exit 9")
+        first, second = self.dev("build"), self.dev("build")
+        self.assertRegex(first.stdout, r"fetches gxx_impl_linux-\w+=16")
+        self.assertNotIn("fetches", second.stdout)
+        for done in (first, second):
+            self.assertRegex(done.stderr, "--sysroot=/ .*a.cc")
+
+    def test_an_old_tool_that_cannot_be_fetched_is_named(self):
+        self.stand_in("micromamba", "exit 1")
+        for program, version, name in (("g++", "12", "GCC 16"), ("cmake", "cmake version 4.3.9", "CMake 4.4"),
+                                       ("node", "v20.1.0", "Node.js 26")):
+            with self.subTest(program):
+                self.stand_in(program, f"echo {version}")
+                done = self.dev("test", "--full")
+                self.assertEqual(done.returncode, 1)
+                self.assertIn(f"cannot fetch {name}", done.stderr)
 
 
 if __name__ == "__main__":

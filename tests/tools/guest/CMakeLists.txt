@@ -35,7 +35,6 @@ target_compile_definitions(guest_servers_test PRIVATE "GOSSAMER_SERVER=\"$<TARGE
 add_dependencies(guest_servers_test gossamer-server)
 
 add_executable(faulty_server faulty_server.cc)
-target_compile_features(faulty_server PRIVATE cxx_std_20)
 target_compile_options(faulty_server PRIVATE -O0 -g -U_FORTIFY_SOURCE -fsanitize=address)
 target_link_options(faulty_server PRIVATE -fsanitize=address)
 set_target_properties(faulty_server PROPERTIES ENABLE_EXPORTS ON)
@@ -53,7 +52,6 @@ gossamer_add_ctest(binary_parity_test
   DIRECTORY "${PROJECT_SOURCE_DIR}" LABELS tools)
 
 add_library(data_faults MODULE data_faults.cc)
-target_compile_features(data_faults PRIVATE cxx_std_20)
 gossamer_add_ctest(binary_judge_test
   COMMAND "${Python3_EXECUTABLE}" "${CMAKE_CURRENT_SOURCE_DIR}/judge_test.py" $<TARGET_FILE:gossamer-sim> $<TARGET_FILE:data_faults>
   DIRECTORY "${PROJECT_SOURCE_DIR}" LABELS tools)
