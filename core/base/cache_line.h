@@ -51,9 +51,9 @@ struct LineAllocator {
   explicit LineAllocator(const LineAllocator<U>&) {}
 
   T* allocate(size_t n) {
-    return static_cast<T*>(::operator new (n * sizeof(T), std::align_val_t{kCacheLineBytes}));
+    return static_cast<T*>(::operator new(n * sizeof(T), std::align_val_t{kCacheLineBytes}));
   }
-  void deallocate(T* p, size_t /*n*/) { ::operator delete (p, std::align_val_t{kCacheLineBytes}); }
+  void deallocate(T* p, size_t /*n*/) { ::operator delete(p, std::align_val_t{kCacheLineBytes}); }
   bool operator==(const LineAllocator&) const { return true; }
 };
 

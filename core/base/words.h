@@ -24,8 +24,7 @@ std::string JoinedOf(const Items& items, TextOf text_of, std::string_view separa
 // Returns the words, texts of any kind, with the separator between them.
 template <class Words>
 std::string Joined(const Words& words, std::string_view separator = ", ") {
-  return JoinedOf(
-      words, [](std::string_view word) { return word; }, separator);
+  return JoinedOf(words, [](std::string_view word) { return word; }, separator);
 }
 
 // Returns a text of unknown origin in quotes, fit for a line of a message: a long one is cut, and

@@ -74,7 +74,7 @@ std::string GetClientsMemory(const C& config) {
   return std::to_string(config.clients_memory.amount) + (config.clients_memory.percent ? "%" : "");
 }
 
-template <ShutdownMode C::*field>
+template <ShutdownMode C::* field>
 absl::Status SetShutdown(const Words& words, C* config) {
   const std::string all = Lower(Joined(words, " "));
   std::vector<std::string_view> parts = SplitWords(all);

@@ -34,7 +34,7 @@ struct Directive {
 
   // These return a modified copy, for the rows of the table. Clang 14 needs the template first.
   template <class T>
-  constexpr Directive With(T Directive::*field, T value) const {
+  constexpr Directive With(T Directive::* field, T value) const {
     Directive copy = *this;
     copy.*field = value;
     return copy;

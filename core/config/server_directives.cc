@@ -226,8 +226,7 @@ absl::Status SetOomScores(const Words& words, ServerConfig* config) {
 }
 
 std::string GetOomScores(const ServerConfig& config) {
-  return JoinedOf(
-      config.oom_scores, [](int64_t score) { return std::to_string(score); }, " ");
+  return JoinedOf(config.oom_scores, [](int64_t score) { return std::to_string(score); }, " ");
 }
 
 absl::Status SetSocketMode(const Words& words, ServerConfig* config) {

@@ -10,7 +10,7 @@ namespace {
 
 struct ShutdownWord {
   std::string_view word;
-  bool ShutdownMode::*field;
+  bool ShutdownMode::* field;
 };
 constexpr ShutdownWord kShutdownWords[] = {
     {"save", &ShutdownMode::save}, {"nosave", &ShutdownMode::no_save},

@@ -29,9 +29,7 @@ struct RecorderContext {
   CopyLog* log = nullptr;
   // Is called for each command that writes, with each of its keys, or once without a key.
   std::function<void(std::string_view command, std::optional<std::string_view> key)> on_write = {};
-  const class CommandTable table {
-    {}
-  };
+  const class CommandTable table{{}};
   // The commands that are still to be repeated, by the hash of their arguments.
   std::map<uint64_t, std::vector<size_t>> failed = {};
   std::map<uint64_t, std::vector<size_t>> redirected = {};

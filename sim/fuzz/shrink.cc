@@ -334,7 +334,7 @@ class Shrinker {
   }
 
   template <class Field>
-  void Reset(Field Scenario::*field) {
+  void Reset(Field Scenario::* field) {
     static const Scenario kUsual;
     Add([&](Scenario* s) {
       s->*field = kUsual.*field;
@@ -385,7 +385,7 @@ class Shrinker {
     }
   }
   // Says whether a target has this condition.
-  bool Uses(std::vector<std::string> Target::*names) const {
+  bool Uses(std::vector<std::string> Target::* names) const {
     const Scenario& s = s_;
     const auto uses = [names](const Target& target) { return !(target.*names).empty(); };
     return std::any_of(s.timeline.begin(), s.timeline.end(),

@@ -355,7 +355,7 @@ void World::Impl::MeasureMemory() {
   }
   now.events = queue.memory_bytes();
   MemoryByKind& peak = result.memory;
-  for (uint64_t MemoryByKind::*kind :
+  for (uint64_t MemoryByKind::* kind :
        {&MemoryByKind::peer_tables, &MemoryByKind::failure_reports, &MemoryByKind::slot_maps,
         &MemoryByKind::connections, &MemoryByKind::messages, &MemoryByKind::shared_facts,
         &MemoryByKind::names, &MemoryByKind::events}) {

@@ -108,7 +108,7 @@ class SimulatedStorage::SteppedDump final : public Dump {
   const std::shared_ptr<Done> done_;
 };
 
-absl::Status SimulatedStorage::DrawError(uint32_t ErrorRates::*rate_ppm) {
+absl::Status SimulatedStorage::DrawError(uint32_t ErrorRates::* rate_ppm) {
   const bool fails = error_rates_ && ErrorRates::Fails(error_rates_().*rate_ppm, &rng_);
   return fails ? absl::UnavailableError("Input/output error") : absl::OkStatus();
 }

@@ -118,7 +118,7 @@ class SimulatedStorage final : public Storage {
   };
 
   absl::Status Try(Operation operation, size_t added_bytes = 0);
-  absl::Status DrawError(uint32_t ErrorRates::*rate_ppm);
+  absl::Status DrawError(uint32_t ErrorRates::* rate_ppm);
 
   Rng rng_;
   Fails fails_;

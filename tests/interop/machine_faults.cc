@@ -81,7 +81,7 @@ int fdatasync(int descriptor) {
 
 int fsync(int descriptor) {
   StallWhile(SharedFaults().all_syncs_stall);
-  struct stat file {};
+  struct stat file{};
   if (SharedFaults().directory_syncs_fail != 0 && ::fstat(descriptor, &file) == 0 &&
       S_ISDIR(file.st_mode))
     return FailWith(EINVAL);

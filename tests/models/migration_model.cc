@@ -33,7 +33,7 @@ MigrationState Logged(MigrationState state, Side side, SlotEntry entry) {
   return state;
 }
 
-MigrationState Sent(MigrationState state, bool MigrationState::*message) {
+MigrationState Sent(MigrationState state, bool MigrationState::* message) {
   state.*message = true;
   return state;
 }

@@ -20,7 +20,7 @@ ModeState WithoutAnswers(ModeState state) {
   return state;
 }
 
-bool AllReplicas(ModeState state, bool ModeMember::*said) {
+bool AllReplicas(ModeState state, bool ModeMember::* said) {
   state.members[state.primary].*said = true;
   return std::ranges::all_of(state.members, said);
 }

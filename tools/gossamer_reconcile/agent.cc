@@ -79,7 +79,7 @@ absl::StatusOr<int> ListenForProbes(uint16_t port) {
 }
 
 std::optional<SavedSnapshot> SnapshotAt(const std::string& path) {
-  struct stat status {};
+  struct stat status{};
   if (::stat(path.c_str(), &status) != 0) return std::nullopt;
   std::string head(4096, '\0');
   std::ifstream file(path, std::ios::binary);

@@ -129,7 +129,7 @@ class Signals {
   asio::signal_set& set_;
   LogFile* log_;
   std::function<void(int)> end_;
-  struct sigaction first_signal_ {};  // Asio's handler
+  struct sigaction first_signal_{};  // Asio's handler
 };
 
 // A signal set restores the default action when it is destroyed. A repeated SIGTERM would then make

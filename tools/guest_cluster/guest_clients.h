@@ -61,7 +61,7 @@ class GuestClients {
   sim::Clients clients_;
   std::optional<sim::traffic::MixedClients> mixed_;
   std::optional<sim::traffic::Subscribers> subscribers_;  // with mixed_
-  const ComparedData compared_{ComparedKeys(), spec_.mixed&& spec_.mixed->functions};
+  const ComparedData compared_{ComparedKeys(), spec_.mixed && spec_.mixed->functions};
   bool stopped_ = false;
 };
 

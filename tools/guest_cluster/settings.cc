@@ -69,8 +69,7 @@ class SettingsQuery {
       return replies;
     }
     if (probe.failure && probe.failure->kind != Failure::Kind::kUnsupported && !commands.empty()) {
-      std::string when = JoinedOf(
-          commands[0], [](auto one) { return std::string(one); }, " ");
+      std::string when = JoinedOf(commands[0], [](auto one) { return std::string(one); }, " ");
       for (const auto& [name, value] : directives)
         when = absl::StrCat("a start with ", name, " ", value);
       crashes_.push_back(std::move(when));

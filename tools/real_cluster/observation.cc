@@ -389,21 +389,18 @@ class Player {
   void UpdateFailKnown(Instant at, Watch* watch) {
     VictimTimes& victim = TimesOf(*watch);
     if (!victim.first_fail) return;
-    UpdateShares(
-        at, watch->incident, [&](size_t i) { return watch->fail[i]; }, &victim.fail_known);
+    UpdateShares(at, watch->incident, [&](size_t i) { return watch->fail[i]; }, &victim.fail_known);
   }
   void UpdateOk(Instant at, size_t incident) {
     IncidentTimes& times = out_.incidents[incident];
     if (!times.Covered()) return;
-    UpdateShares(
-        at, incident, [&](size_t i) { return ok_[i]; }, &times.ok);
+    UpdateShares(at, incident, [&](size_t i) { return ok_[i]; }, &times.ok);
   }
   // Removes the times at which a share of the observers was ok, if it is not ok any more and the
   // timeline has had no step since.
   void TakeBackOk(size_t incident) {
     sim::ShareTimes now;
-    UpdateShares(
-        Instant{}, incident, [&](size_t i) { return ok_[i]; }, &now);
+    UpdateShares(Instant{}, incident, [&](size_t i) { return ok_[i]; }, &now);
     sim::ShareTimes& times = out_.incidents[incident].ok;
     for (size_t i = 0; i < times.size(); ++i) {
       if (times[i] && *times[i] >= last_step_ && !now[i]) times[i].reset();

@@ -23,8 +23,7 @@ constexpr std::string_view kCauses[] = {"' is not true", "Guru Meditation: ", "A
 std::string Printable(std::string_view line) {
   constexpr size_t kLongestBytes = 300;
   std::string text(line.substr(0, kLongestBytes));
-  std::ranges::replace_if(
-      text, [](char c) { return c < ' ' || c > '~'; }, '?');
+  std::ranges::replace_if(text, [](char c) { return c < ' ' || c > '~'; }, '?');
   return text;
 }
 

@@ -17,8 +17,8 @@ namespace {
 using CellLabels = std::vector<std::pair<std::string, std::string>>;
 
 std::string CellWords(const SweepLine& line) {
-  const std::string cell = JoinedOf(
-      line.cell, [](const auto& pair) { return pair.first + "=" + pair.second; }, ",");
+  const std::string cell =
+      JoinedOf(line.cell, [](const auto& pair) { return pair.first + "=" + pair.second; }, ",");
   return "seed " + std::to_string(line.seed) + (cell.empty() ? "" : " of " + Quoted(cell));
 }
 

@@ -361,7 +361,7 @@ constexpr std::array<BugInfo, kBugs> kTable = {{
 // A Switch is a rule that a bug turns into another one.
 struct Switch {
   Bug bug;
-  bool Rules::*rule;
+  bool Rules::* rule;
   bool value;
 };
 

@@ -58,8 +58,7 @@ PrimaryStream::PrimaryStream(DataState* data, CommandHost* host, std::string nod
 
 absl::Status PrimaryStream::Reject(std::string why) {
   // The text is a line of INFO, and parts of it come from the primary.
-  std::replace_if(
-      why.begin(), why.end(), [](unsigned char c) { return c < ' '; }, ' ');
+  std::replace_if(why.begin(), why.end(), [](unsigned char c) { return c < ' '; }, ' ');
   data_.primary.error = problem_ = why;
   return absl::DataLossError(why);
 }

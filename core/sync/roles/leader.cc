@@ -87,9 +87,9 @@ bool Leader::HasRecord(const std::string& node) const {
 bool Leader::OwesRound(const std::string& node, uint64_t round) const {
   const Peer* const peer = FindPeer(node);
   return peer != nullptr && peer->proof.round < round &&
-         std::ranges::any_of(tracks_, [peer](const Track& track) {
-           return track.awaited && track.copy.id == peer->copy;
-         });
+         std::ranges::any_of(
+             tracks_,
+             [peer](const Track& track) { return track.awaited && track.copy.id == peer->copy; });
 }
 
 bool Leader::IsSilent(const std::string& node, Duration time) const {

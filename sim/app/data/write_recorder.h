@@ -58,9 +58,7 @@ class WriteRecorder {
   const ByteStreams& streams_;
   const judge::RunLog& run_;
   const ReadKeys read_keys_;
-  const class CommandTable table_ {
-    {}
-  };
+  const class CommandTable table_{{}};
   WriteLog log_;
   std::vector<KeyState> keys_;  // like WriteLog::keys
   // The slots of which a tenure has read all keys.

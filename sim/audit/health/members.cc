@@ -132,9 +132,7 @@ void CheckAddresses(Diagnosis& d) {
       {.kind = "wrong_address",
        .risk = Risk::kCritical,
        .impact = Impact::kBlocksAdvice,
-       .nodes = d.cluster().UpWhere([&](const auto& n) {
-         return uses[{n.host, n.port()}] > 1;
-       }),
+       .nodes = d.cluster().UpWhere([&](const auto& n) { return uses[{n.host, n.port()}] > 1; }),
        .summary = "$ share addresses, so clients are redirected to the wrong node.",
        .cause = "An address is stale, or a proxy or NAT hides the real ones.",
        .repair = "Announce reachable addresses",

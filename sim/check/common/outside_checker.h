@@ -16,9 +16,9 @@ namespace gossamer::sim {
 class OutsideChecker final : public Checker {
  public:
   // REQUIRES: `name` is a literal, and one of InvariantNames.
-  OutsideChecker(std::string_view name, Kind kind, HistoryVerdict OutsideVerdicts::*verdict)
+  OutsideChecker(std::string_view name, Kind kind, HistoryVerdict OutsideVerdicts::* verdict)
       : name_(name), kind_(kind), verdict_(verdict) {}
-  OutsideChecker(std::string_view name, HistoryVerdict ProgramReport::*verdict)
+  OutsideChecker(std::string_view name, HistoryVerdict ProgramReport::* verdict)
       : name_(name), kind_(Kind::kSafety), program_verdict_(verdict) {}
 
   std::string_view name() const override { return name_; }
@@ -39,8 +39,8 @@ class OutsideChecker final : public Checker {
  private:
   const std::string_view name_;
   const Kind kind_;
-  HistoryVerdict OutsideVerdicts::*const verdict_ = nullptr;
-  HistoryVerdict ProgramReport::*const program_verdict_ = nullptr;
+  HistoryVerdict OutsideVerdicts::* const verdict_ = nullptr;
+  HistoryVerdict ProgramReport::* const program_verdict_ = nullptr;
 };
 
 }  // namespace gossamer::sim

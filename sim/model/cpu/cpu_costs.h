@@ -46,7 +46,7 @@ struct CpuCosts {
 struct CpuCostRow {
   std::string_view name;
   std::string_view unit;  // "ns", "ps" or "flag"
-  int64_t CpuCosts::*field = nullptr;
+  int64_t CpuCosts::* field = nullptr;
 };
 // Returns all rows, in the order in which files have them.
 std::span<const CpuCostRow> CpuCostRows();

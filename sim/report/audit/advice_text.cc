@@ -211,7 +211,7 @@ void InsertChecks(const ObservedCluster& cluster, std::vector<Advice>* advice) {
 void AddPodAdditions(const Audit& audit, std::vector<std::string>* additions) {
   const auto restart = std::ranges::find(audit.findings, Event::kFullRestart, &Finding::event);
   if (restart == audit.findings.end()) return;
-  const auto any_has = [&](bool NodeTraits::*trait) {
+  const auto any_has = [&](bool NodeTraits::* trait) {
     return std::ranges::any_of(audit.today.nodes,
                                [&](const PlacedNode& n) { return n.traits.*trait; });
   };

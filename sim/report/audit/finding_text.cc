@@ -16,7 +16,7 @@ namespace {
 
 // Returns "shard 4", or "one of shards 4 and 7" if the cases hit different ones; empty for none.
 std::string HitShards(const Audit& audit, const CaseGroup& group,
-                      std::vector<size_t> Prediction::*which) {
+                      std::vector<size_t> Prediction::* which) {
   const size_t each = (group.today.*which).size();
   if (each == 0) return "";
   std::set<size_t> all;
@@ -76,7 +76,7 @@ std::string LossReason(const Audit& audit, const Finding& finding) {
 }
 
 std::string RestartDataReason(const Audit& audit, const Finding& finding) {
-  const auto any_primary = [&](bool NodeTraits::*trait) {
+  const auto any_primary = [&](bool NodeTraits::* trait) {
     return std::ranges::any_of(finding.group.nodes, [&](size_t node) {
       return audit.today.Votes(node) && audit.today.nodes[node].traits.*trait;
     });

@@ -194,7 +194,7 @@ std::string LeadOf(const Audit& audit) {
   if (audit.facts.Has(Impact::kBlocksAdvice))
     return "Repair what is wrong now, then audit again for advice on roles and settings.";
   if (needs_repair) return "Repair what is wrong now, then audit again.";
-  const auto count = [&](Risk Finding::*when, Risk risk) {
+  const auto count = [&](Risk Finding::* when, Risk risk) {
     return static_cast<uint64_t>(std::ranges::count(audit.findings, risk, when));
   };
   const uint64_t critical = count(&Finding::risk, Risk::kCritical);

@@ -82,7 +82,7 @@ class Seeds {
     return Spread(of, of, CountText);
   }
   // Returns the shards that any of the seeds names.
-  std::vector<int64_t> Shards(std::vector<int64_t> Outcome::*list) const {
+  std::vector<int64_t> Shards(std::vector<int64_t> Outcome::* list) const {
     std::set<int64_t> shards;
     for (const SeedImpact* seed : those_) {
       shards.insert((seed->impact.*list).begin(), (seed->impact.*list).end());

@@ -30,8 +30,7 @@ std::string RunCommand(std::string_view word, std::string_view file, std::string
   if (options.application) command += ApplicationOptionsText(*options.application);
   if (options.rules) add("--rules", *options.rules);
   if (!options.bugs.empty()) {
-    add("--bugs", JoinedOf(
-                      options.bugs, [](Bug bug) { return InfoOf(bug).name; }, ","));
+    add("--bugs", JoinedOf(options.bugs, [](Bug bug) { return InfoOf(bug).name; }, ","));
   }
   if (options.cpu) add("--cpu", options.cpu->preset);
   if (options.transport != Transport::kTyped) add("--transport", TransportName(options.transport));

@@ -57,7 +57,7 @@ void AddIncident(const IncidentTimes* present, const NodeNames& names, std::vect
 }
 
 // Returns the column names or the values of one row. `incident` may be null.
-std::string CsvLine(std::string CsvCell::*part, const RunReport& run,
+std::string CsvLine(std::string CsvCell::* part, const RunReport& run,
                     const MeasuredValues& measured, const IncidentTimes* incident) {
   std::vector<CsvCell> row = {{"file", run.scenario.file},
                               {"scenario", run.scenario.name},

@@ -144,14 +144,14 @@ void AddFailover(Samples* w) {
               w->Sample({{"result", "expired"}}, e.expired);
               w->Sample({{"result", "retried"}}, e.retried);
             });
-  w->Family(
-      "gossamer_unavailable_slot_seconds", "gauge",
-      "Slots times seconds without a server, of shards with a survivor or lost as a whole.",
-      [&](const RunReport& r) {
-        w->Sample({{"shards", "surviving"}},
-                  Seconds6(static_cast<int64_t>(r.unavailability.survivors)));
-        w->Sample({{"shards", "lost"}}, Seconds6(static_cast<int64_t>(r.unavailability.lost)));
-      });
+  w->Family("gossamer_unavailable_slot_seconds", "gauge",
+            "Slots times seconds without a server, of shards with a survivor or lost as a whole.",
+            [&](const RunReport& r) {
+              w->Sample({{"shards", "surviving"}},
+                        Seconds6(static_cast<int64_t>(r.unavailability.survivors)));
+              w->Sample({{"shards", "lost"}},
+                        Seconds6(static_cast<int64_t>(r.unavailability.lost)));
+            });
   w->Family("gossamer_needless_failovers", "gauge",
             "Failovers that replaced a primary which was only paused or slow.",
             [&](const RunReport& r) { w->Sample(OutcomeOf(r).needless_failovers()); });

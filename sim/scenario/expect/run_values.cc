@@ -248,7 +248,7 @@ std::string RunValue::Key() const {
 
 std::span<const RunValue> RunValues() { return run_values::kTable; }
 
-std::vector<RunValue> RunValuesIn(int ValueUses::*output) {
+std::vector<RunValue> RunValuesIn(int ValueUses::* output) {
   std::vector<RunValue> values;
   for (const RunValue& value : RunValues()) {
     if (value.uses.*output > 0) values.push_back(value);

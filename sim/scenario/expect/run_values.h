@@ -49,7 +49,7 @@ struct RunValue {
 
 std::span<const RunValue> RunValues();
 // Returns the values of one output, such as &ValueUses::csv, in its order.
-std::vector<RunValue> RunValuesIn(int ValueUses::*output);
+std::vector<RunValue> RunValuesIn(int ValueUses::* output);
 // REQUIRES: the table has a value of that name.
 const RunValue& RunValueNamed(std::string_view name);
 

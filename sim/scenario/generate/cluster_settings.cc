@@ -71,8 +71,7 @@ ServerRelease ReleaseOf(const NodeReport& report) {
     parts.push_back(number);
   }
   if (parts.size() < 2) return {};
-  const std::string version = JoinedOf(
-      parts, [](uint64_t n) { return std::to_string(n); }, ".");
+  const std::string version = JoinedOf(parts, [](uint64_t n) { return std::to_string(n); }, ".");
   return {
       (valkey ? "Valkey " : "Redis ") + version,
       std::string(NearestRuleSet(product, static_cast<int>(parts[0]), static_cast<int>(parts[1]))),

@@ -345,13 +345,13 @@ std::string WorldText(const Scenario& s) {
 
 // Adds the keys in which `policy` differs from `usual`.
 void AddPolicy(const ClientPolicy& policy, const ClientPolicy& usual, Map* map) {
-  const auto number = [&](std::string_view key, int64_t ClientPolicy::*field) {
+  const auto number = [&](std::string_view key, int64_t ClientPolicy::* field) {
     map->AddIf(policy.*field != usual.*field, key, std::to_string(policy.*field));
   };
-  const auto time = [&](std::string_view key, Duration ClientPolicy::*field) {
+  const auto time = [&](std::string_view key, Duration ClientPolicy::* field) {
     map->AddIf(policy.*field != usual.*field, key, FormatDuration(policy.*field));
   };
-  const auto boolean = [&](std::string_view key, bool ClientPolicy::*field) {
+  const auto boolean = [&](std::string_view key, bool ClientPolicy::* field) {
     map->AddIf(policy.*field != usual.*field, key, policy.*field ? "true" : "false");
   };
   const auto word = [&](std::string_view key, auto field) {

@@ -50,8 +50,7 @@ void ForEachPlainLine(std::string_view text,
   for (size_t number = 1; !rest.empty(); ++number) {
     const size_t end = std::min(rest.find('\n'), rest.size());
     std::string line = WithoutColours(rest.substr(0, end));
-    std::ranges::replace_if(
-        line, [](char c) { return c == '\t' || c == '\r'; }, ' ');
+    std::ranges::replace_if(line, [](char c) { return c == '\t' || c == '\r'; }, ' ');
     rest.remove_prefix(std::min(end + 1, rest.size()));
     for (const std::string_view piece : SplitWrittenEnds(line)) {
       if (!visit(number, piece)) return;

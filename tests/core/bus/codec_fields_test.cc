@@ -44,10 +44,7 @@ std::vector<Change> HeaderChanges() {
       InHeader("sender", [](SampleHost* host, Header* h) { h->sender = host->key(2); }),
       InHeader("replicaof", [](SampleHost* host, Header* h) { h->replicaof = host->key(2); }),
       InHeader("no replicaof", [](SampleHost*, Header* h) { h->replicaof = kNoKey; }),
-      InHeader("slots",
-               [](SampleHost* host, Header* h) {
-                 h->slots = host->Slots({{0, 98}});
-               }),
+      InHeader("slots", [](SampleHost* host, Header* h) { h->slots = host->Slots({{0, 98}}); }),
       InHeader("no slots",
                [](SampleHost* host, Header* h) { h->slots = host->pool().slot_sets().empty(); }),
       InHeader("state", [](SampleHost*, Header* h) { h->state = 0; }),
@@ -74,7 +71,7 @@ std::vector<Change> HeaderChanges() {
     changes.push_back(InHeader("flags bit " + std::to_string(bit),
                                [mask](SampleHost*, Header* h) { h->flags ^= mask; }));
   }
-  for (uint16_t Header::*port : {&Header::port, &Header::pport, &Header::cport}) {
+  for (uint16_t Header::* port : {&Header::port, &Header::pport, &Header::cport}) {
     changes.push_back(InHeader("port", [port](SampleHost*, Header* h) { h->*port ^= 1; }));
     changes.push_back(
         InHeader("port, top", [port](SampleHost*, Header* h) { h->*port ^= 0x8000; }));
@@ -98,10 +95,7 @@ std::vector<Change> GossipChanges() {
       InBody<H>("pong, top", [](SampleHost*, H* h) { h->gossip[0].pong_received_s ^= 1u << 31; }),
       InBody<H>("ping", [](SampleHost*, H* h) { h->pings[0].ping_sent_s += 1; }),
       InBody<H>("ping of another", [](SampleHost*, H* h) { h->pings[0].index = 2; }),
-      InBody<H>("ping more",
-                [](SampleHost*, H* h) {
-                  h->pings.push_back({4, 5});
-                }),
+      InBody<H>("ping more", [](SampleHost*, H* h) { h->pings.push_back({4, 5}); }),
       InBody<H>("ping less", [](SampleHost*, H* h) { h->pings.clear(); }),
       InBody<H>("endpoint ip",
                 [](SampleHost*, H* h) { h->endpoints[0].endpoint.ip.bytes[45] = 'x'; }),
@@ -169,10 +163,7 @@ std::vector<Change> ExtensionChanges() {
       change("unknown type", [](E* e) { e->unknown[0].type = 901; }),
       change("unknown payload", [](E* e) { e->unknown[0].payload[7] = 'x'; }),
       change("unknown empty", [](E* e) { e->unknown[0].payload.clear(); }),
-      change("unknown more",
-             [](E* e) {
-               e->unknown.push_back({9, "12345678"});
-             }),
+      change("unknown more", [](E* e) { e->unknown.push_back({9, "12345678"}); }),
   };
 }
 
@@ -193,10 +184,8 @@ std::vector<Change> BodyChanges(MessageType type) {
           InBody<SlotUpdate>("node", [](SampleHost* h, SlotUpdate* u) { u->node = h->key(6); }),
           InBody<SlotUpdate>("epoch",
                              [](SampleHost*, SlotUpdate* u) { u->config_epoch.value ^= 1; }),
-          InBody<SlotUpdate>("slots",
-                             [](SampleHost* h, SlotUpdate* u) {
-                               u->slots = h->Slots({{5000, 5999}});
-                             }),
+          InBody<SlotUpdate>(
+              "slots", [](SampleHost* h, SlotUpdate* u) { u->slots = h->Slots({{5000, 5999}}); }),
       };
     case MessageType::kPublish:
     case MessageType::kPublishShard:
@@ -204,9 +193,7 @@ std::vector<Change> BodyChanges(MessageType type) {
           InBody<Publish>("channel", [](SampleHost*, Publish* p) { p->channel = "olds"; }),
           InBody<Publish>("message", [](SampleHost*, Publish* p) { p->message[10] = 'x'; }),
           InBody<Publish>("shifted border",
-                          [](SampleHost*, Publish* p) {
-                            *p = {"newsh", "ello\0world"s};
-                          }),
+                          [](SampleHost*, Publish* p) { *p = {"newsh", "ello\0world"s}; }),
           InBody<Publish>("empty", [](SampleHost*, Publish* p) { *p = {}; }),
       };
     case MessageType::kModule:

@@ -153,7 +153,7 @@ TEST(CodecLayoutTest, EntryWithoutAnyEndpointIsZero) {
 TEST(CodecLayoutTest, TextExtensions) {
   struct Row {
     uint16_t type;
-    std::string Extensions::*field;
+    std::string Extensions::* field;
   };
   const Row rows[] = {{0, &Extensions::hostname},
                       {1, &Extensions::human_nodename},

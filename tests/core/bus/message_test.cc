@@ -35,16 +35,8 @@ TEST(SharedExtensionsTest, CountsWhatGoesOnTheWire) {
       {"zone", [](Extensions* e) { e->availability_zone = "z"; }, 1, 16},
       {"forgotten", [](Extensions* e) { e->forgotten.resize(3); }, 3, 168},
       {"shard", [](Extensions* e) { e->shard_id.emplace(); }, 1, 48},
-      {"unknown",
-       [](Extensions* e) {
-         e->unknown = {{9, ""}, {9, "12345678"}};
-       },
-       2, 24},
-      {"unknown is padded",
-       [](Extensions* e) {
-         e->unknown = {{9, "1"}};
-       },
-       1, 16},
+      {"unknown", [](Extensions* e) { e->unknown = {{9, ""}, {9, "12345678"}}; }, 2, 24},
+      {"unknown is padded", [](Extensions* e) { e->unknown = {{9, "1"}}; }, 1, 16},
   };
   for (const Row& row : rows) {
     Extensions extensions;

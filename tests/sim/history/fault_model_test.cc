@@ -137,9 +137,7 @@ TEST(ReachedLimitsTest, ALimitCountsOnlyForTheNodeAndThePeriodInWhichItWasReache
   const auto sample = [&](int64_t ms, int64_t rejected) {
     limits.OnSample(AtMs(ms),
                     {.node = 1, .is_primary = true, .limits = {.rejected_connections = rejected}},
-                    settings, [] {
-                      return ReachedLimits::Replicas{1, 0};
-                    });
+                    settings, [] { return ReachedLimits::Replicas{1, 0}; });
   };
   sample(1000, 0);
   sample(2000, 0);

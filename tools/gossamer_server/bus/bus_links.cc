@@ -29,8 +29,7 @@ absl::Status BusLinks::Listen() {
       ListenOn(config_, config_.actual_bus_port(), "the cluster bus", &io_, &acceptors_);
   if (!listening.ok()) return listening;
   for (tcp::acceptor& acceptor : acceptors_) {
-    AcceptAll(
-        &acceptor, [this] { return !stopped_; }, std::bind_front(&BusLinks::Accept, this));
+    AcceptAll(&acceptor, [this] { return !stopped_; }, std::bind_front(&BusLinks::Accept, this));
   }
   return listening;
 }

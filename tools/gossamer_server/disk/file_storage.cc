@@ -26,8 +26,8 @@ absl::Status OkOrText(const std::string& error) {
 
 // Says whether `path` is known to name another file than the open one, or none.
 bool IsGoneFrom(const Descriptor& file, const std::string& path) {
-  struct stat opened {};
-  struct stat named {};
+  struct stat opened{};
+  struct stat named{};
   if (::stat(path.c_str(), &named) != 0) return errno == ENOENT;
   return ::fstat(file.get(), &opened) == 0 && opened.st_ino != named.st_ino;
 }
@@ -89,7 +89,7 @@ std::optional<uint64_t> FileStorage::SizeOf(const std::string& path) const {
 }
 
 absl::StatusOr<uint64_t> FileStorage::Stat(const std::string& path) {
-  struct stat file {};
+  struct stat file{};
   if (::stat(path.c_str(), &file) != 0) return FileError(errno);
   if (!S_ISREG(file.st_mode)) return absl::NotFoundError("Not a regular file");
   return static_cast<uint64_t>(file.st_size);
@@ -123,7 +123,7 @@ absl::Status FileStorage::Link(const std::string& from, const std::string& to) {
 absl::Status FileStorage::Copy(const std::string& from, const std::string& to) {
   writers_.WaitForRenames();
   const Descriptor source(::open(from.c_str(), O_RDONLY | O_CLOEXEC));
-  struct stat file {};
+  struct stat file{};
   if (source.get() < 0 || ::fstat(source.get(), &file) != 0) return OkOrErrno(false);
   // The caller has to be able to write its small files afterwards.
   constexpr uint64_t kSpareBytes = uint64_t{256} << 10;
@@ -148,8 +148,8 @@ absl::Status FileStorage::Rename(const std::string& from, const std::string& to)
 }
 
 bool FileStorage::IsSameFile(const std::string& one, const std::string& other) const {
-  struct stat first {};
-  struct stat second {};
+  struct stat first{};
+  struct stat second{};
   return ::lstat(one.c_str(), &first) == 0 && ::lstat(other.c_str(), &second) == 0 &&
          first.st_dev == second.st_dev && first.st_ino == second.st_ino;
 }

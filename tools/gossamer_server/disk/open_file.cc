@@ -19,7 +19,7 @@ Descriptor::~Descriptor() {
   constexpr off_t kLargeBytes = off_t{1} << 20;
   const int number = number_;
   if (number < 0) return;
-  struct stat file {};
+  struct stat file{};
   const bool slow = ::fstat(number, &file) == 0 && file.st_nlink == 0 && file.st_size > kLargeBytes;
   if (!slow || !StartThread([number] { ::close(number); }).ok()) ::close(number);
 }

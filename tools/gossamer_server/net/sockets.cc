@@ -111,7 +111,7 @@ bool BindUnixSocket(int descriptor, const ServerConfig& config) {
 }
 
 absl::Status SetGroup(const std::string& path, gid_t group, const std::string& what) {
-  struct stat file {};
+  struct stat file{};
   if (::stat(path.c_str(), &file) == 0 && file.st_gid == group) return absl::OkStatus();
   if (!SurvivesCall([group] { return ::chown("", ::geteuid(), group); })) {
     return absl::PermissionDeniedError(

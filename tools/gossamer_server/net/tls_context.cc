@@ -47,7 +47,7 @@ std::string StampOfFiles(const TlsSettings& settings) {
   std::vector<std::string> paths = AuthorityFiles(settings);
   for (const auto path : kTlsPaths) paths.push_back(settings.*path);
   return JoinedOf(paths, [](const std::string& path) {
-    struct stat file {};
+    struct stat file{};
     if (::stat(path.c_str(), &file) != 0) return std::string();
     return std::to_string(file.st_ino) + " " + std::to_string(file.st_size) + " " +
            std::to_string(file.st_ctim.tv_sec) + " " + std::to_string(file.st_ctim.tv_nsec);

@@ -17,8 +17,8 @@ constexpr mode_t kPermissions = 07777;
 int OpenLockedWithMode(const std::string& path, mode_t mode) {
   const int descriptor = ::open(path.c_str(), O_RDWR | O_CREAT | O_CLOEXEC, mode);
   if (descriptor < 0) return -1;
-  struct stat opened {};
-  struct stat named {};
+  struct stat opened{};
+  struct stat named{};
   const bool locked = ::flock(descriptor, LOCK_EX | LOCK_NB) == 0;
   const bool found =
       locked && ::fstat(descriptor, &opened) == 0 && ::stat(path.c_str(), &named) == 0;
@@ -31,7 +31,7 @@ int OpenLockedWithMode(const std::string& path, mode_t mode) {
 }
 
 bool IsEmpty(int descriptor) {
-  struct stat file {};
+  struct stat file{};
   return ::fstat(descriptor, &file) == 0 && file.st_size == 0;
 }
 
@@ -110,7 +110,7 @@ std::string WriteFileAtomically(const std::string& path, std::string_view text, 
                                 int* lock, bool* renamed) {
   std::string next = TemporaryPath(path);
   // A file that is replaced keeps its mode. The umask applies to a new one.
-  struct stat old {};
+  struct stat old{};
   const bool replaces = ::stat(path.c_str(), &old) == 0;
   if (!replaces && errno != ENOENT) return ErrorText("cannot read the mode of " + path);
   const mode_t mode = replaces ? old.st_mode & kPermissions : kNewFileMode;

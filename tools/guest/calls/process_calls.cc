@@ -174,7 +174,7 @@ Result AwaitInfo(Call& call) {
   return 0;
 }
 
-template <int Process::*kId>
+template <int Process::* kId>
 Result GetId(Call& call) {
   const Process* const process = FindProcess(call, call.Int(0));
   return process == nullptr ? -ESRCH : process->*kId;

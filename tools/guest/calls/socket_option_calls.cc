@@ -22,7 +22,7 @@ int KeyOf(const Call& call) { return OptionKey(call.Int(1) & 0x7fff, call.Int(2)
 // An option of TCP that is a number. SOURCE for the limits: Linux 6.5, include/net/tcp.h.
 struct NumericOption {
   int key;
-  int TcpSocket::Options::*value;
+  int TcpSocket::Options::* value;
   int least;
   int most;
 };

@@ -138,7 +138,7 @@ class Kernel {
     return path.starts_with(FileSystem::kHome) && !environment.IsOnIdealDisk(path);
   }
   // Draws whether an operation on the file gets an I/O error.
-  bool DiskFails(uint32_t sim::ErrorRates::*rate_ppm, const std::string& path) {
+  bool DiskFails(uint32_t sim::ErrorRates::* rate_ppm, const std::string& path) {
     return MayFail(path) && errors.Draw(error_rates().*rate_ppm, now(), /*of_file=*/true);
   }
   Instant SyncedAt(const std::string& path) const {

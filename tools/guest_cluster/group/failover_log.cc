@@ -50,7 +50,7 @@ Obstacle ObstacleToElection(const Members& members, const std::vector<uint32_t>&
 
 Obstacle ObstacleOfSentinels(const Members& members) {
   const std::vector<uint32_t> live = members.LiveSentinels();
-  const auto count = [&](bool SentinelState::*flag) {
+  const auto count = [&](bool SentinelState::* flag) {
     return std::ranges::count_if(live, [&](uint32_t node) { return members.sentinel(node).*flag; });
   };
   const int64_t quorum = members.spec().quorum;

@@ -380,9 +380,8 @@ TEST_F(OldFailureDetectorTest, UntilEightOneTheyAre) {
 
 TEST_F(FailureDetectorTest, ReportsComeByGossip) {
   const auto say = [this](NodeKey from, uint16_t flags) {
-    c_.Deliver(from, MessageType::kPing, [&](Message* m) {
-      std::get<Heartbeat>(m->body).gossip.push_back({a_, flags, 0});
-    });
+    c_.Deliver(from, MessageType::kPing,
+               [&](Message* m) { std::get<Heartbeat>(m->body).gossip.push_back({a_, flags, 0}); });
   };
   Suspect(a_);
   say(b_, flag::kPrimary | flag::kPfail);

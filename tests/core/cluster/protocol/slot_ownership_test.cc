@@ -36,9 +36,8 @@ class SlotOwnershipTest : public testing::Test {
     });
   }
   void Update(NodeKey from, NodeKey about, const std::vector<SlotRange>& ranges, uint64_t epoch) {
-    c.Deliver(from, MessageType::kUpdate, [&](Message* m) {
-      m->body = SlotUpdate{about, {epoch}, Slots(ranges)};
-    });
+    c.Deliver(from, MessageType::kUpdate,
+              [&](Message* m) { m->body = SlotUpdate{about, {epoch}, Slots(ranges)}; });
   }
   void SameShard(NodeKey x, NodeKey y) {
     c.peers().EditFacts(x, [&](PeerFacts* f) { f->shard_id = c.facts(y).shard_id; });
