@@ -78,7 +78,7 @@ void ConnectionRecorder::OnCommand(const WireCommand& command) {
     if (name == "exec" && transaction_) pending = *std::move(transaction_);
     transaction_.reset();
   } else if (name == "multi" && !transaction_) {
-    transaction_.emplace();
+    transaction_ = Pending{};
   }
   Pending& whole = transaction_ ? *transaction_ : pending;
   sources_.OnCommand(command, now_, &whole.effects);

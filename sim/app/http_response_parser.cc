@@ -20,9 +20,8 @@ std::string_view WithoutBlanks(std::string_view text) {
 
 std::optional<uint64_t> HttpNumber(std::string_view digits, int base) {
   uint64_t value = 0;
-  const char* const last = digits.data() + digits.size();
-  const auto [end, error] = std::from_chars(digits.data(), last, value, base);
-  if (error != std::errc() || end != last) return std::nullopt;
+  const auto [end, error] = std::from_chars(digits.begin(), digits.end(), value, base);
+  if (error != std::errc() || end != digits.end()) return std::nullopt;
   return value;
 }
 

@@ -126,12 +126,12 @@ class GuestApplication final : public sim::Application {
 
 absl::StatusOr<std::shared_ptr<const sim::Application>> LoadApplication(
     const std::string& command, const std::vector<std::string>& variables) {
-  const auto application = std::make_shared<const GuestApplication>(command, variables);
+  auto application = std::make_shared<const GuestApplication>(command, variables);
   // A wrong command is reported before the first run.
-  const absl::Status status = application
-                                  ->Resolve({absl::StrCat("NODES=", kSampleNodes), "APP_COPY=0",
-                                             "SENTINELS=10.0.0.7:26379", "PRIMARY_NAME=mymaster"})
-                                  .status();
+  absl::Status status = application
+                            ->Resolve({absl::StrCat("NODES=", kSampleNodes), "APP_COPY=0",
+                                       "SENTINELS=10.0.0.7:26379", "PRIMARY_NAME=mymaster"})
+                            .status();
   if (!status.ok()) return status;
   return application;
 }

@@ -28,7 +28,7 @@ class MessageQueue {
 
   // Returns true if the queue was empty, so that the consumer has to be woken.
   bool Push(ChannelMessage message) {
-    const std::lock_guard<std::mutex> lock(mutex_);
+    const std::scoped_lock lock(mutex_);
     bytes_ += message.memory_bytes();
     messages_.push_back(std::move(message));
     return messages_.size() == 1;
@@ -37,7 +37,7 @@ class MessageQueue {
   // Takes the oldest messages: `count` at most, and fewer if they are large.
   Batch Take(size_t count) {
     constexpr size_t kBatchBytes = size_t{256} << 10;
-    const std::lock_guard<std::mutex> lock(mutex_);
+    const std::scoped_lock lock(mutex_);
     Batch batch;
     batch.bytes_before = bytes();
     size_t taken_bytes = 0;

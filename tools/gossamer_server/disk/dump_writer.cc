@@ -86,7 +86,7 @@ class DumpWriters::Output {
     // The blocks of the file that is replaced are freed outside the locks of its directory.
     const Descriptor replaced(OpenToRemove(options_.path));
     if (ok()) {
-      const std::lock_guard<std::mutex> lock(*renaming);
+      const std::scoped_lock lock(*renaming);
       if (!wanted()) error_ = "abandoned";
       if (ok() && ::rename(temporary_.c_str(), options_.path.c_str()) != 0) Fail("cannot rename ");
     }
@@ -128,14 +128,14 @@ class DumpWriters::Job {
 
   void Add(std::string bytes) {
     if (direct_ != nullptr) return direct_->Write(bytes);
-    const std::lock_guard<std::mutex> lock(mutex_);
+    const std::scoped_lock lock(mutex_);
     if (outcome_) return;
     waiting_bytes_ += bytes.size();
     pieces_.push_back(std::move(bytes));
     changed_.notify_all();
   }
   bool full() {
-    const std::lock_guard<std::mutex> lock(mutex_);
+    const std::scoped_lock lock(mutex_);
     return waiting_bytes_ > kMaxQueuedBytes;
   }
   void WaitForRoom() {
@@ -143,12 +143,12 @@ class DumpWriters::Job {
     changed_.wait(lock, [this] { return waiting_bytes_ <= kMaxQueuedBytes; });
   }
   bool failed() {
-    const std::lock_guard<std::mutex> lock(mutex_);
+    const std::scoped_lock lock(mutex_);
     return outcome_ && !outcome_->empty();
   }
   void Stop(bool abandons) {
     {
-      const std::lock_guard<std::mutex> lock(mutex_);
+      const std::scoped_lock lock(mutex_);
       stopped_ = true;
       abandoned_ = abandons;
       if (abandons) pieces_.clear();
@@ -184,12 +184,12 @@ class DumpWriters::Job {
 
   void Close(Output* output) {
     const auto wanted = [this] {
-      const std::lock_guard<std::mutex> lock(mutex_);
+      const std::scoped_lock lock(mutex_);
       return !abandoned_;
     };
     const std::string error = output->Close(wanted, &writers_.renaming_);
     {
-      const std::lock_guard<std::mutex> lock(mutex_);
+      const std::scoped_lock lock(mutex_);
       outcome_ = error;
       pieces_.clear();
       waiting_bytes_ = 0;

@@ -24,7 +24,7 @@ class DumpWriters {
 
   std::unique_ptr<FileWriter> Begin(FileWriter::Options options);
   // After this call, no file that is abandoned by now can still get its name.
-  void WaitForRenames() { const std::lock_guard<std::mutex> lock(renaming_); }
+  void WaitForRenames() { const std::scoped_lock lock(renaming_); }
 
  private:
   class Job;

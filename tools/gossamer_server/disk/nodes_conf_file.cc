@@ -42,7 +42,7 @@ absl::Status NodesConfFile::Start(Done done) {
 }
 
 void NodesConfFile::Save(std::string text, bool fsync) {
-  const std::lock_guard<std::mutex> lock(mutex_);
+  const std::scoped_lock lock(mutex_);
   job_ = Job{std::move(text), fsync};
   wake_.notify_one();
 }
@@ -62,7 +62,7 @@ void NodesConfFile::Work() {
 void NodesConfFile::Stop() {
   if (!thread_.joinable()) return;
   {
-    const std::lock_guard<std::mutex> lock(mutex_);
+    const std::scoped_lock lock(mutex_);
     stopping_ = true;
     wake_.notify_one();
   }

@@ -43,7 +43,7 @@ struct HostNames::Lifetime {
 HostNames::HostNames(asio::io_context* io) : io_(*io), lifetime_(std::make_shared<Lifetime>()) {}
 
 HostNames::~HostNames() {
-  const std::lock_guard<std::mutex> lock(lifetime_->mutex);
+  const std::scoped_lock lock(lifetime_->mutex);
   lifetime_->ended = true;
 }
 
@@ -61,7 +61,7 @@ void HostNames::StartLookups() {
     const absl::Status started = StartThread([this, lifetime = lifetime_, host = queued_.front()] {
       std::error_code error;
       const IpAddresses addresses = LookUpHost(host, &error);
-      const std::lock_guard<std::mutex> lock(lifetime->mutex);
+      const std::scoped_lock lock(lifetime->mutex);
       if (!lifetime->ended) asio::post(io_, [=, this] { Finish(host, addresses, error); });
     });
     if (started.ok()) continue;

@@ -32,7 +32,7 @@ BackgroundThread::BackgroundThread() {
 
 BackgroundThread::~BackgroundThread() {
   {
-    const std::lock_guard<std::mutex> lock(mutex_);
+    const std::scoped_lock lock(mutex_);
     ends_ = true;
   }
   changed_.notify_one();
@@ -41,13 +41,13 @@ BackgroundThread::~BackgroundThread() {
 
 void BackgroundThread::Do(std::function<void()> job) {
   if (!thread_.joinable()) return job();
-  const std::lock_guard<std::mutex> lock(mutex_);
+  const std::scoped_lock lock(mutex_);
   jobs_.push_back(std::move(job));
   changed_.notify_one();
 }
 
 size_t BackgroundThread::pending() {
-  const std::lock_guard<std::mutex> lock(mutex_);
+  const std::scoped_lock lock(mutex_);
   return jobs_.size();
 }
 

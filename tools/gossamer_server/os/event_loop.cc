@@ -73,7 +73,7 @@ void EventLoop::Wake() {
 
 void EventLoop::Post(std::function<void()> task) {
   {
-    const std::lock_guard<std::mutex> lock(mutex_);
+    const std::scoped_lock lock(mutex_);
     posted_.push_back(std::move(task));
     if (posted_.size() > 1) return;  // the first one woke the loop
   }
@@ -87,7 +87,7 @@ void EventLoop::Stop() {
 
 void EventLoop::RunPosted() {
   const auto take = [this] {
-    const std::lock_guard<std::mutex> lock(mutex_);
+    const std::scoped_lock lock(mutex_);
     return std::exchange(posted_, {});
   };
   std::vector<std::function<void()>> tasks = take();
@@ -96,7 +96,7 @@ void EventLoop::RunPosted() {
   posted_waits_ = lock_->lent();
   if (posted_waits_) {
     // They stay before those that came meanwhile.
-    const std::lock_guard<std::mutex> lock(mutex_);
+    const std::scoped_lock lock(mutex_);
     posted_.insert(posted_.begin(), std::make_move_iterator(tasks.begin()),
                    std::make_move_iterator(tasks.end()));
     return;

@@ -116,7 +116,7 @@ void LogFile::Write(LogLevel level, std::string_view text) {
     constexpr std::array kPriorities = {LOG_DEBUG, LOG_INFO, LOG_NOTICE, LOG_WARNING};
     ::syslog(kPriorities[rank], "%s", std::string(text).c_str());
   }
-  const std::lock_guard<std::mutex> lock(mutex_);
+  const std::scoped_lock lock(mutex_);
   // If that fails, as when descriptors run out, the line goes to the previous file.
   if (!path_.empty()) Reopen();
   for (std::string_view rest = line; !rest.empty();) {

@@ -10,12 +10,12 @@
 namespace gossamer::tool {
 
 std::set<std::string> ContentsReader::MissingPermissions() const {
-  const std::lock_guard lock(mutex_);
+  const std::scoped_lock lock(mutex_);
   return missing_permissions_;
 }
 
 uint64_t ContentsReader::NumberOf(std::string_view secret) {
-  const std::lock_guard lock(mutex_);
+  const std::scoped_lock lock(mutex_);
   return secret_numbers_.emplace(Sha256Text(secret), secret_numbers_.size()).first->second;
 }
 
@@ -26,7 +26,7 @@ std::vector<resp::Reply> ContentsReader::Call(const std::string& permission,
   if (MissingPermissions().contains(permission) || session->Call(commands, &replies)) return {};
   const auto error = std::ranges::find_if(replies, IsErrorReply);
   if (error == replies.end()) return replies;
-  const std::lock_guard lock(mutex_);
+  const std::scoped_lock lock(mutex_);
   if (error->text.starts_with("NOPERM")) missing_permissions_.insert(permission);
   return {};
 }

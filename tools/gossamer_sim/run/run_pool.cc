@@ -190,14 +190,14 @@ class Pool {
       }
       HandOver(index, std::move(outcome));
     }
-    const std::lock_guard<std::mutex> lock(mutex_);
+    const std::scoped_lock lock(mutex_);
     --running_;
     ended_.notify_one();
   }
 
   // Returns the request of the run, or nothing when the run is not wanted.
   std::optional<RunRequest> Next(size_t index) {
-    const std::lock_guard<std::mutex> lock(series_mutex_);
+    const std::scoped_lock lock(series_mutex_);
     RunRequest request = series_->RequestOf(index);
     if (series_->Wanted(index)) return request;
     if (progress_ != nullptr) progress_->Finish(request.scenario->duration.us);
@@ -205,13 +205,13 @@ class Pool {
   }
 
   void HandOver(size_t index, RunOutcome outcome) {
-    const std::lock_guard<std::mutex> series_lock(series_mutex_);
+    const std::scoped_lock series_lock(series_mutex_);
     try {
       series_->OnDone(index, std::move(outcome));
     } catch (const std::bad_alloc&) {
       exhausted_ = true;
     }
-    const std::lock_guard<std::mutex> lock(mutex_);
+    const std::scoped_lock lock(mutex_);
     InterruptAbandoned();
   }
 
@@ -293,12 +293,12 @@ class Pool {
   }
 
   void Enter(const Running& run) {
-    const std::lock_guard<std::mutex> lock(mutex_);
+    const std::scoped_lock lock(mutex_);
     worlds_.push_back(run);
     if (interrupted != 0) run.world->Interrupt();
   }
   void Leave(const sim::World* world) {
-    const std::lock_guard<std::mutex> lock(mutex_);
+    const std::scoped_lock lock(mutex_);
     worlds_.erase(std::find_if(worlds_.begin(), worlds_.end(),
                                [&](const Running& run) { return run.world == world; }));
   }

@@ -78,7 +78,7 @@ absl::StatusOr<std::string> FindProgram(const std::string& name, const std::stri
   const std::vector<std::string> directories =
       absl::StrSplit(search_path + ":node_modules/.bin", ':');
   for (const std::string& directory : directories) {
-    const std::string path = absl::StrCat(directory.empty() ? "." : directory, "/", name);
+    std::string path = absl::StrCat(directory.empty() ? "." : directory, "/", name);
     if (std::filesystem::is_regular_file(path, error) && access(path.c_str(), X_OK) == 0)
       return path;
   }

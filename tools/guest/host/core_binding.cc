@@ -13,7 +13,7 @@ int bindings[CPU_SETSIZE];  // by core
 
 CoreBinding::CoreBinding() {
   if (sched_getaffinity(0, sizeof allowed_, &allowed_) != 0) return;
-  const std::lock_guard lock(bindings_mutex);
+  const std::scoped_lock lock(bindings_mutex);
   // The kernel has chosen the present core with other processes in mind.
   core_ = std::max(sched_getcpu(), 0);
   for (int i = 0; i < CPU_SETSIZE; ++i) {
@@ -28,7 +28,7 @@ CoreBinding::CoreBinding() {
 CoreBinding::~CoreBinding() {
   if (core_ < 0) return;
   sched_setaffinity(0, sizeof allowed_, &allowed_);
-  const std::lock_guard lock(bindings_mutex);
+  const std::scoped_lock lock(bindings_mutex);
   --bindings[core_];
 }
 

@@ -33,7 +33,7 @@ uint64_t HashOfContents(const HostFile& file) {
   using Version = std::tuple<std::string, size_t, time_t, int64_t>;
   static std::mutex mutex;
   static auto* const known = new std::map<Version, uint64_t>;
-  const std::lock_guard lock(mutex);
+  const std::scoped_lock lock(mutex);
   const auto [entry, is_new] =
       known->try_emplace({file.path, file.bytes, file.modified.tv_sec, file.modified.tv_nsec});
   std::string chunk;
@@ -60,7 +60,7 @@ std::optional<HostFile> FindHostFile(const std::string& path) {
 const std::vector<std::string>& ListHostDirectory(const std::string& path) {
   static std::mutex mutex;
   static auto* const known = new std::map<std::string, std::vector<std::string>>;
-  const std::lock_guard lock(mutex);
+  const std::scoped_lock lock(mutex);
   const auto [entry, is_new] = known->try_emplace(path);
   std::vector<std::string>& names = entry->second;
   if (!is_new || IsHidden(path)) return names;
