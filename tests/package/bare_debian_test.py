@@ -1,7 +1,7 @@
-"""The README's two commands and the archive work on a bare Debian 12 and 13, for an ordinary user with sudo.
+"""The README's two commands and the archive work on a bare Debian 12 and 13, for an ordinary user with sudo and micromamba.
 
-bare_debian_test.py <build directory> [unittest arguments]. Needs root and debootstrap. Between runs, only the minimal systems and the
-compiler caches are kept, in <build directory>/bare_debian.
+bare_debian_test.py <build directory> [unittest arguments]. Needs root, debootstrap and micromamba. Between runs, only the minimal systems
+and the compiler caches are kept, in <build directory>/bare_debian.
 """
 
 import os
@@ -53,6 +53,9 @@ class System:
         subprocess.run(["cp", "-a", kept / release, self._root], check=True)
         for name in ("hosts", "resolv.conf"):
             shutil.copy(f"/etc/{name}", self._root / "etc")
+        # The system reaches conda-forge in the same way as this machine.
+        for file in (shutil.which("micromamba"), "/etc/ssl/certs/ca-certificates.crt"):
+            subprocess.run(["cp", "--parents", "--dereference", file, self._root], check=True)
         subprocess.run(["chroot", self._root, "sh", "-ec", SET_UP], check=True)
 
     def run(self, command):
@@ -100,7 +103,7 @@ class BareDebian(unittest.TestCase):
 
 if __name__ == "__main__":
     kept = pathlib.Path(sys.argv.pop(1)).resolve() / "bare_debian"
-    if os.geteuid() != 0 or not shutil.which("debootstrap"):
-        print("skipped: needs root and debootstrap")
+    if os.geteuid() != 0 or not shutil.which("debootstrap") or not shutil.which("micromamba"):
+        print("skipped: needs root, debootstrap and micromamba")
         sys.exit(77)
     unittest.main(verbosity=2)

@@ -67,6 +67,11 @@ jobs:
           repository: ${{ env.GOSSAMER_REPOSITORY }}
           ref: ${{ env.GOSSAMER_COMMIT }}
           persist-credentials: false
+      # With micromamba, tools/dev fetches the compiler that the simulator needs.
+      - uses: mamba-org/setup-micromamba@v2
+        if: steps.cache.outputs.cache-hit != 'true'
+        with:
+          init-shell: none
       - name: Build the simulator
         if: steps.cache.outputs.cache-hit != 'true'
         run: |

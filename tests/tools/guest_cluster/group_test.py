@@ -108,14 +108,8 @@ class Sentinels(Group):
         self.assertIn(", Sentinel ", report["binary"]["programs"])
         self.assertIsNotNone(report["group"]["failovers"][0]["promoted_at_us"])
 
-    def test_fuzz_and_shrink(self):
+    def test_fuzz(self):
         self.assertIn("Nothing broke", self.sim("fuzz", "--topology", "sentinel", *REDIS, "--seeds", "1..2").stdout)
-        self.group({**KILL, "at": "1s", "for": "200ms", "target": {"process": "sentinel", "node": 1}},
-                   {"at": "2s", "action": "command", "target": {"node": 0}, "command": "DEBUG SEGFAULT"},
-                   workload={**WORKLOAD, "server": {"enable-debug-command": "yes"}}, duration="5s")
-        self.sim("shrink", "s.json", *REDIS, "--out", "small.yaml", code=1)
-        small = yaml.safe_load((self.work / "small.yaml").read_text())
-        self.assertEqual((len(small["timeline"]), small["sentinel"]["config"]), (1, SENTINEL["config"]))
 
 
 class Invariants(Group):
@@ -141,6 +135,14 @@ class Invariants(Group):
                    sentinel=sentinel, duration="25s")
         self.run_group()
         self.assertIn("are both elected in epoch 0", " ".join(self.damaged(b"+new-epoch", b"+old-epoch").split()))
+
+    def test_shrink_removes_what_a_violation_does_not_need(self):
+        self.group({**KILL, "at": "1s", "for": "200ms", "target": {"process": "sentinel", "node": 1}}, KILL, duration="70s",
+                   workload={"clients": 0})
+        self.damaged(b"SLAVEOF\0", b"SLAVEOX\0")
+        self.sim("shrink", "s.json", "--binary", f"{REDIS[1]},sentinel={self.work}/redis-server", "--out", "small.yaml", code=1)
+        small = yaml.safe_load((self.work / "small.yaml").read_text())
+        self.assertEqual((len(small["timeline"]), small["sentinel"]["config"]), (1, SENTINEL["config"]))
 
 
 class Standalone(Group):
