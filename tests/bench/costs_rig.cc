@@ -143,11 +143,10 @@ class Sender {
     }
     if (!ping_) Die("a sender made no ping");
   }
-  ~Sender() { ping_.reset(); }
 
   Message* Make(MessageType type) {
     Message* message = tables_.pool.Make(type);
-    message->header = (*ping_)->header;
+    message->header = ping_->header;
     return message;
   }
   Frame Finish(Message* message) {
@@ -157,7 +156,7 @@ class Sender {
     return frame;
   }
   const gossamer::Heartbeat& heartbeat() const {
-    return std::get<gossamer::Heartbeat>((*ping_)->body);
+    return std::get<gossamer::Heartbeat>(ping_->body);
   }
   NodeKey KeyOf(size_t node) { return tables_.pool.names().Intern(NameOf(node)); }
 
@@ -173,7 +172,7 @@ class Sender {
 
   HostTables tables_;
   std::unique_ptr<ClusterNode> node_;
-  std::optional<MessageRef> ping_;
+  MessageRef ping_;
 };
 
 // A link of a sender, on which a thread waits for answers: so the host wakes a sleeper with each

@@ -133,7 +133,7 @@ endif()
 if(PROJECT_IS_TOP_LEVEL AND CMAKE_SYSTEM_NAME STREQUAL "Linux" AND NOT GOSSAMER_SANITIZE)
   # With all symbols bound at the start, calls into shared libraries need no detour through the procedure linkage table.
   target_compile_options(gossamer_flags INTERFACE -fstack-protector-strong -Werror=format-security -fno-plt)
-  target_link_options(gossamer_flags INTERFACE -pie LINKER:-z,relro,-z,now)
+  target_link_options(gossamer_flags INTERFACE $<$<STREQUAL:$<TARGET_PROPERTY:TYPE>,EXECUTABLE>:-pie> LINKER:-z,relro,-z,now)
   if(NOT CMAKE_POSITION_INDEPENDENT_CODE)
     target_compile_options(gossamer_flags INTERFACE -fPIE)
   endif()
