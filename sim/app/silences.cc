@@ -88,7 +88,9 @@ class FlowJudge {
   void JudgeShard(Symptoms* found) const {
     // A loop whose connects fail at once sends its other commands faster.
     if ((WasHit() && run_.dials_since) || !IsReplaced(last(), run_.end)) {
-      found->troubles.push_back({last(), "its commands stop", SilenceText()});
+      const bool still_fails = HasBetween(flow_.failures, run_.end - pace_.longest_gap, run_.end);
+      found->troubles.push_back(
+          {last(), still_fails ? "its commands keep failing" : "its commands stop", SilenceText()});
     } else if (WasHit()) {
       found->doubt =
           "its traffic changes; " + SilenceText() + ", but other commands have taken its place";

@@ -127,7 +127,9 @@ std::string ClientProblem(const Outcome& outcome) {
                     c.waiting == 1 ? " still waits" : " still wait",
                     " for an answer at the end, for up to ", LengthText(c.longest_wait));
   }
-  if (c.lost_addresses) text += "; slot maps still name addresses that no node has";
+  if (c.lost_addresses)
+    text += outcome.is_group ? "; clients are still directed to an address that no node has"
+                             : "; slot maps still name addresses that no node has";
   return text;
 }
 

@@ -82,7 +82,7 @@ def main() -> None:
     parser.add_argument("simulator")
     parser.add_argument("--server", default="/usr/bin/redis-server", help="Valkey or Redis (default: %(default)s)")
     parser.add_argument("--runs", type=int, default=20)
-    parser.add_argument("--port", type=int, default=21000, help="the first of six (default: %(default)s)")
+    parser.add_argument("--port", type=int, default=23500, help="the first of six (default: %(default)s)")
     arguments = parser.parse_args()
     with tempfile.TemporaryDirectory() as directory:
         work = pathlib.Path(directory)

@@ -10,6 +10,7 @@ if(TARGET gossamer_guest)
     group/failover_log.cc group/failover_log.h
     group/group.cc group/group.h
     group/members.cc group/members.h
+    group/obstacle.cc group/obstacle.h
     group/sentinel_files.cc group/sentinel_files.h
     group/watches.cc group/watches.h
     topology.h

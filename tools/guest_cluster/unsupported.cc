@@ -14,6 +14,7 @@
 #include "core/base/words.h"
 #include "core/cluster/text/nodes_conf.h"
 #include "sim/scenario/expect/durable_promise.h"
+#include "sim/scenario/expect/expectations.h"
 #include "sim/scenario/generate/scenario_text.h"
 #include "sim/scenario/layout/layout.h"
 #include "sim/scenario/load/load_directives.h"
@@ -35,6 +36,12 @@ constexpr char kUseWorkload[] = "a binary needs real keys; use a workload";
 constexpr std::string_view kModelMetrics[] = {"failovers-excused", "failovers-judged", "lost-bytes",
                                               "lost-writes"};
 
+// Of a Sentinel, PFAIL is SDOWN and FAIL is ODOWN.
+constexpr EventType kEventsOfGroups[] = {EventType::kPfailSet,        EventType::kPfailCleared,
+                                         EventType::kFailSet,         EventType::kFailCleared,
+                                         EventType::kElectionStarted, EventType::kElectionWon,
+                                         EventType::kPromoted,        EventType::kBecameReplica};
+
 class Remover {
  public:
   Remover(const BinarySet& binaries, sim::Scenario* scenario)
@@ -55,6 +62,12 @@ class Remover {
   // Returns `condition`.
   bool RefuseIf(bool condition, const std::string& what, const std::string& help) {
     if (condition) found_.push_back({place_, what + " is not supported with --binary", help});
+    return condition;
+  }
+  // Returns whether the scenario is a group, and `condition` holds.
+  bool RefuseInGroupIf(bool condition, const std::string& what, const std::string& help) {
+    condition = condition && s_.group;
+    if (condition) found_.push_back({place_, what + " needs a cluster", help});
     return condition;
   }
   template <class T>
@@ -119,6 +132,11 @@ class Remover {
     std::erase_if(*directives, [&](const auto& directive) {
       const auto& [name, value] = directive;
       const std::string what = Quoted(name + " " + value);
+      // MakeGroup passes a group's detection time to the judges as the node timeout.
+      const bool is_detection_time = s_.group && directives == &s_.config &&
+                                     value == std::to_string(s_.group->DetectionTime().ms());
+      if (RefuseInGroupIf(name.starts_with("cluster-") && !is_detection_time, what, "remove it"))
+        return true;
       for (const Binary& binary : binaries_.all()) {
         if (only != nullptr && only != &binary) continue;
         const bool known =
@@ -181,6 +199,14 @@ class Remover {
   bool Keeps(const sim::Expectation& e) {
     place_ = e.place;
     if (e.kind == sim::ExpectKind::kEvent) return !RefuseUnobserved(e.name);
+    const bool is_of_cluster = e.kind == sim::ExpectKind::kMetric ? !sim::MeasuresGroups(e.name)
+                               : e.kind == sim::ExpectKind::kInvariant
+                                   ? !sim::JudgesGroups(e.name)
+                                   : e.kind == sim::ExpectKind::kState && e.name != "served";
+    if (RefuseInGroupIf(is_of_cluster, Quoted(e.name),
+                        "a group has the state served, and metrics such as write-downtime, "
+                        "failovers and two-primaries"))
+      return false;
     if (e.name == "emptied-shards") {
       const bool keeps_disks = std::ranges::all_of(s_.timeline, &sim::TimelineItem::with_disk);
       if (keeps_disks || s_.workload) return true;
@@ -194,7 +220,10 @@ class Remover {
   }
 
   bool RefuseUnobserved(const std::string& event) {
-    return RefuseIf(std::ranges::count(kObservedEvents, event, EventTypeName) == 0,
+    return RefuseInGroupIf(!std::ranges::contains(kEventsOfGroups, event, EventTypeName),
+                           "the event " + Quoted(event),
+                           "a group has these: " + JoinedOf(kEventsOfGroups, EventTypeName)) ||
+           RefuseIf(std::ranges::count(kObservedEvents, event, EventTypeName) == 0,
                     "the event " + Quoted(event),
                     "these can be observed: " + JoinedOf(kObservedEvents, EventTypeName));
   }

@@ -8,6 +8,7 @@
 #include "absl/strings/str_format.h"
 #include "absl/strings/str_join.h"
 #include "absl/strings/str_replace.h"
+#include "sim/measure/terms.h"
 #include "sim/report/common/step_text.h"
 #include "sim/report/html/markup.h"
 #include "sim/text/escape.h"
@@ -81,8 +82,8 @@ std::string ServedCard(const Comparison& judged, std::span<const RunPair> pairs,
   lines[0].css = "a";
   lines[1].css = "b";
   const char* const why = in_tail ? ", one of those that differ" : ", whose difference is typical";
-  return html::Card("Slots served", absl::StrCat("seed ", seed, nearest ? why : ""),
-                    html::ServedChart(lines));
+  return html::Card(sim::TermsOf(IsOfGroup(pairs.front().a)).served,
+                    absl::StrCat("seed ", seed, nearest ? why : ""), html::ServedChart(lines));
 }
 
 std::string SideCards(const Comparison& comparison, std::span<const RunPair> pairs) {
@@ -200,7 +201,7 @@ std::string ComparePage(const Comparison& comparison, std::span<const RunPair> p
                                      html::Table(StatisticsTable(judged)));
   if (!options.chosen_figures) {
     details +=
-        html::Folded("Protocol", "detection, failover and bus traffic",
+        html::Folded("Protocol", "detection, failover and traffic",
                      html::Table(StatisticsTable(comparison)) + SideCards(comparison, pairs));
   }
   return html::Page(

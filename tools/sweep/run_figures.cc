@@ -5,6 +5,7 @@
 
 #include "sim/measure/phase_facts.h"
 #include "sim/measure/phases.h"
+#include "sim/scenario/expect/expectations.h"
 #include "sim/scenario/expect/run_values.h"
 
 namespace gossamer::tool {
@@ -78,6 +79,7 @@ FigureValues FiguresOf(const sim::RunReport& report) {
   }
   const sim::MeasuredValues measured(report);
   for (const sim::RunValue& value : sim::RunValuesIn(&sim::ValueUses::sweep)) {
+    if (report.group != nullptr && !sim::MeasuresGroups(value.name)) continue;
     if (const auto number = measured.Get(value.name))
       figures[value.Key()] = *number * ScaleOf(value);
   }
@@ -100,6 +102,8 @@ int64_t NegligibleDifference(const SweepFigure& figure) {
   const auto info = std::ranges::find(FigureInfos(), figure.first, &FigureInfo::key);
   return info == FigureInfos().end() ? 0 : info->negligible;
 }
+
+bool IsOfGroup(const FigureValues& figures) { return figures.contains("failovers"); }
 
 bool HasAny(const FigureValues& figures, std::string_view key) {
   const auto found = figures.find(key);

@@ -37,6 +37,8 @@ int64_t NegligibleDifference(const SweepFigure& figure);
 
 // Says whether the run has a value greater than 0 for the figure `key`.
 bool HasAny(const FigureValues& figures, std::string_view key);
+// Says whether the run had `sentinel` or `standalone`.
+bool IsOfGroup(const FigureValues& figures);
 
 }  // namespace gossamer::tool
 

@@ -124,7 +124,7 @@ std::string SweepPage(const SweepPageInput& input) {
                                sim::Plural(RunsOf(input.rows).size(), "run")};
   const std::string details =
       html::Folded("Medians", "of every cell", MediansTable(input, all)) +
-      html::Folded("Protocol", "detection, failover and bus traffic", CellCards(input, folded));
+      html::Folded("Protocol", "detection, failover and traffic", CellCards(input, folded));
   return html::Page(
       input.name, input.version, html::Scripts::kNone,
       absl::StrCat(html::Masthead(input.name, setup),

@@ -107,6 +107,8 @@ ShownFigures FiguresToShow(const std::vector<SweepRow>& rows,
   shown.leading = shown.all.size();
   std::vector<std::string_view> names = {"all_fail", "covered", "pfail_to_covered", "false_fails",
                                          "rest_bytes_per_s_node"};
+  if (!runs.empty() && std::ranges::all_of(runs, [](const auto* run) { return IsOfGroup(*run); }))
+    names = {"failovers"};
   if (std::ranges::any_of(runs, [](const auto* run) { return run->contains("client_errors"); })) {
     names.insert(names.end(),
                  {"client_errors", "client_error_time", "client_waiting", "client_lost_writes"});

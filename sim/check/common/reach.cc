@@ -95,8 +95,14 @@ bool Reach::ReachesVoters(uint32_t node) const {
 void Reach::LookAtCuts() {
   voters_ = LiveVoters();
   for (uint32_t i = 0; i < cut_off_.size(); ++i) cut_off_[i] = any_cut() && !ReachesMost(i);
-  // The primary of a group serves without a majority, as long as nobody else has one.
-  if (probe_->monitors() && std::ranges::count(cut_off_, false) == 0) cut_off_.flip();
+  // The primary of a group serves without a majority, as long as no other server has one.
+  if (const auto monitors = probe_->monitors(); monitors && any_cut()) {
+    for (uint32_t i = 0; i < cut_off_.size(); ++i) {
+      if (!cut_off_[i] && probe_->live(NodeIndex{i}) && !std::ranges::contains(*monitors, i))
+        return;
+    }
+    cut_off_.flip();
+  }
 }
 
 void Reach::LookAtVoters(Instant at) {

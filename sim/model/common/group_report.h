@@ -27,6 +27,8 @@ struct GroupFailover {
   // Why the primary was not replaced, and when that was last true.
   std::string obstacle = {};
   Instant ended_at = {};
+  std::vector<std::string> delays = {};  // the obstacles that a failover does not always meet
+  bool successor_had_synced = true;      // since its start
 };
 
 struct GroupReport {

@@ -70,9 +70,15 @@ FinalRead::FinalRead(const Scenario& scenario, const judge::Guarantees& guarante
 
 std::vector<uint32_t> FinalRead::Owners() const {
   std::vector<uint32_t> owners = SlotClaimants(side_.streams->servers());
-  // A replaced primary of a group does not know that it is one.
-  if (side_.named_primary && owners.front() != side_.named_primary())
-    owners.assign(kSlots, kNoServer);
+  if (!side_.named_primary || owners.front() == side_.named_primary()) return owners;
+  // A replaced primary of a group does not know that it is one. But after the command FAILOVER, the
+  // data is with the server that the named one follows.
+  const Servers& servers = side_.streams->servers();
+  const ClusterNode* const named = servers.node(side_.named_primary());
+  const bool is_followed = named != nullptr && owners.front() != kNoServer &&
+                           named->state().peers.facts(named->state().myself).replicaof ==
+                               servers.node(owners.front())->state().myself;
+  if (!is_followed) owners.assign(kSlots, kNoServer);
   return owners;
 }
 

@@ -15,7 +15,7 @@
 namespace gossamer::sim {
 namespace {
 
-std::string FailoverText(const GroupFailover& one) {
+std::string FailoverText(const GroupSpec& group, const GroupFailover& one) {
   std::vector<std::string> parts;
   const auto add = [&parts](const std::optional<Instant>& at, const std::string& what) {
     if (at) parts.push_back(absl::StrCat(what, " at ", SecondsText(*at - Instant{}), " s"));
@@ -26,9 +26,15 @@ std::string FailoverText(const GroupFailover& one) {
   add(one.agreed_at, "ODOWN");
   add(one.elected_at, absl::StrCat("node ", one.leader, " elected"));
   add(one.promoted_at, absl::StrCat("node ", one.successor, " promoted"));
+  if (one.promoted_at && group.control == GroupSpec::Control::kEndpoint)
+    add(*one.promoted_at + group.dns_ttl, "name moved (dns_ttl)");
+  if (parts.empty()) add(one.ended_at, "replaced");
   std::string text = absl::StrCat("Primary ", one.primary, ": ", Joined(parts, ", "));
   if (one.attempts > 1) absl::StrAppend(&text, "; ", one.attempts, " attempts");
-  return text + (one.promoted_at ? "." : ". No failover: " + one.obstacle + ".");
+  if (!one.promoted_at) return text + ". No failover: " + one.obstacle + ".";
+  for (const std::string& delay : one.delays) absl::StrAppend(&text, ". Delayed: ", delay);
+  if (!one.successor_had_synced) text += ". The new primary had not synchronized since its start";
+  return text + ".";
 }
 
 }  // namespace
@@ -56,7 +62,7 @@ std::vector<std::string> FailoverLines(const RunReport& run) {
   if (all.size() > kMostShown)
     lines.push_back(Plural(all.size() - kMostShown, "earlier occasion") + " are left out.");
   for (size_t i = all.size() - std::min(all.size(), kMostShown); i < all.size(); ++i)
-    lines.push_back(run.names.Named(FailoverText(all[i])));
+    lines.push_back(run.names.Named(FailoverText(*run.scenario.group, all[i])));
   if (run.group->two_primaries > Duration{})
     lines.push_back("Two primaries accepted writes for " + LengthText(run.group->two_primaries) +
                     ".");

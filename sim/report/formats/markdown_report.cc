@@ -9,6 +9,7 @@
 #include "absl/strings/str_cat.h"
 #include "core/base/strings.h"
 #include "sim/report/common/brief.h"
+#include "sim/report/common/group_text.h"
 #include "sim/report/common/impact_text.h"
 #include "sim/report/common/processor_text.h"
 #include "sim/report/text/sections.h"
@@ -89,10 +90,13 @@ void WriteFailures(const SeedsReport& summary, Document* out) {
 
 std::string SetupLine(const SeedsReport& summary) {
   const RunReport& first = summary.first();
-  const std::string setup = absl::StrCat(
-      first.scenario.file, ", ", CountText(static_cast<uint64_t>(first.scenario.node_count())),
-      " nodes, node timeout ", SecondsText(first.node_timeout), " s, rules ", RulesText(first),
-      ", ");
+  const Scenario& scenario = first.scenario;
+  const std::string nodes =
+      scenario.group ? GroupSizeText(scenario) + ", " + GroupControlText(*scenario.group)
+                     : absl::StrCat(CountText(static_cast<uint64_t>(scenario.node_count())),
+                                    " nodes, node timeout ", SecondsText(first.node_timeout), " s");
+  const std::string setup =
+      absl::StrCat(scenario.file, ", ", nodes, ", rules ", RulesText(first), ", ");
   if (summary.runs == 1) {
     return absl::StrCat(setup, "seed ", first.seed, ", digest ", DigestText(first.result.digest));
   }
@@ -115,6 +119,7 @@ void WriteScenario(const SeedsReport& summary, Document* out) {
     out->Paragraph(summary.runs == 1 ? line : absl::StrCat("Seed ", first.seed, ": ", line));
   }
   if (summary.runs == 1) {
+    for (const std::string& line : FailoverLines(first)) out->Paragraph(line);
     WriteVictims(first, out);
     WritePhases(first, out);
   } else {

@@ -114,6 +114,10 @@ void FailoverFields(const GroupFailover& one, JsonFields& out) {
   out.Add("successor", one.promoted_at ? std::optional(one.successor) : std::nullopt, "that node");
   out.Add("attempts", one.attempts, "elections that Sentinels have started");
   out.Add("obstacle", one.promoted_at ? "" : one.obstacle, "why there was no failover");
+  out.Add("delays", one.delays, "what held the failover up for 2 s or more");
+  out.Add("successor_had_synced",
+          one.promoted_at ? std::optional(one.successor_had_synced) : std::nullopt,
+          "whether the successor had synchronized since its start");
 }
 
 void GroupFields(const RunReport& run, JsonFields& out) {

@@ -57,6 +57,7 @@ class ClusterMap {
     const refused = served + run.downAt(now) < 1;
     this.status.textContent =
       refused ? `Refuses ${served === 0 ? "all" : "some"} requests` :
+      run.first_sentinel !== undefined ? (down > 0 ? "No primary serves" : "A primary serves") :
       down > 0 ? `${exactText(down)} of ${exactText(run.shards)} shards down` :
       "Every shard is served";
     this["in-force"].textContent = this.faults.length === 0 ? "" :

@@ -383,6 +383,20 @@ bool JudgesGroups(std::string_view invariant) {
          (NeedsPrograms(invariant) && invariant != "consistent_info");
 }
 
+bool MeasuresGroups(std::string_view metric) {
+  constexpr std::string_view kPrefixes[] = {"app-", "client", "slots-out", "refused",
+                                            "never-recovers"};
+  constexpr std::string_view kNames[] = {
+      "down-at-end",        "emptied-shards",    "failed-operations", "failovers",
+      "loss-window",        "lost-initial-keys", "lost-shards",       "read-downtime",
+      "single-copy-shards", "two-primaries",     "unserved-slots",    "unstable",
+      "excess-loss",        "unverified-shards", "unassigned-slots",  "violations",
+      "live-nodes",         "unsynced-shards",   "write-downtime"};
+  return std::ranges::contains(kNames, metric) ||
+         std::ranges::any_of(kPrefixes,
+                             [&](std::string_view one) { return metric.starts_with(one); });
+}
+
 bool JudgesPrograms(std::string_view invariant) {
   constexpr std::string_view kFromOutside[] = {"all",
                                                "vote_once",

@@ -167,6 +167,8 @@ bool JudgesPrograms(std::string_view invariant);
 // The same two for groups, which are real programs without cluster mode.
 bool NeedsGroup(std::string_view invariant);
 bool JudgesGroups(std::string_view invariant);
+// Says whether a metric, with or without its statistic, has a meaning for groups.
+bool MeasuresGroups(std::string_view metric);
 
 }  // namespace gossamer::sim
 

@@ -105,8 +105,14 @@ void AdaptItemToGroup(const MapReader& reader, const GroupSpec& group, TimelineI
   }
   const bool is_forced = item->mode == "force" || item->mode == "takeover";
   if (is_forced || item->mode == "bus") RefuseKey(reader, "mode", "remove it");
-  RefuseKey(reader, "on_sigterm", "put action: failover before the shutdown");
+  RefuseKey(reader, "shutdown_on_sigterm", "put action: failover before the shutdown");
   RefuseKey(reader, "with_sync_conf", "remove it");
+  const bool is_for_servers = item->Is(kConfigSet) || item->Is(kEditConfig) ||
+                              item->Is(FaultKind::kDiskCorrupt) || item->Is(kReplicate);
+  if (is_for_servers && item->target.process == Target::Process::kSentinel) {
+    ErrorAt(reader.sink(), *reader.Value("target"), Quoted(WordOf(*item)) + " needs a server",
+            "to change a Sentinel, send SENTINEL SET with action: command");
+  }
   const bool hits_host = item->Is(FaultKind::kHostLoss) || item->Is(FaultKind::kClockSkew) ||
                          (item->is_fault && FaultInfoOf(item->fault).syntax.link);
   const auto adapt = [&](const TreeNode* node, Target* target) {

@@ -67,7 +67,8 @@ bool IsEveryNode(const Target& target) {
   const bool part = target.count || (target.percent && target.percent->value < 1'000'000);
   return target.role == Target::Role::kAny && target.shards.empty() && target.zones.empty() &&
          target.hosts.empty() && target.nodes.empty() && !target.killed && !part &&
-         !target.triggered && !target.keep_one_per_shard;
+         !target.triggered && !target.keep_one_per_shard &&
+         target.process != Target::Process::kSentinel;
 }
 
 void ReadTarget(const MapReader& reader, LoadContext* context, bool link, TimelineItem* item) {

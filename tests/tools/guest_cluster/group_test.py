@@ -92,6 +92,59 @@ class Sentinels(Group):
         self.group({**KILL, "fault": "host-loss"}, sentinel={**SENTINEL, "replicas": 1, "quorum": 1})
         self.assertIn("it needs 2 votes of the 2 Sentinels", self.obstacle())
 
+    def test_which_replica_cannot_be_promoted_and_why(self):
+        self.group({**KILL, "at": "1s", "target": {"node": 1}}, KILL, workload={**WORKLOAD, "server": {"replica-priority": 0}})
+        for seed in ("1", "2", "3"):
+            self.assertEqual(self.run_group("--seed", seed, code=1)["group"]["failovers"][0]["obstacle"],
+                             "no replica can be promoted: node 1 is down, node 2 has replica-priority 0")
+
+    def test_settings_that_an_operator_has_changed_count(self):
+        for command, obstacle in (("SET mymaster quorum 4", "only 3 of the quorum of 4"), ("REMOVE mymaster", "monitoring it")):
+            self.group({"at": "1s", "action": "command", "target": {"process": "sentinel"}, "command": f"SENTINEL {command}"}, KILL)
+            self.assertIn(obstacle, self.obstacle())
+
+    def test_an_outdated_sentinel_brings_back_the_old_primary_and_loses_the_writes_since(self):
+        self.group({**KILL, "for": "12s", "target": {"node": 0, "process": "host"}},
+                   {**KILL, "at": "12s", "target": {"node": [1, 2], "process": "host"}},
+                   workload={**WORKLOAD, "persistence": "aof-always"}, duration="20s")
+        report = self.run_group(code=1)
+        self.assertGreater(report["clients"]["lost"], 0)
+        self.assertIn("have missed a failover", report["group"]["failovers"][-1]["obstacle"])
+
+    def test_a_primary_that_nobody_names_is_no_service(self):
+        quiet = {"workload": {"clients": 0, "persistence": "aof-always"}}
+        self.group({**KILL, "for": "500ms", "target": {"node": [0, 1]}, "address": "reused"}, **quiet, duration="20s")
+        self.assertIn("its address belongs to a replica", self.obstacle())
+        self.group({**KILL, "target": {"process": "sentinel"}}, KILL,
+                   {"at": "3s", "action": "command", "command": "REPLICAOF NO ONE", "target": {"node": 1}}, **quiet)
+        self.assertIn("no Sentinel is running", self.obstacle())
+
+    def test_servers_serve_while_all_sentinels_are_cut_off(self):
+        self.group({"at": "2s", "fault": "partition", "target": {"process": "sentinel"}}, sentinel={**SENTINEL, "own_hosts": True})
+        self.assertEqual(self.run_group()["outages"], [])
+
+    def test_sentinels_that_cannot_save_fail_over(self):
+        self.group({"at": "1s", "fault": "disk-full", "target": {"process": "sentinel"}}, KILL)
+        self.assertIsNotNone(self.run_group()["group"]["failovers"][0]["promoted_at_us"])
+
+    def test_a_slow_failover_names_what_delayed_it(self):
+        self.group({"at": "1s", "for": "3s", "fault": "pause", "target": {"process": "sentinel"}}, {**KILL, "at": "5s"},
+                   sentinel={"config": {"down-after-milliseconds": 5000}}, duration="45s")
+        (failover,) = self.run_group()["group"]["failovers"]
+        self.assertIn("TILT", failover["delays"][0])
+        self.assertTrue(failover["successor_had_synced"])
+
+    def test_a_refused_request_is_an_occasion_of_its_own(self):
+        self.group({"at": "1s", "action": "failover", "target": {"node": 1}}, {**KILL, "for": "200ms"},
+                   workload={**WORKLOAD, "persistence": "aof-always", "server": {"replica-priority": 0}})
+        self.assertEqual([one["requested_at_us"] for one in self.run_group()["group"]["failovers"]], [1e6, None])
+
+    def test_a_fault_can_wait_for_an_election(self):
+        self.group(KILL, {"at": ["2s", "8s"], "when": "election-won", "fault": "kill", "target": {"triggered": True, "process": "sentinel"}},
+                   sentinel={**SENTINEL, "own_hosts": True}, duration="25s")
+        (failover,) = self.run_group()["group"]["failovers"]
+        self.assertGreater(failover["attempts"], 1)
+
     def test_sentinels_with_hosts_of_their_own_outlive_the_primarys(self):
         self.group({**KILL, "fault": "host-loss"}, sentinel={**SENTINEL, "replicas": 1, "own_hosts": True})
         self.assertEqual(self.run_group()["group"]["failovers"][0]["successor"], 1)
@@ -107,6 +160,14 @@ class Sentinels(Group):
         report = self.run_group(binary=("--binary", server))
         self.assertIn(", Sentinel ", report["binary"]["programs"])
         self.assertIsNotNone(report["group"]["failovers"][0]["promoted_at_us"])
+
+    def test_sweep_and_compare_speak_of_no_cluster(self):
+        matrix = {"down": {name: {"sentinel": {"config": {"down-after-milliseconds": ms}}} for name, ms in (("a", 1000), ("b", 3000))}}
+        self.group(KILL, matrix=matrix, seeds="1..2")
+        text = self.sim("sweep", "s.json", *REDIS, "--out", "s.jsonl", "--verbose").stdout
+        text += self.sim("compare", "s.jsonl", "--cell-a", "down=a", "--cell-b", "down=b").stdout
+        self.assertRegex(text, r"outage, s +2 +[12]\.\d+ +[34]\.")
+        self.assertNotRegex(text, r"(?i)slot|FAILs|PFAIL|bus ")
 
     def test_fuzz(self):
         self.assertIn("Nothing broke", self.sim("fuzz", "--topology", "sentinel", *REDIS, "--seeds", "1..2").stdout)
@@ -126,6 +187,10 @@ class Invariants(Group):
         self.group(KILL, duration="70s", workload={**WORKLOAD, "rate": 2})
         self.run_group()
         self.assertRegex(" ".join(self.damaged(b"SLAVEOF\0", b"SLAVEOX\0").split()), "group_settles.*there is no primary")
+
+    def test_a_group_that_cannot_fail_over_violates_nothing(self):
+        self.group({**KILL, "for": "1s", "target": {"process": "host"}, "address": "new"}, duration="70s", workload={"clients": 0})
+        self.assertEqual(self.run_group(code=1)["violations"], [])
 
     def test_two_leaders_of_one_epoch(self):
         sentinel = {**SENTINEL, "own_hosts": True}
@@ -152,8 +217,16 @@ class Standalone(Group):
         self.group(KILL, {"at": "4s", "action": "failover", "target": {"node": 1}}, standalone={})
         self.assertAlmostEqual(self.run_group()["outages"][0]["until_us"], 4e6, delta=1e4)
 
+    def test_no_write_is_lost_when_the_servers_swap_their_roles_behind_the_clients(self):
+        self.group({"at": "2s", "action": "command", "command": "FAILOVER", "target": {"node": 0}}, standalone={})
+        report = self.run_group(code=1)
+        self.assertEqual((report["clients"]["lost"], report["violations"]), (0, []))
+
     def test_what_needs_a_cluster_is_refused(self):
         for more, text in (({"timeline": [{"at": "1s", "action": "rebalance"}]}, "'rebalance' needs a cluster"),
+                           ({"expect": [{"metric": "elections", "max": 0}]}, "'elections' needs a cluster"),
+                           ({"expect": [{"event": "vote-granted", "never": True}]}, "'vote-granted' needs a cluster"),
+                           ({"timeline": [{**KILL, "fault": "shutdown", "shutdown_on_sigterm": "failover"}]}, "needs a cluster"),
                            ({"cluster": {}}, "one of cluster, sentinel and standalone"),
                            ({"workload": {"library": "ioredis"}}, "clients of a cluster"),
                            ({"timeline": [{**KILL, "target": {"process": "sentinel"}}]}, "'process' needs Sentinels")):
@@ -187,6 +260,7 @@ for number in range(10**9):
         self.group({"at": "2s", "action": "failover", "target": {"node": 1}}, **more)
         app = self.run_group(*worker, code=1)["application"]
         self.assertEqual(app["state"], "never")
+        self.assertIn("its commands keep failing", app["text"])
         self.assertIn("read only replica", app["last_output"][0]["text"])
 
 

@@ -114,7 +114,10 @@ void AddProgramsOfGroups(Arguments* arguments) {
   }
   if (keys.empty() || std::ranges::count(keys, "") > 0) return;
   std::vector<std::string>& texts = arguments->binary.texts;
-  if (texts.empty()) texts = {FirstInstalled({"valkey-server", "redis-server", "gossamer-server"})};
+  if (texts.empty()) {
+    texts.assign(arguments->command == Command::kCompare ? 2 : 1,
+                 FirstInstalled({"valkey-server", "redis-server", "gossamer-server"}));
+  }
   if (texts.front().empty())
     throw UsageError(
         "a group runs real servers: install valkey-server or redis-server, or name one with "

@@ -78,6 +78,13 @@ ExitCode ExplainCommand(const Arguments& arguments) {
                         arguments.cell(), arguments.programs());
   if (read != ExitCode::kPass) return read;
   const sim::Scenario& scenario = *files.front().scenario;
+  if (scenario.group) {
+    std::fputs(
+        "gossamer-sim: explain needs a cluster; for a group, `run` explains each failover, "
+        "and --node-log keeps the logs\n",
+        stderr);
+    return ExitCode::kUsage;
+  }
   if (!CheckPrograms(arguments.programs(), files.front(), scenario,
                      WantsColor(arguments.color, STDERR_FILENO)))
     return ExitCode::kUsage;

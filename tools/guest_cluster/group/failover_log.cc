@@ -1,6 +1,8 @@
 #include "tools/guest_cluster/group/failover_log.h"
 
 #include <algorithm>
+#include <ranges>
+#include <string_view>
 #include <utility>
 
 #include "absl/strings/str_cat.h"
@@ -15,84 +17,10 @@ using Control = sim::GroupSpec::Control;
 
 std::string DurationText(Duration length) { return sim::SecondsText(length) + " s"; }
 
-// The Sentinels agree that the primary is down.
-Obstacle ObstacleToElection(const Members& members, const std::vector<uint32_t>& live) {
-  Obstacle obstacle;
-  for (const uint32_t node : live) {
-    const SentinelState& own = members.sentinel(node);
-    if (own.lacks_replica) {
-      return {
-          "no replica can be promoted: each is down, has been out of sync for too long, or has "
-          "replica-priority 0",
-          true};
-    }
-    if (!own.agrees) continue;
-    const int64_t known = own.known_sentinels + 1;
-    const int64_t needed = std::max(members.spec().quorum, known / 2 + 1);
-    const int64_t reached = std::ranges::count_if(live, [&](uint32_t other) {
-      return other == node || members.machines().Reachable(node, other);
-    });
-    if (reached >= needed) {
-      return {"the election is not decided yet; after split votes, a Sentinel waits " +
-              DurationText(members.spec().FailoverTimeout() * 2) + " (twice failover-timeout)"};
-    }
-    obstacle = {
-        absl::StrCat("no Sentinel can win the election: it needs ", needed, " votes of the ", known,
-                     " Sentinels that it knows, and reaches ", reached, " with itself"),
-        true};
-    if (const int64_t gone = known - members.spec().sentinels; gone > 0)
-      absl::StrAppend(&obstacle.text, "; it still counts ",
-                      sim::Plural(static_cast<uint64_t>(gone), "replaced Sentinel"),
-                      ", which SENTINEL RESET would remove");
-  }
-  return obstacle;
-}
-
-Obstacle ObstacleOfSentinels(const Members& members) {
-  const std::vector<uint32_t> live = members.LiveSentinels();
-  const auto count = [&](bool SentinelState::* flag) {
-    return std::ranges::count_if(live, [&](uint32_t node) { return members.sentinel(node).*flag; });
-  };
-  const int64_t quorum = members.spec().quorum;
-  if (live.empty()) return {"no Sentinel is running", true};
-  if (count(&SentinelState::agrees) > 0) return ObstacleToElection(members, live);
-  if (count(&SentinelState::is_tilted) > 0)
-    return {"a Sentinel is in TILT mode after a pause or a clock jump, and does nothing for 30 s"};
-  const int64_t suspecting = count(&SentinelState::suspects);
-  if (suspecting == 0) {
-    return {"no Sentinel has noticed, which takes " + DurationText(members.spec().DetectionTime()) +
-            " (down-after-milliseconds)"};
-  }
-  if (suspecting >= quorum)
-    return {"the Sentinels that see it down have not heard from each other"};
-  return {absl::StrCat("only ", suspecting, " of the quorum of ", quorum, " Sentinels ",
-                       suspecting == 1 ? "sees" : "see", " it down"),
-          std::ssize(live) < quorum};
-}
-
 }  // namespace
 
-Obstacle FindObstacle(const Members& members) {
-  const uint32_t named = members.named();
-  Obstacle obstacle = {"nothing replaces the primary of a standalone group", true};
-  if (members.spec().control == Control::kSentinel) obstacle = ObstacleOfSentinels(members);
-  if (members.spec().control == Control::kEndpoint) {
-    bool has_replica = false;
-    for (uint32_t node = 0; node < members.server_count(); ++node)
-      has_replica = has_replica || (node != named && members.IsLive(node));
-    obstacle =
-        has_replica
-            ? Obstacle{"the controller waits for " + DurationText(members.spec().failover_after)}
-            : Obstacle{"no replica is running", true};
-  }
-  if (members.IsLive(named) && members.info(named).ip != members.named_ip())
-    absl::StrAppend(&obstacle.text, "; node ", named,
-                    " runs at a new address, which no Sentinel knows");
-  return obstacle;
-}
-
 FailoverLog::FailoverLog(const sim::Scenario& scenario, const Members& members)
-    : members_(members) {
+    : members_(members), named_ip_(members.named_ip()) {
   has_other_faults_ =
       scenario.loss.value > 0 ||
       std::ranges::any_of(scenario.timeline, [](const sim::TimelineItem& item) {
@@ -112,6 +40,9 @@ sim::GroupFailover& FailoverLog::Current() {
 void FailoverLog::Conclude(Instant now) {
   Current().ended_at = now;
   is_open_ = false;
+  awaits_answer_ = false;
+  obstacle_ = {};
+  back_at_.reset();
 }
 
 bool FailoverLog::WasJustDown(Instant now) const {
@@ -120,41 +51,92 @@ bool FailoverLog::WasJustDown(Instant now) const {
   return last.down_at && !last.promoted_at && now - last.ended_at < members_.spec().DetectionTime();
 }
 
-void FailoverLog::Update(Instant now) {
-  TrackCalm(now);
-  int primaries = 0;
-  for (uint32_t node = 0; node < members_.server_count(); ++node) {
+void FailoverLog::CountPrimaries(Instant now) {
+  const auto accepts_writes = [this](uint32_t node) {
     const ServerState& server = members_.server(node);
-    primaries += members_.IsLive(node) && server.is_ready && server.primary_ip.empty() &&
-                         !server.refuses_writes
-                     ? 1
-                     : 0;
-  }
+    return members_.IsLive(node) && server.is_ready && server.primary_ip.empty() &&
+           !server.refuses_writes;
+  };
+  const auto primaries =
+      std::ranges::count_if(std::views::iota(0U, members_.server_count()), accepts_writes);
   if (two_primaries_since_) report_.two_primaries += now - *two_primaries_since_;
   two_primaries_since_ = primaries > 1 ? std::optional(now) : std::nullopt;
+}
 
-  if (members_.named() != named_) {
+void FailoverLog::FollowName(Instant now) {
+  const uint32_t named = members_.named();
+  // An address can also pass to another node, and a node can get another address.
+  if (named != named_ && members_.named_ip() != named_ip_) {
     sim::GroupFailover& one = Current();
-    one.successor = named_ = members_.named();
-    one.promoted_at = now;
+    one.successor = named;
+    if (highest_epoch_ && members_.named_epoch() <= *highest_epoch_) {
+      one.obstacle =
+          absl::StrCat(members_.named_epoch() < *highest_epoch_
+                           ? "the running Sentinels have missed a failover, and name node "
+                           : "the Sentinels with the latest configuration name node ",
+                       named, " again");
+    } else {
+      one.promoted_at = now;
+      one.successor_had_synced = members_.server(named).has_synced;
+    }
     Conclude(now);
   }
-  const auto suspects = [this](uint32_t node) {
-    return members_.sentinel(node).suspects &&
-           members_.sentinel(node).primary_ip == members_.named_ip();
+  named_ = named;
+  named_ip_ = members_.named_ip();
+  if (members_.spec().sentinels > 0)
+    highest_epoch_ = std::max(highest_epoch_.value_or(0), members_.named_epoch());
+}
+
+void FailoverLog::NoteObstacle(Instant now) {
+  // The Sentinels' messages and timers take up to a second in any failover.
+  constexpr Duration kNoticeable = Seconds(2);
+  using enum Obstacle::Kind;
+  Obstacle obstacle = FindObstacle(members_);
+  if (obstacle.text != obstacle_.text) obstacle_since_ = now;
+  obstacle_ = std::move(obstacle);
+  const bool is_noticeable = now - obstacle_since_ >= kNoticeable;
+  sim::GroupFailover& one = Current();
+  // When the primary returns, the Sentinels pass through other states one by one.
+  if (is_noticeable || obstacle_.kind == kLasting || one.delays.empty())
+    one.obstacle = obstacle_.text;
+  const auto headline = [](std::string_view text) { return text.substr(0, text.find(':')); };
+  if (is_noticeable && obstacle_.kind != kRoutine &&
+      !std::ranges::contains(one.delays, headline(obstacle_.text), headline))
+    one.delays.push_back(obstacle_.text);
+}
+
+void FailoverLog::Update(Instant now) {
+  TrackCalm(now);
+  CountPrimaries(now);
+  FollowName(now);
+  const auto any_sentinel = [this](bool SentinelState::* flag) {
+    return std::ranges::any_of(members_.LiveSentinels(), [&](uint32_t node) {
+      return members_.sentinel(node).*flag && members_.sentinel(node).primary_ip == named_ip_;
+    });
   };
-  const bool is_down = !members_.IsLive(named_) || members_.info(named_).ip != members_.named_ip();
+  const bool is_down = !members_.IsLive(named_) || members_.info(named_).ip != named_ip_;
   if (is_down) Current().down_at = Current().down_at.value_or(now);
-  if (is_down || std::ranges::any_of(members_.LiveSentinels(), suspects)) {
-    Current().obstacle = FindObstacle(members_).text;
-  } else if (is_open_ && !Current().requested_at && members_.HasPrimary()) {
-    absl::StrAppend(&Current().obstacle, ", and it is back at ", DurationText(now - Instant{}));
-    Conclude(now);
+  if (is_down || any_sentinel(&SentinelState::suspects) ||
+      (is_open_ && members_.server(named_).is_ready && !members_.HasPrimary())) {
+    back_at_.reset();
+    return NoteObstacle(now);
   }
+  if (!is_open_ || !members_.HasPrimary()) return;
+  back_at_ = back_at_.value_or(now);
+  if (awaits_answer_ || any_sentinel(&SentinelState::tries)) return;
+  sim::GroupFailover& one = Current();
+  if (one.down_at || one.suspected_at) {
+    absl::StrAppend(&one.obstacle, ", and it is back at ", DurationText(*back_at_ - Instant{}));
+  } else {
+    one.obstacle = one.attempts == 0 ? "the Sentinel has refused the request"
+                                     : "the Sentinel has given up the requested failover";
+  }
+  Conclude(now);
 }
 
 void FailoverLog::OnRequest(Instant now) {
   disturbed_at_ = now;
+  awaits_answer_ = true;
   sim::GroupFailover& one = Current();
   one.requested_at = now;
   if (one.obstacle.empty()) one.obstacle = "the requested failover has not finished";
@@ -162,9 +144,8 @@ void FailoverLog::OnRequest(Instant now) {
 
 void FailoverLog::OnSentinelEvent(Instant now, uint32_t node, const SentinelEvent& event) {
   using enum SentinelEvent::Kind;
-  if (event.kind == kNewEpoch) epochs_[node] = event.epoch;
   if (event.kind == kElected) {
-    const auto [first, is_new] = leaders_.try_emplace(epochs_[node], node);
+    const auto [first, is_new] = leaders_.try_emplace(members_.sentinel(node).current_epoch, node);
     const bool is_forced = std::ranges::any_of(
         report_.failovers, [](const auto& one) { return one.requested_at.has_value(); });
     const bool is_second = !is_new && first->second != node;
@@ -212,15 +193,9 @@ std::optional<std::string> FailoverLog::FindDissenter() const {
       return state.primary_ip == members_.named_ip() &&
              (info.is_sentinel || state.known_replicas.contains(info.ip));
     };
-    // Sentinels hear of each other through the servers, so one that knows none of them is lost.
-    const auto is_monitored = [&](uint32_t one) {
-      return !members_.info(one).is_sentinel &&
-             (members_.info(one).ip == ip ||
-              members_.sentinel(node).known_replicas.contains(members_.info(one).ip));
-    };
     if (members_.spec().control == Control::kEndpoint ||
         (std::ranges::any_of(sentinels, knows_it) &&
-         (!info.is_sentinel || std::ranges::any_of(live_, is_monitored))))
+         (!info.is_sentinel || members_.KnowsLiveServer(node))))
       return absl::StrCat("node ", node, " does not follow the primary, node ", named_);
   }
   return std::nullopt;
@@ -232,8 +207,9 @@ void FailoverLog::JudgeSettling(Instant now, sim::HistoryVerdict* verdict) const
   const Obstacle obstacle = members_.HasPrimary() ? Obstacle() : FindObstacle(members_);
   const std::optional<std::string> problem =
       members_.HasPrimary() ? FindDissenter() : "there is no primary: " + obstacle.text;
-  verdict->Count(now, named_, obstacle.lasts ? "no failover is possible" : "");
-  if (problem && !obstacle.lasts)
+  const bool lasts = obstacle.kind == Obstacle::Kind::kLasting;
+  verdict->Count(now, named_, lasts ? "no failover is possible" : "");
+  if (problem && !lasts)
     verdict->Report(now, named_,
                     absl::StrCat(*problem, "; after ", DurationText(calm), " without a fault"));
 }
@@ -243,7 +219,7 @@ void FailoverLog::Finish(Instant now, sim::ProgramReport* report) {
   sim::GroupReport& group = report->group.emplace(report_);
   if (is_open_) group.failovers.back().ended_at = now;
   const ServerState& named = members_.server(named_);
-  if (!members_.IsLive(named_) || is_open_) {
+  if (!members_.IsLive(named_) || (is_open_ && !back_at_)) {
     group.cause = group.failovers.back().obstacle;
   } else if (!members_.HasPrimary()) {
     group.cause =

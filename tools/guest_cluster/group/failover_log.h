@@ -11,17 +11,10 @@
 
 #include "sim/model/common/program_report.h"
 #include "tools/guest_cluster/group/members.h"
+#include "tools/guest_cluster/group/obstacle.h"
 #include "tools/guest_cluster/group/sentinel_files.h"
 
 namespace gossamer::guest {
-
-// Why a group has no primary.
-struct Obstacle {
-  std::string text;
-  bool lasts = false;  // waiting does not help
-};
-// REQUIRES: the named primary is down, or out of the Sentinels' reach.
-Obstacle FindObstacle(const Members& members);
 
 class FailoverLog {
  public:
@@ -32,6 +25,7 @@ class FailoverLog {
   void Update(Instant now);
   void OnSentinelEvent(Instant now, uint32_t node, const SentinelEvent& event);
   void OnRequest(Instant now);
+  void OnRequestAnswered() { awaits_answer_ = false; }
   // A Sentinel has lost its file, and with it its ID and its votes.
   void OnBlankSentinel() { has_blank_sentinel_ = true; }
   void Finish(Instant now, sim::ProgramReport* report);
@@ -40,6 +34,9 @@ class FailoverLog {
   // Returns the present occasion, which begins now if there is none.
   sim::GroupFailover& Current();
   void Conclude(Instant now);
+  void CountPrimaries(Instant now);
+  void FollowName(Instant now);
+  void NoteObstacle(Instant now);
   // Whether the primary has come back so recently that a Sentinel may notice its absence only now.
   bool WasJustDown(Instant now) const;
   void TrackCalm(Instant now);
@@ -52,9 +49,14 @@ class FailoverLog {
   sim::GroupReport report_;
   sim::HistoryVerdict one_leader_;
   bool is_open_ = false;  // the last of the failovers
+  bool awaits_answer_ = false;
   uint32_t named_ = 0;
+  std::string named_ip_;
+  std::optional<int64_t> highest_epoch_;  // that the Sentinels have named
+  Obstacle obstacle_;                     // of the open failover
+  Instant obstacle_since_;
+  std::optional<Instant> back_at_;  // of the primary, while a Sentinel still tries to replace it
   std::optional<Instant> two_primaries_since_;
-  std::map<uint32_t, int64_t> epochs_;   // by Sentinel
   std::map<int64_t, uint32_t> leaders_;  // by epoch
   bool has_blank_sentinel_ = false;
   Instant disturbed_at_;

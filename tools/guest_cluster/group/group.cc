@@ -118,20 +118,18 @@ void Group::OnMemberChange() {
 }
 
 void Group::OnSentinelEvent(uint32_t node, const SentinelEvent& event) {
-  if (begun_) log_.OnSentinelEvent(now(), node, event);
+  if (!begun_) return;
+  log_.OnSentinelEvent(now(), node, event);
+  if (event.kind != SentinelEvent::Kind::kTries && event.kind != SentinelEvent::Kind::kElected)
+    return;
+  const bool has_won = event.kind == SentinelEvent::Kind::kElected;
+  const Event election = {.type = has_won ? EventType::kElectionWon : EventType::kElectionStarted,
+                          .epoch = {static_cast<uint64_t>(members_.sentinel(node).current_epoch)}};
+  for (sim::Observer* o : *world_.run.observers) o->OnEvent(now(), {node}, election);
 }
 
 void Group::UpdateName() {
-  const SentinelState* newest = nullptr;
-  int64_t named_epoch = -1;
-  for (uint32_t node = members_.server_count(); node < members_.size(); ++node) {
-    const SentinelState& one = members_.sentinel(node);
-    if (one.primary_ip == members_.named_ip())
-      named_epoch = std::max(named_epoch, one.config_epoch);
-    if (members_.IsLive(node) && (newest == nullptr || one.config_epoch > newest->config_epoch))
-      newest = &one;
-  }
-  if (newest != nullptr && newest->config_epoch > named_epoch) members_.Name(newest->primary_ip);
+  members_.NameBySentinels();
   if (names_.back().second != members_.named_ip())
     names_.emplace_back(
         now() + (spec().control == Control::kEndpoint ? spec().dns_ttl : Duration{}),
@@ -144,7 +142,12 @@ void Group::UpdateMirror(uint32_t node) {
   State& s = mirror->mutable_state();
   std::vector<Event> events;
   Mirror(members_.ViewOf(node), now().us / 1000, &s, &events);
-  const bool ok = members_.info(node).is_sentinel || members_.server(node).is_ready;
+  // A primary to which no client is directed does not make the service available.
+  const auto is_usable = [&](const ServerState& server) {
+    return server.is_ready &&
+           (!server.primary_ip.empty() || members_.info(node).ip == members_.named_ip());
+  };
+  const bool ok = members_.info(node).is_sentinel || is_usable(members_.server(node));
   if (std::exchange(s.health.ok, ok) != ok)
     events.push_back({.type = EventType::kStateChanged, .value = ok ? 1 : 0});
   for (const Event& event : events) {
@@ -163,7 +166,8 @@ void Group::Poll() {
 std::shared_ptr<const sim::ClientMap> Group::MapFrom(uint32_t node) const {
   auto map = std::make_shared<sim::ClientMap>();
   const bool asks_sentinels = spec().sentinels > 0;
-  if (asks_sentinels && !members_.info(node).is_sentinel) return map;
+  if (asks_sentinels && !(members_.info(node).is_sentinel && members_.sentinel(node).monitors))
+    return map;
   const auto address = [this](const std::string& ip, uint16_t port) {
     return static_cast<uint16_t>(world_.servers->AddressOf(absl::StrCat(ip, ":", port)));
   };
@@ -233,13 +237,15 @@ std::string Group::Command(uint32_t node, std::vector<std::string> arguments,
     if (node == members_.named()) return "ERR it is the primary already";
     log_.OnRequest(now());
     Promote(node, refusals);
+    log_.OnRequestAnswered();
     return {};
   }
   const std::vector<uint32_t> live = members_.LiveSentinels();
   if (live.empty()) return "ERR no Sentinel is running";
   log_.OnRequest(now());
   const uint32_t asked = members_.info(node).is_sentinel ? node : live.front();
-  console_.Send(asked, {"SENTINEL", "FAILOVER", spec().primary_name}, refusals, nullptr);
+  console_.Send(asked, {"SENTINEL", "FAILOVER", spec().primary_name}, refusals,
+                [this] { log_.OnRequestAnswered(); });
   return {};
 }
 

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <cstddef>
+#include <ranges>
 
 #include "sim/model/host/hosts.h"
 
@@ -24,9 +25,29 @@ bool Members::IsLive(uint32_t node) const { return world_.hosts->live(node); }
 std::vector<uint32_t> Members::LiveSentinels() const {
   std::vector<uint32_t> live;
   for (uint32_t node = server_count(); node < size(); ++node) {
-    if (IsLive(node)) live.push_back(node);
+    if (IsLive(node) && sentinel(node).monitors) live.push_back(node);
   }
   return live;
+}
+
+bool Members::KnowsLiveServer(uint32_t sentinel_node) const {
+  const SentinelState& own = sentinel(sentinel_node);
+  return std::ranges::any_of(std::views::iota(0U, server_count()), [&](uint32_t node) {
+    const std::string& ip = info(node).ip;
+    return IsLive(node) && (ip == own.primary_ip || own.known_replicas.contains(ip));
+  });
+}
+
+void Members::NameBySentinels() {
+  const std::vector<uint32_t> live = LiveSentinels();
+  if (live.empty()) return;
+  const SentinelState& newest = sentinel(std::ranges::max(live, {}, [this](uint32_t node) {
+    return std::pair(sentinel(node).config_epoch, sentinel(node).primary_ip == named_ip_);
+  }));
+  // A blank Sentinel has the right address, but no epoch.
+  if (newest.primary_ip != named_ip_) named_epoch_ = 0;
+  named_ip_ = newest.primary_ip;
+  named_epoch_ = std::max(named_epoch_, newest.config_epoch);
 }
 
 // An operator's command may name any address.
@@ -49,7 +70,8 @@ NodesConf Members::ViewOf(uint32_t node) const {
                                              : named_ip_;
   const uint32_t owner = is_primary ? node : ServerAt(owner_ip);
   const auto agrees = [&](uint32_t one) {
-    return sentinel(one).agrees && sentinel(one).primary_ip == owner_ip;
+    return sentinel(one).agrees && sentinel(one).primary_ip == owner_ip &&
+           (one == node || !IsLive(owner) || machines().Reachable(one, node));
   };
   const bool has_failed =
       info(owner).ip != owner_ip ||

@@ -1,5 +1,7 @@
 #include "tools/guest_cluster/group/sentinel_files.h"
 
+#include <algorithm>
+#include <cstdint>
 #include <utility>
 #include <vector>
 
@@ -29,14 +31,24 @@ std::string SentinelConfig(const sim::GroupSpec& spec, const std::string& primar
 }
 
 void ReadSentinelConfig(std::string_view text, SentinelState* state) {
-  state->config_epoch = state->known_sentinels = 0;
+  state->config_epoch = 0;
+  state->monitors = false;
+  state->down_after = Seconds(30);  // the default, which the file leaves out
+  state->known_sentinels.clear();
   state->known_replicas.clear();
   for (const std::string_view line : SplitWords(text, "\n")) {
     std::vector<std::string> words;
     if (!SplitQuotedWords(line, &words) || words.size() < 4 || words[0] != "sentinel") continue;
-    if (words[1] == "monitor") state->primary_ip = words[3];
+    if (words[1] == "monitor") {
+      state->monitors = true;
+      state->primary_ip = words[3];
+      state->quorum = ParseInteger(words.back()).value_or(0);
+    }
+    if (words[1] == "down-after-milliseconds")
+      state->down_after =
+          Millis(std::clamp<int64_t>(ParseInteger(words[3]).value_or(0), 0, INT32_MAX));
     if (words[1] == "config-epoch") state->config_epoch = ParseInteger(words[3]).value_or(0);
-    if (words[1] == "known-sentinel") ++state->known_sentinels;
+    if (words[1] == "known-sentinel") state->known_sentinels.insert(words[3]);
     if (words[1] == "known-replica" || words[1] == "known-slave")
       state->known_replicas.insert(words[3]);
   }
@@ -53,12 +65,19 @@ std::optional<SentinelEvent> SentinelEventIn(std::string_view text) {
       {"+try-failover ", kTries},
       {"+elected-leader ", kElected},
       {"-failover-abort-no-good-slave ", kNoReplica},
+      {"-failover-abort-", kGivesUp},
+      {"+promoted-slave ", kPromotes},
       {"+switch-master ", kSwitched},
       {"+tilt ", kTilts},
       {"-tilt ", kUntilts}};
   for (const auto& [prefix, kind] : kPrefixes) {
-    if (text.starts_with(prefix))
-      return SentinelEvent{kind, ParseInteger(text.substr(prefix.size())).value_or(0)};
+    if (!text.starts_with(prefix)) continue;
+    SentinelEvent event = {kind, ParseInteger(text.substr(prefix.size())).value_or(0)};
+    // "+promoted-slave slave NAME IP PORT ..." and "+switch-master NAME OLD PORT IP PORT"
+    const std::vector<std::string_view> words = SplitWords(text);
+    if (words.size() > 4 && (kind == kPromotes || kind == kSwitched))
+      event.ip = words[kind == kPromotes ? 3 : 4];
+    return event;
   }
   return std::nullopt;
 }

@@ -28,13 +28,16 @@ struct SentinelEvent {
     kTries,
     kElected,
     kNoReplica,
+    kGivesUp,
+    kPromotes,
     kSwitched,
     kTilts,
     kUntilts,
   };
 
   Kind kind = Kind::kSuspects;
-  int64_t epoch = 0;  // of kNewEpoch
+  int64_t epoch = 0;    // of kNewEpoch
+  std::string ip = {};  // the new primary of kPromotes and kSwitched
 };
 // `text` is a line without its prefix.
 std::optional<SentinelEvent> SentinelEventIn(std::string_view text);

@@ -25,8 +25,8 @@ void MemberWatch::Boot() {
 void ServerWatch::OnLog(std::string_view line) {
   NodeWatch::OnLog(line);
   // A Sentinel's REPLICAOF passes no console.
-  for (const std::string_view text :
-       {"MODE enabled", "REPLICAOF ", "Ready to accept", "Finished with success"}) {
+  for (const std::string_view text : {"MODE enabled", "REPLICAOF ", "turning into a replica",
+                                      "Ready to accept", "Finished with success"}) {
     if (line.find(text) != std::string_view::npos) Invalidate();
   }
 }
@@ -43,11 +43,16 @@ std::optional<Failure> ServerWatch::Update() {
   if (probe.replies.empty() || probe.replies[1].text.starts_with("LOADING")) return probe.failure;
   AcceptStatus(probe, /*may_change=*/false);
   const std::string& info = probe.replies[0].text;
-  const ServerState found = {sim::InfoField(info, "master_host"), /*is_ready=*/true,
-                             !write_error().empty(),
-                             ParseInteger(sim::InfoField(info, "master_repl_offset")).value_or(0)};
   ServerState& known = members_.server(node_);
-  known.offset = found.offset;
+  known.offset = ParseInteger(sim::InfoField(info, "master_repl_offset")).value_or(0);
+  ServerState found = known;
+  found.primary_ip = sim::InfoField(info, "master_host");
+  found.is_ready = true;
+  found.refuses_writes = !write_error().empty();
+  if (!found.primary_ip.empty()) {
+    found.has_synced = sim::InfoField(info, "master_link_down_since_seconds") != "-1";
+    found.is_eligible = sim::InfoField(info, "slave_priority") != "0";
+  }
   if (std::exchange(known, found) != found) listener_.OnMemberChange();
   return std::nullopt;
 }
@@ -64,8 +69,17 @@ void SentinelWatch::OnLog(std::string_view line) {
   if (kind == kTilts || kind == kUntilts) own.is_tilted = kind == kTilts;
   if (kind == kNoReplica || kind == kSwitched || kind == kTrusts)
     own.lacks_replica = kind == kNoReplica;
+  if (kind == kNewEpoch) own.current_epoch = event->epoch;
+  if (kind == kTries || kind == kNoReplica || kind == kGivesUp || !event->ip.empty())
+    own.tries = kind == kTries;
+  own.leads = own.tries && (own.leads || kind == kElected);
   has_changed_ = true;
   listener_.OnSentinelEvent(node_, *event);
+  if (event->ip.empty() || event->ip == own.primary_ip) return;
+  own.primary_ip = event->ip;
+  own.config_epoch = std::max(own.current_epoch, own.config_epoch + 1);
+  // A leader names the new primary before it has finished with the old one.
+  own.suspects = own.agrees = false;
 }
 
 void SentinelWatch::OnFileWrite(const std::string& /*path*/, std::string_view /*bytes*/) {
@@ -76,12 +90,9 @@ std::optional<Failure> SentinelWatch::Update() {
   if (host().node == nullptr || !machine_.SleepsUntil() || !std::exchange(has_changed_, false))
     return std::nullopt;
   starting_ = false;
-  SentinelState& own = members_.sentinel(node_);
-  const std::string before = own.primary_ip;
-  if (const InodePtr file = machine_.disk().Find(kConfigPath))
-    ReadSentinelConfig(file->bytes(), &own);
-  // A leader names the new primary before it has finished with the old one.
-  if (own.primary_ip != before) own.suspects = own.agrees = false;
+  const InodePtr file = machine_.disk().Find(kConfigPath);
+  if (file != nullptr && std::exchange(file_, std::string(file->bytes())) != file->bytes())
+    ReadSentinelConfig(file_, &members_.sentinel(node_));
   listener_.OnMemberChange();
   return std::nullopt;
 }

@@ -61,6 +61,7 @@ class SentinelWatch final : public MemberWatch {
 
  private:
   bool has_changed_ = true;
+  std::string file_;  // as it was last read
 };
 
 }  // namespace gossamer::guest
