@@ -81,19 +81,6 @@ void AddLoadMetrics(const LoadHistory& history, Instant ended_at, RunFacts* fact
   AddDelays("queue-delay", load->delay, facts);
 }
 
-void AddClientMetrics(const ClientResult& clients, RunFacts* facts) {
-  auto& metrics = facts->metrics;
-  metrics["client-errors"] = static_cast<int64_t>(clients.failed());
-  metrics["client-error-time"] = clients.error_time().us;
-  metrics["client-waiting"] = static_cast<int64_t>(clients.hanging);
-  if (clients.mixed && clients.writes == 0)
-    facts->unjudged["write-downtime"] = "only mixed clients write, and they are not measured";
-  if (clients.requests == clients.writes)
-    facts->unjudged["client-stale-reads"] = "nothing was read";
-  metrics["client-stale-reads"] = static_cast<int64_t>(clients.stale_reads);
-  AddDelays("client-latency", clients.latency, facts);
-}
-
 namespace {
 
 void AddWriteMetrics(const ClientResult& writes, RunFacts* facts) {
@@ -105,6 +92,24 @@ void AddWriteMetrics(const ClientResult& writes, RunFacts* facts) {
     facts->uncertainty["client-lost-writes"] = static_cast<int64_t>(doubtful);
   if (writes.acknowledged == 0) facts->unjudged["client-lost-writes"] = "no write was acknowledged";
 }
+
+}  // namespace
+
+void AddClientMetrics(const ClientResult& clients, RunFacts* facts) {
+  auto& metrics = facts->metrics;
+  metrics["client-errors"] = static_cast<int64_t>(clients.failed());
+  metrics["client-error-time"] = clients.error_time().us;
+  metrics["client-waiting"] = static_cast<int64_t>(clients.hanging);
+  if (clients.mixed && clients.writes == 0)
+    facts->unjudged["write-downtime"] = "only mixed clients write, and they are not measured";
+  if (clients.requests == clients.writes)
+    facts->unjudged["client-stale-reads"] = "nothing was read";
+  metrics["client-stale-reads"] = static_cast<int64_t>(clients.stale_reads);
+  AddDelays("client-latency", clients.latency, facts);
+  AddWriteMetrics(clients, facts);
+}
+
+namespace {
 
 // Returns "shard 7 is lost", "slots of shard 3 have no server".
 std::string OutageText(const SlotOutage& outage) {
@@ -479,7 +484,7 @@ void AddRunValues(const RunReport& run, const Outcome& outcome, RunFacts* facts)
     set("slots-out-mean", (run.unavailability.survivors + run.unavailability.lost) / kSlots);
     set("refused", outcome.refused.us);
   }
-  if (run.result.writes() != nullptr) AddWriteMetrics(*run.result.writes(), facts);
+  if (!run.result.clients && run.result.writes()) AddWriteMetrics(*run.result.writes(), facts);
   if (outcome.clients) {
     AddClientMetrics(*run.result.clients, facts);
     set("client-latency-p99", run.result.clients->latency.QuantileUs(99));

@@ -1,5 +1,5 @@
 # A user's project that fetches Gossamer, as tools/manual/start/install.md shows it. -DURL and -DCOMMIT say from where.
-cmake_minimum_required(VERSION 4.4)
+cmake_minimum_required(VERSION 3.25)
 project(parent LANGUAGES CXX)
 enable_testing()
 

@@ -102,7 +102,7 @@ TEST(Outcome, PassingRunWarnsOfAnOngoingOutage) {
   EXPECT_THAT(GithubAnnotations(Runs{run}), HasSubstr("::warning "));
   EXPECT_EQ(JsonReport(run)["warnings"].size(), 1u);
   EXPECT_THAT(CsvReport(Runs{run}),
-              HasSubstr(",never,16384,0,,0,,,0,0,0,30000000,30000000,,0,\r\n"));
+              HasSubstr(",never,16384,0,,0,,,0,0,0,30000000,30000000,,0,,,\r\n"));
   const Runs runs = {run, RunSmall(kKillShard, kOnlyInvariants, "", 2)};
   EXPECT_THAT(Unwrapped(SeedsText(runs)),
               HasSubstr("inconclusive) Warning: 2 of 2 seeds did not fail but had warnings"));

@@ -97,7 +97,7 @@ class Triggers(Case):
     def test_the_situations_have_every_trigger_that_binaries_support(self):
         reference = pathlib.Path("tools/manual/reference/language.md").read_text()
         words = set(re.findall(r"^\| `([a-z-]+)`", reference.split("## Triggers")[1].split("##")[0], re.MULTILINE))
-        observed = re.findall(r"EventType::k(\w+)", pathlib.Path("tools/guest_cluster/node_watch.h").read_text())
+        observed = re.findall(r"EventType::k(\w+)", pathlib.Path("tools/guest_cluster/cluster_watch.h").read_text())
         words |= {re.sub(r"\B(?=[A-Z])", "-", name).lower() for name in observed}
         self.assertEqual({word for one in SITUATIONS.values() for word in one["triggers"]}, words)
 

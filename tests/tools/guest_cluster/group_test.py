@@ -218,7 +218,7 @@ class Standalone(Group):
         self.assertAlmostEqual(self.run_group()["outages"][0]["until_us"], 4e6, delta=1e4)
 
     def test_no_write_is_lost_when_the_servers_swap_their_roles_behind_the_clients(self):
-        self.group({"at": "2s", "action": "command", "command": "FAILOVER", "target": {"node": 0}}, standalone={})
+        self.group({"at": "2s", "action": "command", "command": "FAILOVER", "target": {"node": 0}}, standalone={}, duration="30s")
         report = self.run_group(code=1)
         self.assertEqual((report["clients"]["lost"], report["violations"]), (0, []))
 

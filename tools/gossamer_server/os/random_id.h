@@ -2,14 +2,21 @@
 #ifndef GOSSAMER_TOOLS_GOSSAMER_SERVER_OS_RANDOM_ID_H_
 #define GOSSAMER_TOOLS_GOSSAMER_SERVER_OS_RANDOM_ID_H_
 
+#include <sys/random.h>
+
+#include <cerrno>
 #include <cstdint>
-#include <random>
+
+#include "core/base/check.h"
 
 namespace gossamer::server {
 
+// std::random_device would use RDSEED, which the simulator cannot trap when the server is its
+// guest.
 inline uint64_t RandomSeed() {
-  std::random_device device;
-  return (uint64_t{device()} << 32) | device();
+  uint64_t seed = 0;
+  while (getrandom(&seed, sizeof(seed), 0) != sizeof(seed)) GOSSAMER_CHECK(errno == EINTR);
+  return seed;
 }
 
 }  // namespace gossamer::server
