@@ -21,7 +21,7 @@ class SnapshotComparer final : private RdbSink {
  public:
   // `data` outlives the comparer, and does not change meanwhile.
   explicit SnapshotComparer(DataState* data);
-  virtual ~SnapshotComparer() = default;
+  ~SnapshotComparer() = default;
 
   // Takes the next bytes. Returns false once a key has another value, and must not be called again.
   bool Feed(std::string_view bytes) { return reader_.Feed(bytes).ok(); }

@@ -34,7 +34,7 @@ class DataTracker::Process final : public Keyspace::Observer {
         dirty(size_t{tags} * kKeysPerTag, true),
         data_set(std::make_shared<const DataSet>(dirty.size(), kAbsent)),
         slots(tags) {}
-  virtual ~Process() = default;
+  ~Process() = default;
 
   void BeforeChange(DatabaseId database, const Entry& entry) override {
     OnChange(database, entry.key());

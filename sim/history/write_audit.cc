@@ -14,7 +14,7 @@ class WriteAudit::Process final : public Keyspace::Observer {
  public:
   Process(WriteAudit* audit, uint32_t node, const DataState* state)
       : data(*state), audit_(*audit), node_(node) {}
-  virtual ~Process() = default;
+  ~Process() = default;
 
   void BeforeChange(DatabaseId /*database*/, const Entry& entry) override {
     Resolve();

@@ -20,7 +20,7 @@ constexpr char kCannotLoad[] = "cannot load the primary's RDB snapshot: ";
 class Validator final : public RdbSink {
  public:
   Validator(DumpLoader* loader, uint32_t databases) : loader_(*loader), databases_(databases) {}
-  virtual ~Validator() = default;
+  ~Validator() = default;
 
   bool tries_any_version() const override { return loader_.tries_any_version(); }
   bool takes_parts() const override { return true; }

@@ -7,6 +7,7 @@
 
 #include "absl/strings/str_cat.h"
 #include "core/base/strings.h"
+#include "core/base/words.h"
 #include "sim/measure/outcome_text.h"
 #include "sim/model/common/group_report.h"
 #include "sim/report/common/rounded_text.h"

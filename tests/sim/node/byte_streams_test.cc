@@ -37,7 +37,7 @@ class TwoMachines final : public Servers {
 class End final : public Socket::Owner {
  public:
   explicit End(const EventQueue* queue) : queue_(*queue) {}
-  virtual ~End() = default;
+  ~End() = default;
 
   void Take(SocketPtr taken) {
     socket = std::move(taken);
