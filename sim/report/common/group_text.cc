@@ -11,6 +11,7 @@
 #include "sim/measure/outcome_text.h"
 #include "sim/model/common/group_report.h"
 #include "sim/report/common/rounded_text.h"
+#include "sim/report/common/step_text.h"
 #include "sim/text/text_format.h"
 
 namespace gossamer::sim {
