@@ -140,7 +140,8 @@ class Sentinels(Group):
         self.assertEqual([one["requested_at_us"] for one in self.run_group()["group"]["failovers"]], [1e6, None])
 
     def test_a_fault_can_wait_for_an_election(self):
-        self.group(KILL, {"at": ["2s", "8s"], "when": "election-won", "fault": "kill", "target": {"triggered": True, "process": "sentinel"}},
+        leader = {"triggered": True, "process": "sentinel"}
+        self.group(KILL, {"at": ["2s", "8s"], "when": "election-won", "fault": "kill", "target": leader},
                    sentinel={**SENTINEL, "own_hosts": True}, duration="25s")
         (failover,) = self.run_group()["group"]["failovers"]
         self.assertGreater(failover["attempts"], 1)
