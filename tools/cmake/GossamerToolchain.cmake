@@ -89,7 +89,7 @@ if(CMAKE_CXX_COMPILER_ID STREQUAL "GNU")
     -Wshadow=compatible-local
     -Wduplicated-branches
     -Wduplicated-cond
-    # These two report paths inside the standard library that cannot be taken (GCC bugs 56456 and 88443).
+    # These two warnings are prone to false positives inside std::string in optimized builds.
     -Wno-array-bounds -Wno-stringop-overflow
     # No garbage collection in the compiler below 1 GiB, which saves a twentieth of its time.
     --param=ggc-min-heapsize=1048576)
