@@ -398,6 +398,9 @@ void Clients::AnswerArrives(uint32_t index) {
     case Answer::kNoReplicas:
       return Fail(one.request, ClientError::kNoReplicas);
     case Answer::kError:
+      // Without cluster mode, a former primary sends this error instead of a redirection.
+      if (one.reply.error_code == "READONLY" && spec_.policy.refresh_on_errors)
+        WantMap(one.client, {});
       return Fail(one.request, ClientError::kOther, one.reply.error_code);
   }
 }

@@ -7,6 +7,8 @@
 namespace gossamer::sim::judge {
 namespace {
 
+constexpr char kTimeToSync[] = "the time that the replica had to sync";
+
 constexpr char kUnreplicated[] = "failover before replication";
 constexpr char kTwoPrimaries[] = "acknowledged while the shard had two primaries";
 constexpr char kUnsaved[] = "restart without the write on disk";
@@ -169,7 +171,7 @@ void CopyTracker::OnSample(const LogEntry& entry) {
     if (reports_it ||
         (FollowsCalmly(entry.node, entry.at) &&
          copies_[entry.status.primary].since + Seconds(1) + guarantees_.step * 2 < entry.at)) {
-      Require(entry.node, entry.at, "its replication");
+      Require(entry.node, entry.at, entry.status.link_up ? "its replication" : kTimeToSync);
       InheritFromPrimary(entry.node);
     }
     return;
@@ -385,7 +387,8 @@ void CopyTracker::OnPromotion(const LogEntry& entry) {
       return Require(entry.node, entry.at, "a planned failover");
     copy = predecessor;
   } else if (copy.duty == Duty::kMustHave) {
-    copy.event = "a failover to a replica that had caught up";
+    copy.event = copy.event == kTimeToSync ? "a failover to a replica that had failed to sync"
+                                           : "a failover to a replica that had caught up";
   } else if (copy.duty == Duty::kCatchingUp && HasCause(entry)) {
     copy = MayLack(kUnreplicated, entry);
   }

@@ -66,11 +66,8 @@ GuestClients::GuestClients(const sim::GuestWorld& world, sim::ByteStreams* strea
       history_(static_cast<size_t>(spec_.keys)),
       maps_(streams),
       requests_(spec_, streams,
-                [this](uint32_t node, const sim::DataRequest& request, sim::DataReply reply) {
-                  // The client of a group closes such a connection, and asks for the primary again.
-                  if (directory_ != nullptr && reply.error_code == "READONLY")
-                    reply = {.answer = sim::Answer::kClosed};
-                  if (!stopped_) clients_.OnAnswered(node, request, reply);
+                [this](const auto&... answer) {
+                  if (!stopped_) clients_.OnAnswered(answer...);
                 }),
       clients_(spec_, world.run.seed, std::move(beside), std::make_shared<Backend>(this),
                world.run.queue, &history_.writes) {

@@ -14,6 +14,7 @@
 #include "absl/strings/str_format.h"
 #include "core/base/strings.h"
 #include "sim/measure/outcome.h"
+#include "sim/measure/phase_facts.h"
 #include "sim/measure/phases.h"
 #include "sim/scenario/schema/schema_table.h"
 #include "sim/text/escape.h"
@@ -60,8 +61,10 @@ class Samples {
     families_.push_back({absl::StrCat("# HELP ", ToAbsl(name), " ", ToAbsl(help), "\n# TYPE ",
                                       ToAbsl(name), " ", ToAbsl(type), "\n"),
                          ""});
-    samples(run_);
+    if (applies_) samples(run_);
   }
+  // The following families get no samples if they do not apply. Every run lists the same ones.
+  void set_applies(bool applies) { applies_ = applies; }
   void Sample(Labels labels, std::string_view value) {
     const std::string more = LabelText(labels);
     absl::StrAppend(&families_.back().text, ToAbsl(name_), "{", labels_, more.empty() ? "" : ",",
@@ -77,6 +80,7 @@ class Samples {
   std::string labels_;
   std::string_view name_;
   std::vector<FamilyText> families_;
+  bool applies_ = true;
 };
 
 void AddRuns(Samples* w) {
@@ -161,6 +165,19 @@ void AddFailover(Samples* w) {
             [&](const RunReport& r) { w->Sample(r.false_pfails); });
 }
 
+void AddGroup(Samples* w) {
+  const auto value = [](const RunReport& r, const char* name) {
+    return MeasuredValues(r).Get(name).value_or(0);
+  };
+  w->Family("gossamer_group_failovers", "gauge", "Primaries of a group that were replaced.",
+            [&](const RunReport& r) { w->Sample({}, absl::StrCat(value(r, "failovers"))); });
+  w->Family("gossamer_group_two_primaries_seconds", "gauge",
+            "Time in which two primaries accepted writes.",
+            [&](const RunReport& r) { w->Sample({}, Seconds6(value(r, "two-primaries"))); });
+  w->Family("gossamer_group_unavailable_seconds", "gauge", "Time in which no primary served.",
+            [&](const RunReport& r) { w->Sample({}, Seconds6(value(r, "slots-out-worst"))); });
+}
+
 void AddTraffic(Samples* w) {
   const auto by_type = [w](std::string_view name, std::string_view help, auto counts) {
     w->Family(name, "counter", help, [&](const RunReport& r) {
@@ -191,8 +208,11 @@ void PrometheusWriter::Add(const RunReport& run) {
   file_ = file;
   Samples samples(run, absl::StrCat(file, ",", LabelText({{"seed", absl::StrCat(run.seed)}})));
   AddRuns(&samples);
+  samples.set_applies(run.group == nullptr);
   AddFailover(&samples);
   AddTraffic(&samples);
+  samples.set_applies(run.group != nullptr);
+  AddGroup(&samples);
   families_.resize(samples.families().size());
   for (size_t i = 0; i < families_.size(); ++i) {
     const auto& [head, text] = samples.families()[i];

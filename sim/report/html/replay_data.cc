@@ -9,6 +9,7 @@
 
 #include "nlohmann/json.hpp"
 #include "sim/measure/terms.h"
+#include "sim/model/common/group_report.h"
 #include "sim/report/common/brief.h"
 #include "sim/report/common/rounded_text.h"
 #include "sim/report/common/step_text.h"
@@ -144,6 +145,14 @@ const VictimTimes* VictimBehind(const RunReport& run, const SlotOutage& outage) 
   return found;
 }
 
+// Returns the first occasion for a group's failover that lasts into the outage, or null.
+const GroupFailover* FailoverBehind(const RunReport& run, const SlotOutage& outage) {
+  if (run.group == nullptr) return nullptr;
+  const auto found = std::ranges::find_if(
+      run.group->failovers, [&](const GroupFailover& one) { return one.ended_at > outage.from; });
+  return found == run.group->failovers.end() ? nullptr : &*found;
+}
+
 Json OutagesData(const RunReport& run, const ReplayClock& clock) {
   Json rows = Json::array();
   // Unassigned slots belong to no shard, so only the curve shows them.
@@ -161,6 +170,10 @@ Json OutagesData(const RunReport& run, const ReplayClock& clock) {
         row.push_back(victim->node.value);
         row.push_back(victim->winner.value);
       }
+    } else if (const GroupFailover* one = FailoverBehind(run, outage)) {
+      for (const auto& at : {one->suspected_at, one->agreed_at, one->elected_at})
+        row.push_back(within(at) ? clock.OrNull(at) : Json());
+      if (within(one->promoted_at)) row.insert(row.end(), {one->primary, one->successor});
     }
     rows.push_back(std::move(row));
   }

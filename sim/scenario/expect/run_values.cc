@@ -225,7 +225,7 @@ constexpr RunValue kTable[] = {
                .negligible = kNegligibleUs}},
     {"clients-never-recover", kCount, "1 if a client never recovers, else 0",
      ValueUses{.metric = false, .sweep = 25, .harm = 3}},
-    {"slots-out-worst", kMicros, "time without a server, for the slot that had the most",
+    {"slots-out-worst", kMicros, "time without a server, for the keys that had the most",
      ValueUses{
          .metric = false, .sweep = 29, .harm = 7, .label = "outage", .negligible = kNegligibleUs}},
     {"slots-out-mean", kMicros, "time without a server, averaged over all slots",

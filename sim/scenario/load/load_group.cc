@@ -22,7 +22,12 @@ void LoadSentinels(const MapReader& reader, int64_t servers, GroupSpec* group) {
             "there are more Sentinels than hosts of servers", "add own_hosts: true");
   }
   group->quorum = group->sentinels / 2 + 1;
-  reader.Read("quorum", &group->quorum);
+  if (reader.Read("quorum", &group->quorum) && group->quorum > group->sentinels) {
+    const TreeNode& key = reader.KeyNode("quorum");
+    reader.sink()->Add(Severity::kWarning, key.place, key.length,
+                       "the quorum exceeds the number of Sentinels, so they never fail over",
+                       "lower quorum, or raise sentinels");
+  }
   const auto is_plain = [](char c) {
     return absl::ascii_isalnum(static_cast<unsigned char>(c)) || c == '-' || c == '_' || c == '.';
   };

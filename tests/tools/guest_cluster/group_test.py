@@ -123,6 +123,19 @@ class Sentinels(Group):
         self.group({"at": "2s", "fault": "partition", "target": {"process": "sentinel"}}, sentinel={**SENTINEL, "own_hosts": True})
         self.assertEqual(self.run_group()["outages"], [])
 
+    def test_a_primary_that_pauses_its_clients_is_no_second_primary(self):
+        self.group({"at": "2s", "action": "command", "command": "CLIENT PAUSE 60000 ALL", "target": {"node": 0}}, workload={"clients": 0})
+        group = self.run_group()["group"]
+        self.assertEqual((len(group["failovers"]), group["two_primaries_us"]), (1, 0))
+
+    def test_no_output_speaks_of_slots(self):
+        self.group(KILL, sentinel={**SENTINEL, "quorum": 4}, expect=[{"state": "served", "by": "end"}])
+        done = self.sim("run", "s.json", *REDIS, "--prometheus", "s.prom", "--markdown", "s.md", "--junit", "s.xml", code=1)
+        self.assertIn("the quorum exceeds the number of Sentinels", done.stderr)
+        self.assertRegex((self.work / "s.prom").read_text(), r"gossamer_group_unavailable_seconds\{.*\} 8\.0")
+        for text in (done.stdout, *((self.work / f"s.{kind}").read_text() for kind in ("prom", "md", "xml"))):
+            self.assertNotRegex(text, r"(?i)slot|voting|PFAIL")
+
     def test_sentinels_that_cannot_save_fail_over(self):
         self.group({"at": "1s", "fault": "disk-full", "target": {"process": "sentinel"}}, KILL)
         self.assertIsNotNone(self.run_group()["group"]["failovers"][0]["promoted_at_us"])
@@ -222,6 +235,10 @@ class Standalone(Group):
         self.group({"at": "2s", "action": "command", "command": "FAILOVER", "target": {"node": 0}}, standalone={}, duration="30s")
         report = self.run_group(code=1)
         self.assertEqual((report["clients"]["lost"], report["violations"]), (0, []))
+
+    def test_clients_of_a_former_primary_get_readonly_until_the_name_moves(self):
+        self.group({"at": "2s", "action": "failover", "target": {"node": 1}}, standalone={"endpoint": {"dns_ttl": "3s"}})
+        self.assertRegex(" ".join(self.sim("run", "s.json", *REDIS).stdout.split()), r"for [23](\.\d)? s \(READONLY\)")
 
     def test_what_needs_a_cluster_is_refused(self):
         for more, text in (({"timeline": [{"at": "1s", "action": "rebalance"}]}, "'rebalance' needs a cluster"),

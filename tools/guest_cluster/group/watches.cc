@@ -37,7 +37,10 @@ void ServerWatch::OnFileWrite(const std::string& path, std::string_view /*bytes*
 }
 
 std::optional<Failure> ServerWatch::Update() {
-  if (host().node == nullptr || now() < probe_due_at_ || !CanProbe()) return std::nullopt;
+  if (host().node == nullptr) return std::nullopt;
+  if (pauses_clients() && !std::exchange(members_.server(node_).refuses_writes, true))
+    listener_.OnMemberChange();
+  if (now() < probe_due_at_ || !CanProbe()) return std::nullopt;
   const ProbeResult probe = ProbeStatus({});
   // While it loads, a server refuses PING.
   if (probe.replies.empty() || probe.replies[1].text.starts_with("LOADING")) return probe.failure;
@@ -48,7 +51,7 @@ std::optional<Failure> ServerWatch::Update() {
   ServerState found = known;
   found.primary_ip = sim::InfoField(info, "master_host");
   found.is_ready = true;
-  found.refuses_writes = !write_error().empty();
+  found.refuses_writes = pauses_clients() || !write_error().empty();
   if (!found.primary_ip.empty()) {
     found.has_synced = sim::InfoField(info, "master_link_down_since_seconds") != "-1";
     found.is_eligible = sim::InfoField(info, "slave_priority") != "0";
