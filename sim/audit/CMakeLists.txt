@@ -58,8 +58,8 @@ gossamer_layer(sim_audit
     rearrange.h
     rehearsal.cc
     rehearsal.h
-    remedy/checks.cc
-    remedy/checks.h
+    remedy/claims.cc
+    remedy/claims.h
     remedy/cli_command.cc
     remedy/cli_command.h
     remedy/preconditions.cc

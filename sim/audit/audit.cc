@@ -1,10 +1,12 @@
 #include "sim/audit/audit.h"
 
 #include <algorithm>
+#include <functional>
 #include <string_view>
 #include <utility>
 
 #include "sim/audit/assessment.h"
+#include "sim/audit/observe/node_files.h"
 #include "sim/audit/plan_remedies.h"
 #include "sim/audit/settings_advice.h"
 
@@ -287,6 +289,9 @@ Risk Audit::risk() const {
 Risk Audit::risk_after() const {
   Risk worst = Risk::kNone;
   for (const Finding& finding : findings) worst = std::max(worst, finding.risk_after);
+  // The next audit warns of settings that a restart would undo.
+  if (!settings.empty() && !facts.observed.UpWhere(std::not_fn(KeepsRewrite)).empty())
+    worst = std::max(worst, Risk::kWarning);
   for (const Problem& problem : facts.problems) {
     // Saving a copy leaves the decision to the operator.
     const bool repaired = !problem.runbook.commands.empty() &&

@@ -186,11 +186,12 @@ void ListAssumedTraits(ClusterFacts* facts) {
   const Nodes assumed = cluster.UpWhere([](const auto& n) { return n.traits.persistence_assumed; });
   if (!assumed.empty()) {
     const bool none = cluster.nodes[assumed.front()].traits.persistence == Persistence::kNone;
-    facts->assumptions.push_back(absl::StrCat(
-        "The persistence of ", Plural(assumed.size(), "node"), " is unknown; ",
-        none ? "none is assumed, as on a node that was read"
-             : "RDB snapshots, the default, are assumed. With none, a quick restart erases a shard",
-        " (--persistence)."));
+    const std::string nodes = Plural(assumed.size(), "node");
+    facts->assumptions.push_back(
+        none ? "No persistence is assumed on " + nodes +
+                   ", as on a node that was read (--persistence)."
+             : "Snapshots are assumed on " + nodes +
+                   ". With none, a quick restart erases a shard (--persistence).");
   }
   const Nodes unmeasured = cluster.UpWhere([](const ObservedNode& n) {
     return n.slots > 0 && !n.replicas.empty() &&
@@ -198,10 +199,9 @@ void ListAssumedTraits(ClusterFacts* facts) {
   });
   if (!unmeasured.empty()) {
     facts->unknown.emplace_back("full syncs");
-    facts->assumptions.push_back("The data size or write rate of " +
+    facts->assumptions.push_back("Without --data-size and --write-rate, syncs of " +
                                  Plural(unmeasured.size(), "shard") +
-                                 " is unknown, so syncs and restarts may take longer than "
-                                 "simulated, or never end (--data-size, --write-rate).");
+                                 " are simulated as fast and successful.");
   }
   if (const ManagedService* similar = ServiceWithSamePorts(cluster.view);
       similar != nullptr && cluster.given.service.empty()) {

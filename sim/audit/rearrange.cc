@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <compare>
+#include <deque>
 #include <iterator>
 #include <optional>
 #include <set>
@@ -57,7 +58,8 @@ class Search {
     count(1);
   }
 
-  // Returns the next steps that make progress: one, or if none does, a swap and then a failover.
+  // Returns the next steps that make progress: one, or if none does, a chain of failovers, or
+  // else a swap and then a failover.
   std::vector<Step> Next() {
     const bool skips = !stays_exposed_.empty() || !stays_crowded_.empty();
     FindBest();
@@ -101,6 +103,7 @@ class Search {
       stays_exposed_.insert(shard);
     }
     for (const size_t shard : ShardsToFailOver()) TryFailovers(shard, {});
+    if (best_.empty()) TryFailoverChains();
     if (!best_.empty()) return;
     for (const size_t shard : ShardsToFailOver()) {
       if (stays_crowded_.contains(shard)) continue;
@@ -240,6 +243,36 @@ class Search {
       if (placement_.Pinned(shard) || !MayLead(replica, shard)) continue;
       const Step failover{{replica, shard, shard, primary}};
       first.empty() ? Try({failover}) : Try({first, failover});
+    }
+  }
+
+  // Where a crowded shard's replica is in a domain without room, a primary of that domain can fail
+  // over first. This searches breadth first, and visits each shard and domain once.
+  void TryFailoverChains() {
+    std::deque<std::pair<size_t, std::vector<Step>>>
+        waiting;  // a shard, and the steps after its own
+    std::set<size_t> shards;
+    std::set<std::pair<Level, size_t>> domains;
+    for (const size_t shard : ShardsToFailOver()) {
+      if (shards.insert(shard).second) waiting.push_back({shard, {}});
+    }
+    for (; !waiting.empty() && best_.empty(); waiting.pop_front()) {
+      const auto& [shard, later] = waiting.front();
+      for (const size_t replica : ReplicasOf(shard)) {
+        if (placement_.Pinned(shard) || !MayLead(replica, shard)) continue;
+        std::vector<Step> steps = {{{replica, shard, shard, *placement_.PrimaryOf(shard)}}};
+        steps.append_range(later);
+        Try(steps);
+        for (const Level level : kSharedLevels) {
+          if (voters(level).empty()) continue;
+          const size_t domain = placement_.DomainOf(replica, level);
+          if (!domains.emplace(level, domain).second) continue;
+          for (const size_t node : placement_.domains(level)[domain].nodes) {
+            if (placement_.Votes(node) && shards.insert(placement_.nodes[node].shard).second)
+              waiting.emplace_back(placement_.nodes[node].shard, steps);
+          }
+        }
+      }
     }
   }
 

@@ -69,10 +69,8 @@ absl::StatusOr<Rehearsal> RehearseSteps(std::span<const Step> steps, Variant* cl
 }
 
 bool PromotesReplicas(const Problem& problem) {
-  const Remedy::Kind kind = problem.remedy.kind;
-  // The simulated layout has no replicas of a forgotten primary.
-  return (kind == Remedy::Kind::kForcedFailover || kind == Remedy::Kind::kTakeover) &&
-         problem.remedy.targets.front().primary && !problem.runbook.withheld();
+  return problem.last_resort && problem.last_resort->remedy.kind != Remedy::Kind::kForget &&
+         !problem.last_resort->runbook.withheld();
 }
 
 absl::StatusOr<std::optional<uint32_t>> RehearsePromotions(const ClusterFacts& facts,
@@ -81,7 +79,7 @@ absl::StatusOr<std::optional<uint32_t>> RehearsePromotions(const ClusterFacts& f
   std::set<size_t> lines;
   for (const Problem& problem : facts.problems) {
     if (!PromotesReplicas(problem)) continue;
-    for (const Remedy::Target& target : problem.remedy.targets) lines.insert(target.node);
+    lines.insert_range(NodesOfTargets(problem.last_resort->remedy));
   }
   std::vector<size_t> replicas;
   for (size_t node = 0; node < today.placement().nodes.size(); ++node) {

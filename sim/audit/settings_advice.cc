@@ -48,6 +48,7 @@ std::vector<Setting> PrerequisitesOf(const Variant& today, std::span<const Step>
   std::vector<Setting> settings;
   if (overflows) settings.push_back(BufferSetting(today.placement()));
   if (weakens) settings.push_back({Setting::Kind::kAppendOnly});
+  for (Setting& setting : settings) setting.is_prerequisite = true;
   return settings;
 }
 

@@ -33,6 +33,7 @@ struct Setting {
   };
   Kind kind = Kind::kNodeTimeout;
   uint64_t value = 0;
+  bool is_prerequisite = false;  // of the steps
 
   // These are the arguments of CONFIG SET.
   std::string directive() const;

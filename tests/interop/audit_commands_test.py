@@ -1,16 +1,18 @@
 #!/usr/bin/env python3
-"""Runs the checks, commands and waits of every remedy of `gossamer-sim audit` verbatim against real servers.
+"""Runs the commands and waits of every remedy of `gossamer-sim audit` verbatim against real servers.
 
-Each scenario is audited live and from a saved node list. Each check also meets the damage that it is meant to find (judge/checks.py).
+A saved node list must leave all that can destroy data to a live audit, and that must notice each damage in judge/checks.py.
 The servers are valkey-server if the PATH has one, else redis-server.
 """
 
 import concurrent.futures
 import contextlib
 import dataclasses
+import functools
 import json
 import os
 import random
+import shlex
 import socket
 import typing
 
@@ -45,13 +47,6 @@ def stale_addresses(cluster, rng):
         node.start()
     rest.poll(lambda: all(node("CLUSTER", "NODES").count("fail?") == len(cluster.servers) - 1 for node in cluster.servers), "suspicions")
     return "\n".join(node("CLUSTER", "NODES") for node in cluster.servers)
-
-
-def chained_replica(cluster, rng):
-    """Servers soon repair this by themselves, so only the list shows it."""
-    primary, first, second = cluster.shards[0]
-    lines = primary("CLUSTER", "NODES").splitlines(keepends=True)
-    return "".join(line.replace(primary.id, first.id) if line.startswith(second.id) else line for line in lines)
 
 
 def empty_shard(cluster, rng):
@@ -90,53 +85,39 @@ class Scenario:
     hosts: str = "ab bc ca"  # of each shard's nodes, the primary first
     idle: str = ""
     minimum: int = 0  # min-replicas-to-write
-    sources: tuple = ("full", "saved")
+    source: str = "full"
+    provokes: str = ""  # the remedies whose damage is tried
     serves: bool = True  # all keys afterwards
 
 
 SCENARIOS = [
-    Scenario("rebalance", empty_shard, hosts="ab bc", idle="ca"),
+    Scenario("rebalance", empty_shard, hosts="ab bc", idle="ca", provokes="rebalance"),
     Scenario("enable_aof set_option rewrite_config replicate failover", hosts="aa ac bb"),
     Scenario("lower_minimum restore_minimum", hosts="aa bb ca", minimum=1),
-    Scenario("replicate set_option", hosts="ab bc c", idle="a"),
-    Scenario("resync", damage.broken_link, sources=("full",)),
-    Scenario("promote_copy", latent.empty_primary, sources=("full",)),
-    Scenario("save_copy", latent.old_snapshot, sources=("full",), serves=False),
-    Scenario("forced_failover", damage.no_failover, hosts="abc bca cab"),
+    Scenario("replicate set_option", hosts="ab bc c", idle="a", provokes="replicate"),
+    Scenario("resync", damage.broken_link),
+    Scenario("promote_copy", latent.empty_primary),
+    Scenario("save_copy", latent.old_snapshot, serves=False),
+    Scenario("forced_failover", damage.no_failover, hosts="abc bca cab", provokes="forced_failover"),
     Scenario("takeover", damage.lost_majority, hosts="abc bca ca"),
-    Scenario("meet", stale_addresses, sources=("saved",)),
-    Scenario("replicate", chained_replica, hosts="abc bc ca", sources=("saved",)),
+    Scenario("meet", stale_addresses, source="saved"),
+    Scenario("enable_aof rewrite_config failover", hosts="ab ac bc", provokes="enable_aof rewrite_config failover"),
     # Commands take another form while a node is down.
     Scenario("forget enable_aof failover", damage.ghost_node, hosts="ab ac bc"),
     Scenario("finish_migration", open_slot),
     Scenario("close_slots", leftover_marker, idle="a"),
     Scenario("cover_slots", damage.unassigned_slot),
-    Scenario("reassign_slots", new_identity, hosts="ab bc c", sources=("full",)),
+    Scenario("reassign_slots", new_identity, hosts="ab bc c"),
 ]
 
 
-class ProvingShell(Shell):
-    """Runs each kind of check on the sound cluster, and with its damage."""
-
-    def __init__(self, cluster, hosts, options):
-        super().__init__(cluster.path, cluster.servers, cluster.entry.password, options)
-        self.proved = set()
-        self._cluster = cluster
-        self._hosts = hosts
-
-    def objection(self, check, item):
-        objection = super().objection(check, item)
-        assert not objection, objection
-        for kind in checks.damage_for(check):
-            if kind not in self.proved:
-                with kind(checks.Subject(self._cluster, self.named(check), self._hosts)):
-                    assert super().objection(check, item), f"{kind.__name__} passes: {check}"
-                self.proved.add(kind)
-        return None
+def sure_commands(report):
+    """Those that the audit advises without a doubt about a precondition."""
+    return [line for item in report["advice"] if not item["unverified"] for block in blocks(item, "run") for line in block["commands"]]
 
 
 class Commands(case.Case):
-    def play(self, scenario, source, ip, settings, tls):
+    def play(self, scenario, ip, settings, tls):
         settings = {**SETTINGS, **settings, "min-replicas-to-write": scenario.minimum}
         *shards, idle = [[Member(0, ip, settings) for _ in hosts] for hosts in [*scenario.hosts.split(), scenario.idle]]
         with new_cluster() as cluster:
@@ -152,38 +133,67 @@ class Commands(case.Case):
             places = dict(zip(cluster.servers, scenario.hosts.replace(" ", "") + scenario.idle + "a"))
             hosts = {name: [node for node in places if places[node] == name and node.id in entry.nodes()] for name in "abc"}
             options = ["--hosts", ",".join(f"{name}=" + ",".join(node.id for node in hosts[name]) for name in hosts)]
-            if source == "saved":
-                options += ["--min-replicas-to-write", str(scenario.minimum), "--node-timeout", "3s"]
-            elif entry.password:
-                options += [*tls, "--pass", entry.password]
-            report = verdict.run_audit(case.programs["simulator"], entry, source, *options, saved=saved)
-            # A saved list does not show TLS, so the operator has to add those options.
-            return self.follow(cluster, hosts.values(), scenario, report, tls if source == "saved" else ())
+            saved_options = [*options, "--min-replicas-to-write", str(scenario.minimum), "--node-timeout", "3s"]
+            report = verdict.run_audit(case.programs["simulator"], entry, "saved", *saved_options, saved=saved)
+            self.check_saved(cluster, report)
+            if scenario.source == "saved":
+                # A saved list does not show TLS, so the operator has to add those options.
+                return self.follow(cluster, scenario, report, tls)
+            options += [*tls, "--pass", entry.password] if entry.password else []
+            audit = functools.partial(verdict.run_audit, case.programs["simulator"], entry, "full", *options)
+            proved = self.provoke(cluster, hosts.values(), scenario, audit) if ip == "127.0.0.1" and not tls else set()
+            self.follow(cluster, scenario, audit(), ())
+            return proved
 
-    def follow(self, cluster, hosts, scenario, report, cli_options):
+    def check_saved(self, cluster, report):
+        for item in report["advice"]:
+            if item["remedy"] not in ("failover", "replicate", "set_option", "meet", "lower_minimum", "restore_minimum"):
+                self.assertEqual(blocks(item, "run"), [], item["title"])
+            for block in blocks(item, "check"):
+                program, verb, address, *_ = shlex.split(*block["commands"])
+                self.assertEqual((program, verb), ("gossamer-sim", "audit"))
+                self.assertIn(address, [node.name for node in cluster.running])
+
+    def provoke(self, cluster, hosts, scenario, audit):
+        proved, advice_before = set(), audit()["advice"]
+        for kind, remedy in checks.KINDS.items():
+            if remedy not in scenario.provokes.split():
+                continue
+            item = next(one for one in advice_before if one["remedy"] == remedy)
+            main = (item["conditional"] or item)["commands"]
+            with contextlib.closing(Shell(cluster.path, cluster.servers)) as shell:
+                nodes = shell.named({"commands": main})
+            if remedy == "rebalance":
+                nodes = cluster.servers[-2:]
+            with kind(checks.Subject(cluster, nodes, hosts)):
+                self.assertNotIn(main[0], sure_commands(audit()), kind.__name__)
+            rest.settle(cluster)
+            proved.add(kind)
+        return proved
+
+    def follow(self, cluster, scenario, report, cli_options):
         items = [item for item in report["advice"] if blocks(item, "run") or advice.links_to_repair(cluster, item)]
         self.assertLessEqual(set(scenario.remedies.split()), {item["remedy"] for item in items}, "\n".join(verdict.describe(report)))
         before = client.probe(cluster)
-        with contextlib.closing(ProvingShell(cluster, hosts, cli_options)) as shell:
-            for item in report["advice"]:
+        with contextlib.closing(Shell(cluster.path, cluster.servers, cluster.entry.password, cli_options)) as shell:
+            for item in items:
                 shell.follow(item, lambda: [node.repair_link() for node in advice.links_to_repair(cluster, item)])
         rest.until_serving(cluster, before)
         after = client.probe(cluster)
         self.assertFalse(after.missing if scenario.serves else after.down, f"{after}; {client.describe(after.missing)}")
-        return shell.proved
 
     def play_all(self, ip, settings, *tls):
+        """Returns the kinds of damage that were tried."""
         proved = set()
         with concurrent.futures.ThreadPoolExecutor(PARALLEL) as pool:
-            runs = {(scenario.remedies, source): pool.submit(self.play, scenario, source, ip, settings, tls)
-                    for scenario in SCENARIOS for source in scenario.sources}
+            runs = {scenario.remedies: pool.submit(self.play, scenario, ip, settings, tls) for scenario in SCENARIOS}
             for name, run in runs.items():
                 with self.subTest(name):
-                    proved |= run.result()
-        self.assertEqual([kind.__name__ for kind in checks.KINDS if kind not in proved], [], "no check was printed for these")
+                    proved |= run.result() or set()
+        return proved
 
     def test_plain(self):
-        self.play_all("127.0.0.1", {})
+        self.assertEqual(self.play_all("127.0.0.1", {}), set(checks.KINDS))
 
     def test_ipv6(self):
         try:

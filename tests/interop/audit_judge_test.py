@@ -30,6 +30,8 @@ def parse_arguments():
     parser.add_argument("--damage", action="append", choices=KINDS, default=[],
                         help="inject this instead of the seed's damage; repeatable")
     parser.add_argument("--access", choices=plan.ACCESS, help="give the audit this instead of the seed's access")
+    parser.add_argument("--by-steps", action=argparse.BooleanOptionalAction,
+                        help="audit again after each step, or follow each report as a script; by default the seed decides")
     parser.add_argument("--verbose", action="store_true", help="describe passing seeds too")
     return parser.parse_args()
 
@@ -39,7 +41,8 @@ def show(trial, arguments):
     if trial.problems or arguments.verbose:
         again = [sys.argv[0], arguments.server, arguments.simulator, f"--seeds {trial.seed}",
                  *(f"--damage {kind}" for kind in arguments.damage),
-                 *([f"--access {arguments.access}"] if arguments.access else [])]
+                 *([f"--access {arguments.access}"] if arguments.access else []),
+                 *{None: [], True: ["--by-steps"], False: ["--no-by-steps"]}[arguments.by_steps]]
         lines = [*(f"problem: {problem}" for problem in trial.problems),
                  f"repeat with {PROGRAM}: {' '.join(again)}", *trial.details]
         print(textwrap.indent("\n".join(lines), "    "))
@@ -51,7 +54,7 @@ def main():
     case.need(PROGRAM, "redis-server")
     case.need("redis-cli", "redis-tools")
     kinds = [KINDS[name] for name in arguments.damage]
-    trials = [Trial(arguments.simulator, seed, kinds, arguments.access) for seed in arguments.seeds]
+    trials = [Trial(arguments.simulator, seed, kinds, arguments.access, arguments.by_steps) for seed in arguments.seeds]
     pool = concurrent.futures.ThreadPoolExecutor(arguments.parallel)
     try:
         for done in concurrent.futures.as_completed([pool.submit(one.run) for one in trials]):

@@ -47,7 +47,7 @@ class Audit(case.Case):
         self.assertEqual([finding["cases"] for finding in fatal], [[["h2"]]])
         with contextlib.closing(Shell(self.directory, nodes)) as shell:
             for item in before["advice"]:
-                self.assertIsNone(shell.follow(item))
+                shell.follow(item)
         until_ok(nodes)
         after = self.audit(hosts, 0)
         self.assertEqual(after["advice"], [])

@@ -31,6 +31,8 @@ struct GivenFacts {
   // What valkey-cli needs to reach the nodes, such as "--tls". Never a password.
   std::string cli_options;
   std::string cli_user;  // empty: the default user
+  // The options that describe hosts and zones, quoted for a shell, each after a space.
+  std::string placement_options;
 };
 
 struct Options {

@@ -37,6 +37,7 @@ std::string Inflected(std::string_view text, const std::string& names, bool plur
 void LeaveToService(const ManagedService& service, Problem* problem) {
   if (problem->kind == "partial_list") return;
   problem->remedy = {};
+  problem->last_resort.reset();
   if (problem->kind == "memory") {
     problem->instructions = "Scale the cluster up or out in the service.";
     return;
@@ -85,6 +86,16 @@ Remedy Diagnosis::MeetPods() const {
   return remedy.addresses.size() > 1 && entry.port() != 0 ? remedy : Remedy();
 }
 
+Remedy Diagnosis::CommandsFor(const Nodes& nodes,
+                              absl::FunctionRef<std::string(const ObservedNode&)> command,
+                              std::string condition) const {
+  Remedy remedy{.kind = Remedy::Kind::kCommands,
+                .targets = TargetsOf(cluster_, nodes),
+                .condition = std::move(condition)};
+  for (Remedy::Target& target : remedy.targets) target.command = command(node(target.node));
+  return remedy;
+}
+
 bool Diagnosis::Found(Impact at_least) const {
   return std::ranges::any_of(problems_, [&](const Problem& p) { return p.impact >= at_least; });
 }
@@ -99,6 +110,10 @@ void Diagnosis::AddForNodes(Problem problem) {
   for (std::string* text :
        {&problem.summary, &problem.cause, &problem.repair, &problem.instructions}) {
     *text = Inflected(*text, names, problem.nodes.size() > 1);
+  }
+  if (std::optional<LastResort>& other = problem.last_resort) {
+    for (std::string* text : {&other->title, &other->instructions})
+      *text = Inflected(*text, names, problem.nodes.size() > 1);
   }
   Add(std::move(problem));
 }
@@ -144,6 +159,8 @@ std::vector<Problem> Diagnose(const ObservedCluster& cluster) {
       if (remedy.targets.empty()) remedy.targets = TargetsOf(cluster, problem.nodes);
       problem.runbook = RunbookOf(cluster, remedy);
     }
+    if (problem.last_resort)
+      problem.last_resort->runbook = RunbookOf(cluster, problem.last_resort->remedy);
   }
   std::ranges::stable_sort(problems, std::greater{},
                            [](const Problem& p) { return std::pair(p.risk, p.impact); });

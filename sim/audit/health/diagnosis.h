@@ -9,6 +9,7 @@
 #include <utility>
 #include <vector>
 
+#include "absl/functional/function_ref.h"
 #include "sim/audit/health/problem.h"
 
 namespace gossamer::sim::audit {
@@ -25,6 +26,10 @@ class Diagnosis {
   std::string NamesWithKeys(const Nodes& nodes) const;
   // Returns the remedy for running pods that match no running node.
   Remedy MeetPods() const;
+  // Returns the remedy that sends each of the nodes its command.
+  Remedy CommandsFor(const Nodes& nodes,
+                     absl::FunctionRef<std::string(const ObservedNode&)> command,
+                     std::string condition = {}) const;
   bool Found(Impact at_least) const;
   bool Found(std::string_view kind) const;
 

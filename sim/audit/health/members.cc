@@ -1,6 +1,7 @@
 // Checks that the listed nodes exist, and can be reached at their addresses.
 #include <algorithm>
 #include <map>
+#include <optional>
 #include <set>
 #include <string>
 #include <utility>
@@ -20,9 +21,10 @@ namespace gossamer::sim::audit {
 namespace {
 
 // During an outage, a node without slots may still have the last copy of some.
-Remedy ForgetIfHealthy(const Diagnosis& d) {
-  return {d.Found(Impact::kOutage) || d.cluster().partial ? Remedy::Kind::kManual
-                                                          : Remedy::Kind::kForget};
+std::optional<LastResort> ForgetIfHealthy(const Diagnosis& d, const Nodes& nodes,
+                                          std::string title) {
+  if (d.Found(Impact::kOutage) || d.cluster().partial) return std::nullopt;
+  return LastResort{std::move(title), "", {Remedy::Kind::kForget, TargetsOf(d.cluster(), nodes)}};
 }
 
 void CheckDownNodes(Diagnosis& d) {
@@ -47,9 +49,9 @@ void CheckDownNodes(Diagnosis& d) {
                   .nodes = down,
                   .summary = "{Node|Nodes} $ {is|are} unreachable; {it owns|they own} no slots.",
                   .cause = "The shard of such a replica or former primary has one copy less.",
-                  .repair = "Bring back or remove $",
+                  .repair = "Bring back $",
                   .instructions = "A node that starts with its nodes.conf rejoins its shard.",
-                  .remedy = ForgetIfHealthy(d)};
+                  .last_resort = ForgetIfHealthy(d, down, "Or remove $ from the cluster")};
   if (d.cluster().partial) problem.summary = "{Node|Nodes} $ {is|are} unreachable.";
   const auto has_empty_primary = [&d](size_t node) {
     return d.node(node).primary && IsSuspiciouslyEmpty(d.cluster(), d.node(*d.node(node).primary));
@@ -60,25 +62,48 @@ void CheckDownNodes(Diagnosis& d) {
     problem.repair = "Copy the data files of $";
     problem.instructions =
         "Do that before any start, since a replica then syncs from its empty primary.";
-    problem.remedy = {};
+    problem.last_resort.reset();
   }
   d.AddForNodes(std::move(problem));
 }
 
+// A replica that announces the address of another node loses its own in all views.
+void CheckRunningGhosts(Diagnosis& d) {
+  const ObservedCluster& cluster = d.cluster();
+  const Nodes nodes =
+      cluster.Where([&](const auto& n) { return n.lost_address && StillReplicates(cluster, n); });
+  std::set<std::string> addresses;
+  for (const size_t node : nodes)
+    addresses.insert_range(UnlistedReplicas(cluster, d.node(*d.node(node).primary)));
+  const std::string where =
+      Verbatim(Enumeration(std::vector(addresses.begin(), addresses.end()), 3));
+  d.AddForNodes(
+      {.kind = "wrong_address",
+       .impact = Impact::kBlocksAdvice,
+       .nodes = nodes,
+       .summary = "{Replica|Replicas} $ {has|have} no address in the cluster, but "
+                  "{runs|run} and {replicates|replicate} at " +
+                  where + ".",
+       .cause = "Another node answers at the announced address. Such a replica is never elected.",
+       .repair = "Correct the address that " + where + " {announces|announce}",
+       .instructions = "Set cluster-announce-ip, cluster-announce-port and "
+                       "cluster-announce-bus-port. Do not forget the {node|nodes}."});
+}
+
 void CheckGhosts(Diagnosis& d) {
-  Problem problem{
-      .kind = "ghost_nodes",
-      .nodes = d.cluster().Where([](const auto& n) { return n.lost_address && n.slots == 0; }),
-      .summary = "$ {is a ghost node|are ghost nodes}: still listed, but without an address.",
-      .cause =
-          "A node with another ID has taken the address (noaddr), as after a restart without "
-          "nodes.conf.",
-      .repair = "Forget the ghost {node|nodes}",
-      .instructions =
-          "If the new node has not joined, add it with CLUSTER MEET and CLUSTER "
-          "REPLICATE.",
-      .remedy = ForgetIfHealthy(d)};
-  d.AddForNodes(std::move(problem));
+  const Nodes ghosts = d.cluster().Where([&](const ObservedNode& n) {
+    return n.lost_address && n.slots == 0 && !StillReplicates(d.cluster(), n);
+  });
+  d.AddForNodes(
+      {.kind = "ghost_nodes",
+       .nodes = ghosts,
+       .summary = "$ {is a ghost node|are ghost nodes}: still listed, but without an address.",
+       .cause = "A node with another ID has taken the address (noaddr), as after a restart without "
+                "nodes.conf.",
+       .repair = "Bring back or replace the ghost {node|nodes}",
+       .instructions = "Add the node at its present address with CLUSTER MEET, and if it has a new "
+                       "ID, give it a primary with CLUSTER REPLICATE.",
+       .last_resort = ForgetIfHealthy(d, ghosts, "Forget the ghost {node|nodes}")});
 }
 
 void CheckHandshakes(Diagnosis& d) {
@@ -267,6 +292,7 @@ void CheckMembers(Diagnosis& d) {
   CheckEndpoints(d);
   CheckPods(d);
   CheckDownNodes(d);
+  CheckRunningGhosts(d);
   CheckGhosts(d);
   CheckHandshakes(d);
 }

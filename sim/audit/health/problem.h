@@ -7,6 +7,7 @@
 #define GOSSAMER_SIM_AUDIT_HEALTH_PROBLEM_H_
 
 #include <cstdint>
+#include <optional>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -26,6 +27,14 @@ enum class Impact : uint8_t {
   kOutage,         // some slots are not served
 };
 
+// A way to end a problem that gives something up, if its repair is impossible.
+struct LastResort {
+  std::string title;
+  std::string instructions = {};  // sentences that say what is lost
+  Remedy remedy = {};
+  Runbook runbook = {};  // Diagnose() fills it
+};
+
 struct Problem {
   std::string_view kind;  // a constant, which the JSON report has
   Risk risk = Risk::kWarning;
@@ -40,6 +49,7 @@ struct Problem {
   Runbook runbook = {};           // of that remedy; Diagnose() fills it
 
   std::string_view directive = {};  // setting it on all nodes ends the problem
+  std::optional<LastResort> last_resort = std::nullopt;
 };
 
 // Returns the worst first.

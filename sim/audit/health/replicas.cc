@@ -1,5 +1,6 @@
 // Checks that replicas have the data of their primaries and can replace them.
 #include <algorithm>
+#include <iterator>
 #include <optional>
 #include <set>
 #include <string>
@@ -8,8 +9,6 @@
 #include <vector>
 
 #include "absl/strings/str_cat.h"
-#include "core/base/strings.h"
-#include "core/base/words.h"
 #include "core/bus/types.h"
 #include "sim/audit/common/enumeration.h"
 #include "sim/audit/health/diagnosis.h"
@@ -56,19 +55,19 @@ void CheckLinks(Diagnosis& d, LinkState state, const char* summary) {
                     "While cluster-replica-validity-factor allows, {it|they} can be elected and "
                     "then overwrite the primary's data.");
   }
-  d.AddForNodes({.kind = "replica_not_synced",
-                 .risk = exposed ? Risk::kCritical : Risk::kWarning,
-                 .impact = Impact::kPinsNodes,
-                 .nodes = nodes,
-                 .summary = summary,
-                 .cause = cause,
-                 .repair = "Get $ in sync",
-                 .instructions =
-                     "If INFO does not soon show master_link_status:up, the log gives the "
-                     "reason: primaryauth or primaryuser, tls-replication, a firewall, a full "
-                     "disk, an older version, or client-output-buffer-limit. Until then, a "
-                     "forced failover loses data.",
-                 .remedy = {Remedy::Kind::kResync}});
+  d.AddForNodes(
+      {.kind = "replica_not_synced",
+       .risk = exposed ? Risk::kCritical : Risk::kWarning,
+       .impact = Impact::kPinsNodes,
+       .nodes = nodes,
+       .summary = summary,
+       .cause = cause,
+       .repair = state == LinkState::kSyncing ? "Wait for the full sync of $" : "Get $ in sync",
+       .instructions = "If INFO does not soon show master_link_status:up, the log gives the "
+                       "reason: primaryauth or primaryuser, tls-replication, a firewall, a full "
+                       "disk, an older version, or client-output-buffer-limit. Until then, a "
+                       "forced failover loses data.",
+       .remedy = {Remedy::Kind::kResync}});
 }
 
 // Returns "INFO shows 5 keys in db0 and db2.", since DBSIZE counts only one database.
@@ -136,34 +135,22 @@ void CheckMinReplicas(Diagnosis& d) {
   if (nodes.empty()) return;
   const std::string directive =
       d.node(nodes.front()).traits.has_sync_minimum ? "min-sync-replicas" : "min-replicas-to-write";
+  Nodes stopped;
+  for (const size_t primary : nodes) {
+    std::ranges::copy_if(d.node(primary).replicas, std::back_inserter(stopped),
+                         [&](size_t n) { return !d.node(n).up && !d.node(n).lost_address; });
+  }
   d.AddForNodes({.kind = "too_few_replicas",
                  .impact = Impact::kRefusesWrites,
                  .nodes = nodes,
                  .summary = "{Primary|Primaries} $ {refuses|refuse} writes: fewer replicas are in "
                             "sync than " +
                             directive + " requires.",
-                 .repair = "Give $ enough replicas",
+                 .repair = "Give $ enough replicas" +
+                           (stopped.empty() ? "" : ": start " + Verbatim(d.Names(stopped))),
                  .instructions = "Repair a replica, or add one with CLUSTER REPLICATE. Lowering " +
                                  directive +
                                  " also works, but a failure can then lose more writes."});
-}
-
-// Returns the addresses of the replicas in the primary's INFO that are no known node.
-std::vector<std::string> UnlistedReplicas(const Diagnosis& d, const ObservedNode& primary) {
-  std::vector<std::string> addresses;
-  for (size_t i = 0;; ++i) {
-    const std::vector<std::string_view> fields =
-        SplitWords(primary.Info(absl::StrCat("slave", i)), ",=");
-    if (fields.size() < 4) return addresses;
-    const std::string address = absl::StrCat(ToAbsl(fields[1]), ":", ToAbsl(fields[3]));
-    if (std::ranges::none_of(d.cluster().nodes, [&](const ObservedNode& node) {
-          return address == absl::StrCat(node.host, ":", node.port());
-        })) {
-      const bool ipv6 = fields[1].find(':') != std::string_view::npos;
-      addresses.push_back(ipv6 ? absl::StrCat("[", ToAbsl(fields[1]), "]:", ToAbsl(fields[3]))
-                               : address);
-    }
-  }
 }
 
 // A replica that all nodes have forgotten shows only in the INFO of its primary.
@@ -173,7 +160,7 @@ void CheckUnlistedReplicas(Diagnosis& d) {
   std::vector<std::string> unlisted;
   const Nodes primaries = d.cluster().UpWhere([&](const ObservedNode& node) {
     if (node.InfoNumber("connected_slaves") <= node.replicas.size()) return false;
-    const std::vector<std::string> own = UnlistedReplicas(d, node);
+    const std::vector<std::string> own = UnlistedReplicas(d.cluster(), node);
     unlisted.insert(unlisted.end(), own.begin(), own.end());
     return !own.empty();
   });
@@ -227,15 +214,22 @@ void CheckPermissions(Diagnosis& d) {
 
 void CheckPrimaryAuth(Diagnosis& d) {
   const ObservedCluster& cluster = d.cluster();
+  const Nodes lacking = cluster.UpWhere(
+      [&](const auto& n) { return n.report.lacks_primary_auth && cluster.service == nullptr; });
+  // An empty value would do nothing, so the shell stops without the variable.
+  const auto set_password = [](const ObservedNode&) {
+    return R"(config set masterauth "${REDISCLI_AUTH:?}")";
+  };
   d.AddForNodes(
       {.kind = "no_primary_auth",
        .impact = Impact::kPinsNodes,
-       .nodes = cluster.UpWhere([&](const auto& n) {
-         return n.report.lacks_primary_auth && cluster.service == nullptr;
-       }),
+       .nodes = lacking,
        .summary = "$ {requires|require} a password but {has|have} no primaryauth.",
        .cause = "After a failover or a lost connection, {it|they} cannot sync as a replica.",
-       .repair = "Set primaryauth on $"});
+       .repair = "Set primaryauth on $",
+       .remedy = d.CommandsFor(
+           lacking, set_password,
+           "Only if REDISCLI_AUTH has the password of primaryuser, or else of the default user")});
   d.AddForNodes(
       {.kind = "wrong_primary_auth",
        .impact = Impact::kPinsNodes,
@@ -311,32 +305,45 @@ bool LacksSyncMode(const Diagnosis& d, const ObservedNode& node) {
          !supported && node.Info("sync_enabled").empty();
 }
 
+Remedy SetNoFailover(const Diagnosis& d, const Nodes& nodes, const std::string& value,
+                     std::string condition = {}) {
+  return d.CommandsFor(
+      nodes, [&](const ObservedNode&) { return "config set cluster-replica-no-failover " + value; },
+      std::move(condition));
+}
+
 void CheckCandidates(Diagnosis& d) {
   for (const bool lacks_mode : {false, true}) {
+    const Nodes nodes = d.cluster().UpWhere([&](const ObservedNode& n) {
+      return HasServingPrimary(d, n) && IsInSync(n) && !ShardHasCandidate(d, n) &&
+             !IsOutsideInSyncSet(n) && LacksSyncMode(d, n) == lacks_mode;
+    });
     d.AddForNodes(
         {.kind = "no_candidate",
-         .nodes = d.cluster().UpWhere([&](const ObservedNode& n) {
-           return HasServingPrimary(d, n) && IsInSync(n) && !ShardHasCandidate(d, n) &&
-                  !IsOutsideInSyncSet(n) && LacksSyncMode(d, n) == lacks_mode;
-         }),
+         .nodes = nodes,
          .summary = "{Replica|Replicas} $ cannot be elected (nofailover), nor can any other in "
                     "{its shard|their shards}.",
          .repair = "Let a replica be elected",
          .instructions =
              lacks_mode ? "Keep cluster-replica-no-failover on $, and add replicas that support "
                           "sync-replication."
-                        : "Unless that is intended, set cluster-replica-no-failover no on $."});
+                        : "Set cluster-replica-no-failover no on $.",
+         .remedy = lacks_mode
+                       ? Remedy()
+                       : SetNoFailover(d, nodes, "no", "Only if that setting is not intended")});
   }
+  const Nodes asynchronous = d.cluster().UpWhere(
+      [&](const ObservedNode& n) { return LacksSyncMode(d, n) && !HasNoFailover(n); });
   d.AddForNodes(
       {.kind = "asynchronous_candidate",
        .risk = Risk::kCritical,
        .impact = Impact::kPinsNodes,
-       .nodes = d.cluster().UpWhere(
-           [&](const ObservedNode& n) { return LacksSyncMode(d, n) && !HasNoFailover(n); }),
+       .nodes = asynchronous,
        .summary =
            "{Replica|Replicas} $ can be elected, but {does|do} not support sync-replication.",
        .cause = "A failover can lose acknowledged writes, and turns that mode off.",
-       .repair = "Set cluster-replica-no-failover yes on $"});
+       .repair = "Set cluster-replica-no-failover yes on $",
+       .remedy = SetNoFailover(d, asynchronous, "yes")});
 }
 
 void CheckReplicaVersions(Diagnosis& d) {

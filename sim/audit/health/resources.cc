@@ -2,7 +2,9 @@
 #include <algorithm>
 #include <functional>
 #include <string>
+#include <utility>
 
+#include "absl/strings/str_cat.h"
 #include "sim/audit/health/diagnosis.h"
 #include "sim/audit/observe/copies.h"
 #include "sim/audit/observe/node_files.h"
@@ -99,27 +101,34 @@ void CheckMemory(Diagnosis& d, bool refusing) {
                        "also works, but deletes data."});
 }
 
-// A replica's limits take effect when it is promoted.
-void CheckReplicaLimits(Diagnosis& d) {
-  const auto too_small = [&d](const ObservedNode& node, const char* limit, const char* usage) {
-    return node.primary && HasTooLowLimit(node, d.node(*node.primary), limit, usage);
+// A replica's limit takes effect when it is promoted.
+void CheckReplicaLimit(Diagnosis& d, const std::string& limit, const char* usage, Problem problem) {
+  problem.impact = Impact::kPinsNodes;
+  problem.nodes = d.cluster().UpWhere([&](const ObservedNode& n) {
+    return n.primary && HasTooLowLimit(n, d.node(*n.primary), limit.c_str(), usage);
+  });
+  problem.summary = "On {replica|replicas} $, " + limit + " is below what the primary uses.";
+  problem.repair = "Raise " + limit + " on $ to that of the primary";
+  const auto set = [&](const ObservedNode& n) {
+    return absl::StrCat("config set ", limit, " ", d.node(*n.primary).InfoNumber(limit));
   };
-  d.AddForNodes({.kind = "memory",
-                 .impact = Impact::kPinsNodes,
-                 .nodes = d.cluster().UpWhere([&](const ObservedNode& n) {
-                   return too_small(n, "maxmemory", "used_memory");
+  problem.remedy = d.CommandsFor(problem.nodes, set, "Only if the host has room for that");
+  d.AddForNodes(std::move(problem));
+}
+
+// Until its first rewrite has finished, a restart finds no append-only file.
+void CheckFirstRewrite(Diagnosis& d) {
+  d.AddForNodes({.kind = "first_rewrite",
+                 .impact = Impact::kBlocksAdvice,
+                 .nodes = d.cluster().UpWhere([](const ObservedNode& n) {
+                   return n.Info("aof_enabled") == "1" && n.Info("aof_base_size") == "0" &&
+                          !HasFailedSave(n) &&
+                          (n.Info("aof_rewrite_in_progress") == "1" ||
+                           n.Info("aof_rewrite_scheduled") == "1");
                  }),
-                 .summary = "On {replica|replicas} $, maxmemory is below what the primary uses.",
-                 .cause = "After a failover, the shard evicts keys or refuses writes.",
-                 .repair = "Raise maxmemory on $"});
-  d.AddForNodes({.kind = "maxclients",
-                 .impact = Impact::kPinsNodes,
-                 .nodes = d.cluster().UpWhere([&](const ObservedNode& n) {
-                   return too_small(n, "maxclients", "connected_clients");
-                 }),
-                 .summary = "On {replica|replicas} $, maxclients is below what the primary uses.",
-                 .cause = "After a failover, some clients cannot connect.",
-                 .repair = "Raise maxclients on $"});
+                 .summary = "$ {is|are} writing {its|their} first append-only file.",
+                 .repair = "Wait for $",
+                 .instructions = "Restart no node until INFO shows aof_rewrite_in_progress:0."});
 }
 
 void CheckBusy(Diagnosis& d) {
@@ -145,14 +154,17 @@ void CheckClients(Diagnosis& d) {
                  }),
                  .summary = "$ {refuses|refuse} new clients and replicas (maxclients).",
                  .repair = "Close connections to $, or raise maxclients"});
+  const Nodes paused = d.cluster().UpWhere([](const ObservedNode& n) {
+    return n.slots > 0 && n.Info("paused_reason") == "client_pause";
+  });
   d.AddForNodes({.kind = "paused",
                  .impact = Impact::kRefusesWrites,
-                 .nodes = d.cluster().UpWhere([](const ObservedNode& n) {
-                   return n.slots > 0 && n.Info("paused_reason") == "client_pause";
-                 }),
+                 .nodes = paused,
                  .summary = "Writes to $ hang, because of CLIENT PAUSE.",
                  .repair = "End the pause",
-                 .instructions = "Unless maintenance depends on it, send CLIENT UNPAUSE."});
+                 .remedy = d.CommandsFor(
+                     paused, [](const ObservedNode&) { return "client unpause"; },
+                     "Only if no maintenance depends on it")});
 }
 
 void CheckLoading(Diagnosis& d, bool with_slots) {
@@ -180,7 +192,15 @@ void CheckResources(Diagnosis& d) {
     CheckMemory(d, refusing);
     CheckLoading(d, refusing);
   }
-  CheckReplicaLimits(d);
+  CheckReplicaLimit(d, "maxmemory", "used_memory",
+                    {.kind = "memory",
+                     .summary = {},
+                     .cause = "After a failover, the shard evicts keys or refuses writes."});
+  CheckReplicaLimit(d, "maxclients", "connected_clients",
+                    {.kind = "maxclients",
+                     .summary = {},
+                     .cause = "After a failover, some clients cannot connect."});
+  CheckFirstRewrite(d);
   CheckBusy(d);
   CheckClients(d);
 }

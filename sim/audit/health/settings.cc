@@ -9,6 +9,7 @@
 #include "absl/strings/str_cat.h"
 #include "sim/audit/common/enumeration.h"
 #include "sim/audit/health/diagnosis.h"
+#include "sim/audit/observe/node_files.h"
 #include "sim/audit/observe/read_traits.h"
 
 namespace gossamer::sim::audit {
@@ -83,6 +84,26 @@ void CheckVersions(Diagnosis& d) {
   CheckUniform(d, VersionText, std::move(problem));
 }
 
+// The audit reads no files, but the counts of commands show that a file cannot have a change.
+void CheckUnsavedSettings(Diagnosis& d, bool has_file) {
+  d.AddForNodes(
+      {.kind = "unsaved_settings",
+       .nodes = d.cluster().UpWhere([&](const ObservedNode& n) {
+         return d.cluster().service == nullptr && SuccessfulCalls(n, "cmdstat_config|set") > 0 &&
+                SuccessfulCalls(n, "cmdstat_config|rewrite") == 0 && KeepsRewrite(n) == has_file;
+       }),
+       .summary = "A restart of $ undoes what was changed with CONFIG SET.",
+       .cause = has_file ? "No CONFIG REWRITE has succeeded since the start."
+                         : "There is no configuration file that could keep it.",
+       .repair = "Keep the changed settings of $",
+       .instructions =
+           absl::StrCat(has_file ? "If you edit the configuration file instead"
+                                 : "Add them to the command line or the ConfigMap. After that",
+                        ", CONFIG RESETSTAT ends this warning."),
+       .remedy = {.kind = has_file ? Remedy::Kind::kRewriteConfig : Remedy::Kind::kManual,
+                  .condition = has_file ? "Only if no temporary change is in force" : ""}});
+}
+
 }  // namespace
 
 bool IsUniformDirective(std::string_view name) {
@@ -92,6 +113,7 @@ bool IsUniformDirective(std::string_view name) {
 void CheckSettings(Diagnosis& d) {
   const ObservedCluster& cluster = d.cluster();
   CheckVersions(d);
+  for (const bool has_file : {false, true}) CheckUnsavedSettings(d, has_file);
   for (const std::string_view directive : kUniformDirectives) {
     CheckUniform(d, [&](const ObservedNode& node) { return cluster.Config(node, directive); },
                  {.kind = "settings_differ",
@@ -108,14 +130,22 @@ void CheckSettings(Diagnosis& d) {
        .repair = "Use the highest value of cluster-databases",
        .instructions =
            "This takes a restart. A replica exits if a full sync has a database that it lacks."});
+  const auto period_s = [&](const ObservedNode& n) {
+    return cluster.ConfigNumber(n, "repl-ping-replica-period", 10);
+  };
+  const Nodes hasty = cluster.UpWhere([&](const ObservedNode& n) {
+    return cluster.ConfigNumber(n, "repl-timeout", 60) <= period_s(n);
+  });
+  // The defaults have this ratio.
+  const auto raise = [&](const ObservedNode& n) {
+    return absl::StrCat("config set repl-timeout ", period_s(n) * 6);
+  };
   d.AddForNodes({.kind = "repl_timeout",
-                 .nodes = cluster.UpWhere([&](const ObservedNode& n) {
-                   return cluster.ConfigNumber(n, "repl-timeout", 60) <=
-                          cluster.ConfigNumber(n, "repl-ping-replica-period", 10);
-                 }),
+                 .nodes = hasty,
                  .summary = "On $, repl-timeout is not above repl-ping-replica-period.",
                  .cause = "An idle replication link then times out again and again.",
-                 .repair = "Raise repl-timeout"});
+                 .repair = "Raise repl-timeout",
+                 .remedy = d.CommandsFor(hasty, raise)});
 }
 
 }  // namespace gossamer::sim::audit

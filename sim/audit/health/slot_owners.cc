@@ -104,17 +104,46 @@ std::string OutageLead(const Diagnosis& d, size_t slots) {
   return Plural(slots, "slot") + (slots == 1 ? " is down: " : " are down: ");
 }
 
+// Returns a sentence after a space if the replica is known to lack more than the last writes.
+std::string AgeText(const Diagnosis& d, size_t index) {
+  const ObservedNode& replica = d.node(index);
+  const LinkState link = replica.traits.link;
+  const std::string name = d.NamesWithKeys({index});
+  if (link == LinkState::kNeverUp || link == LinkState::kSyncing)
+    return " " + name + " has not synced since it started, so the age of its data is unknown.";
+  if (link != LinkState::kDown) return "";
+  const auto seconds = [](Duration length) { return absl::StrCat(length.ms() / 1000, " s"); };
+  const std::optional<Duration> silent = d.node(*replica.primary).down_for;
+  return absl::StrCat(
+      " ", name, " has received nothing for ", seconds(replica.traits.link_down_for),
+      silent ? ", and its primary has been silent for " + seconds(*silent) : "", ".");
+}
+
+// The files of a silent primary may be the best copy, so a promotion is only the last resort.
 void AddPromotions(const Diagnosis& d, Problem* problem) {
   const Remedy::Kind kind =
       HasMajority(d.cluster()) ? Remedy::Kind::kForcedFailover : Remedy::Kind::kTakeover;
+  Remedy remedy;
   std::string effects;
   for (const size_t primary : problem->nodes)
-    effects += AddPromotion(d, d.node(primary).replicas, kind, &problem->remedy);
-  if (problem->remedy.targets.empty()) return;
-  problem->instructions +=
-      " A primary that returns empty or with an old snapshot overwrites its replicas, so without "
-      "an append-only file promote a replica first." +
-      Verbatim(effects);
+    effects += AddPromotion(d, d.node(primary).replicas, kind, &remedy);
+  if (remedy.targets.empty()) return;
+  const Nodes promoted = NodesOfTargets(remedy);
+  constexpr size_t kMostAges = 3;
+  for (size_t i = 0; i < std::min(promoted.size(), kMostAges); ++i)
+    effects += AgeText(d, promoted[i]);
+  const auto keeps_log = [&](size_t node) {
+    return !d.node(node).traits.persistence_assumed &&
+           d.node(node).traits.persistence == Persistence::kAppendOnly;
+  };
+  if (!std::ranges::all_of(promoted, keeps_log)) {
+    problem->instructions +=
+        " Without an append-only file, a primary can return empty or with an old snapshot, and "
+        "overwrites its replicas. So save their data first, and start no primary that has no "
+        "files.";
+  }
+  problem->last_resort = {"Or give up $, and promote " + Verbatim(d.Names(promoted)),
+                          Verbatim(effects.empty() ? "" : effects.substr(1)), std::move(remedy)};
 }
 
 // Names the unreachable replicas of primaries whose keys no running replica has.
@@ -201,8 +230,8 @@ void AddWithRecovery(Diagnosis& d, Problem problem) {
   const bool returned = has_ghosts && AddReturnedPrimaries(d, &problem);
   if (problem.remedy.kind == Remedy::Kind::kManual) AddPromotions(d, &problem);
   AddStoppedReplicas(d, &problem);
-  if (!returned && problem.remedy.targets.size() < problem.nodes.size())
-    AddLastResorts(d, &problem);
+  const size_t replaceable = problem.last_resort ? problem.last_resort->remedy.targets.size() : 0;
+  if (!returned && replaceable < problem.nodes.size()) AddLastResorts(d, &problem);
   d.AddForNodes(std::move(problem));
 }
 

@@ -88,4 +88,8 @@ std::string SeparationText(NodeFile file) {
   return kTexts[static_cast<size_t>(file)];
 }
 
+bool KeepsRewrite(const ObservedNode& node) {
+  return !node.pod && PathOf(NodeFile::kConfiguration, node) != "";
+}
+
 }  // namespace gossamer::sim::audit

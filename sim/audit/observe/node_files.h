@@ -25,6 +25,9 @@ std::vector<Nodes> NodesByMachine(const ObservedCluster& cluster);
 std::vector<Nodes> NodesSharing(NodeFile file, const ObservedCluster& cluster);
 // Returns "its own dbfilename".
 std::string SeparationText(NodeFile file);
+// False if the node is known to have no configuration file that CONFIG REWRITE could change for
+// good.
+bool KeepsRewrite(const ObservedNode& node);
 
 }  // namespace gossamer::sim::audit
 

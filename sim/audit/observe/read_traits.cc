@@ -1,15 +1,18 @@
 #include "sim/audit/observe/read_traits.h"
 
 #include <algorithm>
+#include <map>
 #include <optional>
 #include <string>
 #include <string_view>
 #include <vector>
 
-#include "core/base/strings.h"
+#include "absl/strings/str_cat.h"
+#include "core/base/integer_text.h"
 #include "core/base/words.h"
 #include "sim/scenario/generate/node_contents.h"
 #include "sim/scenario/generate/node_values.h"
+#include "sim/scenario/layout/cluster_address.h"
 #include "sim/scenario/schema/schema_data.h"
 
 namespace gossamer::sim::audit {
@@ -128,6 +131,27 @@ void ReadLoad(const ObservedCluster& cluster, const ObservedNode& node, NodeTrai
   if (cluster.Config(node, "repl-diskless-sync") == "no") limits.save_bytes_per_s = 37'000'000;
 }
 
+// Returns the number after "name=" in an INFO value such as "calls=3,usec=20".
+uint64_t NumberIn(std::string_view value, std::string_view name) {
+  const std::vector<std::string_view> words = SplitWords(value, ",=");
+  const auto found = std::ranges::find(words, name);
+  return words.end() - found < 2
+             ? 0
+             : static_cast<uint64_t>(gossamer::ParseInteger(found[1]).value_or(0));
+}
+
+// Returns the replicas in the primary's INFO, by address, with the seconds since their last reply.
+std::map<std::string, uint64_t> ReplicaLags(const ObservedNode& primary) {
+  std::map<std::string, uint64_t> lags_s;
+  for (size_t i = 0;; ++i) {
+    const std::string_view line = primary.Info(absl::StrCat("slave", i));
+    const std::vector<std::string_view> fields = SplitWords(line, ",=");
+    if (fields.size() < 4) return lags_s;
+    lags_s[HostAndPort(std::string(fields[1]), static_cast<uint16_t>(NumberIn(line, "port")))] =
+        NumberIn(line, "lag");
+  }
+}
+
 }  // namespace
 
 std::string_view ShardHealthOf(const ObservedCluster& cluster, const ObservedNode& node) {
@@ -205,6 +229,36 @@ void ReadTraits(ObservedCluster* cluster) {
     traits.may_change_role =
         node.slots > 0 || node.is_replica() || !(DataBytesOf(node.report) > 0u);
   }
+}
+
+std::vector<std::string> UnlistedReplicas(const ObservedCluster& cluster,
+                                          const ObservedNode& primary) {
+  const auto address_of = [](const ObservedNode& node) {
+    return HostAndPort(node.host, node.port());
+  };
+  std::vector<std::string> addresses;
+  for (const auto& [address, lag_s] : ReplicaLags(primary)) {
+    if (!std::ranges::contains(cluster.nodes, address, address_of)) addresses.push_back(address);
+  }
+  return addresses;
+}
+
+bool StillReplicates(const ObservedCluster& cluster, const ObservedNode& node) {
+  // A silent replica stays listed until repl-timeout, but a running one replies every second.
+  constexpr uint64_t kMostLagS = 2;
+  if (node.up || !node.primary) return false;
+  const ObservedNode& primary = cluster.nodes[*node.primary];
+  const std::vector<std::string> addresses = node.lost_address
+                                                 ? UnlistedReplicas(cluster, primary)
+                                                 : std::vector{HostAndPort(node.host, node.port())};
+  return std::ranges::any_of(ReplicaLags(primary), [&](const auto& replica) {
+    return replica.second <= kMostLagS && std::ranges::contains(addresses, replica.first);
+  });
+}
+
+uint64_t SuccessfulCalls(const ObservedNode& node, std::string_view field) {
+  const uint64_t calls = NumberIn(node.Info(field), "calls");
+  return calls - std::min(calls, NumberIn(node.Info(field), "failed_calls"));
 }
 
 }  // namespace gossamer::sim::audit

@@ -6,7 +6,9 @@
 
 #include <cstdint>
 #include <optional>
+#include <string>
 #include <string_view>
+#include <vector>
 
 #include "sim/audit/observe/observed_cluster.h"
 
@@ -30,6 +32,13 @@ std::optional<uint64_t> KeyCountOf(const ObservedNode& node);
 bool HaveDiverged(const ServerVersion& a, const ServerVersion& b);
 // Returns the nodes that count as up, but that a client has failed to reach where it should have.
 Nodes UnansweringNodes(const ObservedCluster& cluster);
+// Returns the addresses of the replicas in the primary's INFO that are no known node.
+std::vector<std::string> UnlistedReplicas(const ObservedCluster& cluster,
+                                          const ObservedNode& primary);
+// True for a replica that counts as down, although its primary's INFO lists it as connected.
+bool StillReplicates(const ObservedCluster& cluster, const ObservedNode& node);
+// Returns how often a command has succeeded, by a field such as "cmdstat_config|set".
+uint64_t SuccessfulCalls(const ObservedNode& node, std::string_view field);
 
 }  // namespace gossamer::sim::audit
 

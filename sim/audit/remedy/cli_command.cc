@@ -17,7 +17,7 @@ namespace {
 // With the indentation of a report, such a line fits into 80 columns.
 constexpr size_t kScriptColumns = 65;
 
-std::string CliOf(const ObservedCluster& cluster, bool with_user = true) {
+std::string CliOf(const ObservedCluster& cluster) {
   const auto runs = [&](ServerVersion::Product product) {
     return std::ranges::any_of(cluster.nodes, [&](const ObservedNode& node) {
       return node.traits.version.product == product;
@@ -29,7 +29,7 @@ std::string CliOf(const ObservedCluster& cluster, bool with_user = true) {
   const std::string& options = cluster.given.cli_options;
   const std::string& user = cluster.given.cli_user;
   return absl::StrCat(redis ? "redis-cli" : "valkey-cli", options.empty() ? "" : " ", options,
-                      user.empty() || !with_user ? "" : " --user " + ShellWord(user));
+                      user.empty() ? "" : " --user " + ShellWord(user));
 }
 
 bool HasOwnAddress(const ObservedNode& node) {
@@ -52,9 +52,8 @@ std::string AddressOptions(const ObservedNode& node) {
 }
 
 Script NodeLoop(const ObservedCluster& cluster, const std::vector<std::string>& addresses,
-                const std::string& command, Filters filters) {
-  return ForLoop("n", addresses,
-                 Piped({CliOf(cluster) + R"( -h "${n%:*}" -p "${n##*:}" )" + command}, filters));
+                const std::string& command) {
+  return ForLoop("n", addresses, {CliOf(cluster) + R"( -h "${n%:*}" -p "${n##*:}" )" + command});
 }
 
 // With --cluster, valkey-cli connects to every listed address, without a timeout.
@@ -74,12 +73,17 @@ std::vector<std::string> AddressesThatMayHang(const ObservedCluster& cluster) {
   return addresses;
 }
 
-}  // namespace
-
-std::string AnonymousCommandOn(const ObservedCluster& cluster, size_t node,
-                               const std::string& command) {
-  return CliOf(cluster, /*with_user=*/false) + AddressOptions(cluster.nodes[node]) + " " + command;
+// A client takes the members from its first node, so that should be the one whose list was audited.
+const ObservedNode* EntryOf(const ObservedCluster& cluster) {
+  const Nodes up = cluster.UpWhere(HasOwnAddress);
+  const auto entry = std::ranges::min_element(up, {}, [&](size_t index) {
+    const ObservedNode& node = cluster.nodes[index];
+    return std::pair(!node.report.error.empty(), (node.line.flags & flag::kMyself) == 0);
+  });
+  return up.empty() ? nullptr : &cluster.nodes[*entry];
 }
+
+}  // namespace
 
 std::string CommandAt(const ObservedCluster& cluster, const std::string& host, uint16_t port,
                       const std::string& command) {
@@ -92,14 +96,15 @@ std::string CommandOn(const ObservedCluster& cluster, size_t node, const std::st
 }
 
 std::string ClusterCommand(const ObservedCluster& cluster, const std::string& verb) {
-  const Nodes up = cluster.UpWhere(HasOwnAddress);
-  // The client takes the members from this node, so it should be the one whose list was audited.
-  const auto entry = std::ranges::min_element(up, {}, [&](size_t index) {
-    const ObservedNode& node = cluster.nodes[index];
-    return std::pair(!node.report.error.empty(), (node.line.flags & flag::kMyself) == 0);
-  });
+  const ObservedNode* const entry = EntryOf(cluster);
   return absl::StrCat(CliOf(cluster), " --cluster ", verb, " ",
-                      up.empty() ? "HOST:PORT" : ShellWord(AddressOf(cluster.nodes[*entry])));
+                      entry == nullptr ? "HOST:PORT" : ShellWord(AddressOf(*entry)));
+}
+
+std::string LiveAuditCommand(const ObservedCluster& cluster) {
+  const ObservedNode* const entry = EntryOf(cluster);
+  return "gossamer-sim audit " + (entry == nullptr ? "HOST:PORT" : ShellWord(entry->label)) +
+         cluster.given.placement_options;
 }
 
 std::string ClusterCommandCaveat(const ObservedCluster& cluster) {
@@ -125,28 +130,13 @@ Script CommandsOnAll(const ObservedCluster& cluster, const std::string& command)
   return commands;
 }
 
-Script QueryEach(const ObservedCluster& cluster, const Nodes& nodes, const std::string& command,
-                 Filters filters) {
-  if (nodes.size() == 1) return Piped({CommandOn(cluster, nodes.front(), command)}, filters);
-  if (filters.size() == 0 && nodes == cluster.UpNodes() && AddressesThatMayHang(cluster).empty())
+Script QueryEach(const ObservedCluster& cluster, const Nodes& nodes, const std::string& command) {
+  if (nodes.size() == 1) return {CommandOn(cluster, nodes.front(), command)};
+  if (nodes == cluster.UpNodes() && AddressesThatMayHang(cluster).empty())
     return CommandsOnAll(cluster, command);
   std::vector<std::string> addresses;
   for (const size_t node : nodes) addresses.push_back(ShellWord(AddressOf(cluster.nodes[node])));
-  return NodeLoop(cluster, addresses, command, filters);
-}
-
-Script QueryDistinct(const ObservedCluster& cluster, const std::vector<Nodes>& groups,
-                     const std::string& command, Filters filters) {
-  std::vector<std::string> lists;
-  for (const Nodes& group : groups) {
-    std::string list;
-    for (const size_t node : group)
-      absl::StrAppend(&list, list.empty() ? "" : " ", AddressOf(cluster.nodes[node]));
-    lists.push_back(ShellWord(list));
-  }
-  // zsh splits the output of a command, but not a variable.
-  return ForLoop("nodes", lists,
-                 Piped(NodeLoop(cluster, {R"($(echo "$nodes"))"}, command, filters), {"sort -u"}));
+  return NodeLoop(cluster, addresses, command);
 }
 
 Script ForLoop(const std::string& variable, const std::vector<std::string>& values,

@@ -23,12 +23,11 @@ using Filters = std::initializer_list<std::string>;
 std::string CommandAt(const ObservedCluster& cluster, const std::string& host, uint16_t port,
                       const std::string& command);
 std::string CommandOn(const ObservedCluster& cluster, size_t node, const std::string& command);
-// The same without --user.
-std::string AnonymousCommandOn(const ObservedCluster& cluster, size_t node,
-                               const std::string& command);
 // Returns "valkey-cli --cluster verb HOST:PORT", with a node that is up.
 std::string ClusterCommand(const ObservedCluster& cluster, const std::string& verb);
-// Returns a sentence after a space if such a command can hang, and else nothing.
+// Returns the command line that audits the running cluster, with the given hosts and zones.
+std::string LiveAuditCommand(const ObservedCluster& cluster);
+// Returns a sentence after a space if a --cluster command can hang, and else nothing.
 std::string ClusterCommandCaveat(const ObservedCluster& cluster);
 // Returns the nodes that CommandsOnAll() reaches.
 Nodes ReachableNodes(const ObservedCluster& cluster);
@@ -39,13 +38,9 @@ std::string AddressArguments(const ObservedCluster& cluster, size_t node);
 // Returns the node's ID as an argument.
 std::string IdArgument(const ObservedCluster& cluster, size_t node);
 
-// Returns one shell command that prints the replies of the nodes, each through the filters. Without
-// filters, it may add a heading that repeats `command`, and a prefix to each reply.
-Script QueryEach(const ObservedCluster& cluster, const Nodes& nodes, const std::string& command,
-                 Filters filters = {});
-// Returns one that prints the distinct filtered replies within each group.
-Script QueryDistinct(const ObservedCluster& cluster, const std::vector<Nodes>& groups,
-                     const std::string& command, Filters filters);
+// Returns one shell command that prints the replies of the nodes. It may add a heading that repeats
+// `command`, and a prefix to each reply.
+Script QueryEach(const ObservedCluster& cluster, const Nodes& nodes, const std::string& command);
 Script ForLoop(const std::string& variable, const std::vector<std::string>& values,
                const Script& body);
 Script Piped(Script script, Filters filters);

@@ -1,6 +1,7 @@
 #include "sim/audit/remedy/preconditions.h"
 
 #include <algorithm>
+#include <functional>
 #include <set>
 #include <string>
 #include <utility>
@@ -44,11 +45,11 @@ void ViolateFor(const ObservedCluster& cluster, const Nodes& nodes, std::string 
   if (!nodes.empty()) Violate(text.replace(text.find('$'), 1, cluster.Names(nodes)), open);
 }
 
-void AskFor(Check check, const Nodes& nodes, OpenPreconditions* open) {
-  if (!nodes.empty()) open->checks[check].insert(nodes.begin(), nodes.end());
+void AskFor(Claim claim, const Nodes& nodes, OpenPreconditions* open) {
+  if (!nodes.empty()) open->unverified.insert(claim);
 }
 
-void RequireSame(const ObservedCluster& cluster, Aspect aspect, Check check,
+void RequireSame(const ObservedCluster& cluster, Aspect aspect, Claim claim,
                  const Remedy::Target& target, OpenPreconditions* open) {
   const Nodes both = {target.node, *target.primary};
   const ObservedNode& a = cluster.nodes[both[0]];
@@ -56,10 +57,10 @@ void RequireSame(const ObservedCluster& cluster, Aspect aspect, Check check,
   if (const auto names = Differences(aspect, a, b); !names.empty())
     ViolateFor(cluster, both,
                "$ differ in " + DifferencesText(aspect, names) + ". Make them equal first.", open);
-  if (!IsKnown(aspect, a) || !IsKnown(aspect, b)) AskFor(check, both, open);
+  if (!IsKnown(aspect, a) || !IsKnown(aspect, b)) AskFor(claim, both, open);
 }
 
-void RequireOwnFile(const ObservedCluster& cluster, const Nodes& nodes, NodeFile file, Check check,
+void RequireOwnFile(const ObservedCluster& cluster, const Nodes& nodes, NodeFile file, Claim claim,
                     OpenPreconditions* open) {
   const auto concerns = [&nodes](const Nodes& group) {
     return std::ranges::any_of(
@@ -78,7 +79,7 @@ void RequireOwnFile(const ObservedCluster& cluster, const Nodes& nodes, NodeFile
   }
   for (const Nodes& group : NodesByMachine(cluster)) {
     const auto unknown = [file](const ObservedNode& node) { return !PathOf(file, node); };
-    if (concerns(group) && !Among(cluster, group, unknown).empty()) AskFor(check, group, open);
+    if (concerns(group) && !Among(cluster, group, unknown).empty()) AskFor(claim, group, open);
   }
 }
 
@@ -88,7 +89,7 @@ void RequireLinks(const ObservedCluster& cluster, const Nodes& nodes, OpenPrecon
   const auto unknown = [](const ObservedNode& node) {
     return node.primary && node.traits.link == LinkState::kUnknown;
   };
-  AskFor(Check::kInSync, Among(cluster, nodes, unknown), open);
+  AskFor(Claim::kInSync, Among(cluster, nodes, unknown), open);
 }
 
 void RequireContained(const ObservedCluster& cluster, size_t replica, size_t primary,
@@ -103,7 +104,7 @@ void RequireContained(const ObservedCluster& cluster, size_t replica, size_t pri
         open);
   } else if (state == CopyState::kUnknown &&
              (node.traits.link_broken() || node.primary != primary)) {
-    AskFor(Check::kPrimaryHasData, {replica, primary}, open);
+    AskFor(Claim::kPrimaryHasData, {replica, primary}, open);
   }
 }
 
@@ -144,14 +145,7 @@ void ReplicasAreInSync(const ObservedCluster& cluster, const Remedy& remedy,
       return node.primary && CompareData(node, cluster.nodes[*node.primary]) == state;
     });
   };
-  const Nodes unknown = replicas_in(CopyState::kUnknown);
-  AskFor(Check::kSameKeyCount, unknown, open);
-  const Nodes apart = Among(cluster, unknown, [&](const auto& n) {
-    return KeyCountOf(n) && KeyCountOf(cluster.nodes[*n.primary]);
-  });
-  if (!apart.empty())
-    open->conditions.push_back("Only if current writes explain why the key count of " +
-                               cluster.Names(apart) + " differs from the primary's");
+  AskFor(Claim::kSameKeyCount, replicas_in(CopyState::kUnknown), open);
   ViolateFor(cluster, replicas_in(CopyState::kIncomplete),
              "Keys are missing on $. Force a full sync first.", open);
 }
@@ -175,18 +169,18 @@ void IdleNodesAreEmpty(const ObservedCluster& cluster, const Remedy& remedy,
                            [](const auto& n) { return !n.is_replica() && n.slots == 0; });
   ViolateFor(cluster, Among(cluster, idle, [](const auto& n) { return KeyCountOf(n) > 0u; }),
              "There are keys on $. Save and delete them first.", open);
-  AskFor(Check::kIsEmpty, Among(cluster, idle, [](const auto& n) { return !KeyCountOf(n); }), open);
+  AskFor(Claim::kIsEmpty, Among(cluster, idle, [](const auto& n) { return !KeyCountOf(n); }), open);
 }
 
 void PromotedHasTheData(const ObservedCluster& cluster, const Remedy& remedy,
                         OpenPreconditions* open) {
   const auto uncounted = [](const ObservedNode& node) { return !KeyCountOf(node); };
   for (const Remedy::Target& target : remedy.targets) {
-    AskFor(Check::kHasKeys, Among(cluster, {target.node}, uncounted), open);
+    AskFor(Claim::kHasKeys, Among(cluster, {target.node}, uncounted), open);
     Nodes replicas = target.siblings;
     replicas.push_back(target.node);
     if (replicas.size() > 1 && !Among(cluster, replicas, uncounted).empty())
-      AskFor(Check::kNewestReplica, replicas, open);
+      AskFor(Claim::kNewestReplica, replicas, open);
   }
 }
 
@@ -205,7 +199,7 @@ void KeysAreInOwnSlots(const ObservedCluster& cluster, const Remedy& remedy,
   const auto unknown = [](const ObservedNode& n) {
     return !ForeignKeyCount(n) || n.report.view == nullptr;
   };
-  AskFor(Check::kKeysInOwnSlots, Among(cluster, owners, unknown), open);
+  AskFor(Claim::kKeysInOwnSlots, Among(cluster, owners, unknown), open);
 }
 
 void ElectsNoStaleReplica(const ObservedCluster& cluster, const Remedy& remedy,
@@ -219,9 +213,9 @@ void ElectsNoStaleReplica(const ObservedCluster& cluster, const Remedy& remedy,
 void ServesLikePrimary(const ObservedCluster& cluster, const Remedy& remedy,
                        OpenPreconditions* open) {
   for (const Remedy::Target& target : remedy.targets) {
-    RequireSame(cluster, Aspect::kUsers, Check::kSameUsers, target, open);
-    RequireSame(cluster, Aspect::kModules, Check::kSameSoftware, target, open);
-    RequireSame(cluster, Aspect::kSettings, Check::kSameSettings, target, open);
+    RequireSame(cluster, Aspect::kUsers, Claim::kSameUsers, target, open);
+    RequireSame(cluster, Aspect::kModules, Claim::kSameSoftware, target, open);
+    RequireSame(cluster, Aspect::kSettings, Claim::kSameSettings, target, open);
     const ObservedNode& node = cluster.nodes[target.node];
     const ObservedNode& primary = cluster.nodes[*target.primary];
     if (HasTooLowLimit(node, primary, "maxmemory", "used_memory") ||
@@ -237,7 +231,7 @@ void ServesLikePrimary(const ObservedCluster& cluster, const Remedy& remedy,
 void HasFunctionsOfPrimary(const ObservedCluster& cluster, const Remedy& remedy,
                            OpenPreconditions* open) {
   for (const Remedy::Target& target : remedy.targets)
-    RequireSame(cluster, Aspect::kFunctions, Check::kSameFunctions, target, open);
+    RequireSame(cluster, Aspect::kFunctions, Claim::kSameFunctions, target, open);
 }
 
 void IsAsDurableAsPrimary(const ObservedCluster& cluster, const Remedy& remedy,
@@ -277,7 +271,7 @@ void CanReplicate(const ObservedCluster& cluster, const Remedy& remedy, OpenPrec
            !node.report.permits_replication.has_value() ||
            cluster.Config(node, "masteruser") != FieldText(cluster.usual_config, "masteruser");
   };
-  AskFor(Check::kReplicationLogin, Among(cluster, nodes, unknown), open);
+  AskFor(Claim::kReplicationLogin, Among(cluster, nodes, unknown), open);
 }
 
 void LoadsTheData(const ObservedCluster& cluster, const Remedy& remedy, OpenPreconditions* open) {
@@ -302,7 +296,7 @@ void DirectoriesExist(const ObservedCluster& cluster, const Remedy& /*remedy*/,
   const Nodes nodes = ReachableNodes(cluster);
   ViolateFor(cluster, Among(cluster, nodes, HasLostDirectory),
              "The data directory of $ is gone. Restore it first.", open);
-  AskFor(Check::kDirectoryExists,
+  AskFor(Claim::kDirectoryExists,
          Among(cluster, nodes, [](const auto& n) { return !n.report.config.contains("dir"); }),
          open);
 }
@@ -314,18 +308,18 @@ void SavesSucceed(const ObservedCluster& cluster, const Remedy& remedy, OpenPrec
   const auto unknown = [](const ObservedNode& n) {
     return n.Info("rdb_last_bgsave_status").empty();
   };
-  AskFor(Check::kSavesSucceed, Among(cluster, nodes, unknown), open);
+  AskFor(Claim::kSavesSucceed, Among(cluster, nodes, unknown), open);
 }
 
 void HasOwnSnapshot(const ObservedCluster& cluster, const Remedy& remedy, OpenPreconditions* open) {
-  RequireOwnFile(cluster, Involved(cluster, remedy), NodeFile::kSnapshot, Check::kOwnSnapshot,
+  RequireOwnFile(cluster, Involved(cluster, remedy), NodeFile::kSnapshot, Claim::kOwnSnapshot,
                  open);
 }
 
 void HasOwnAppendOnlyFiles(const ObservedCluster& cluster, const Remedy& remedy,
                            OpenPreconditions* open) {
   RequireOwnFile(cluster, Involved(cluster, remedy), NodeFile::kAppendOnly,
-                 Check::kOwnAppendOnlyFiles, open);
+                 Claim::kOwnAppendOnlyFiles, open);
   // An empty primary may have started with appendonly no, beside the files that have its data.
   const Nodes empty = cluster.UpWhere([&](const ObservedNode& node) {
     return IsSuspiciouslyEmpty(cluster, node) &&
@@ -340,21 +334,18 @@ void HasOwnAppendOnlyFiles(const ObservedCluster& cluster, const Remedy& remedy,
 void ConfigIsFitToSave(const ObservedCluster& cluster, const Remedy& remedy,
                        OpenPreconditions* open) {
   const Nodes nodes = Involved(cluster, remedy);
-  const auto has_no_file = [](const ObservedNode& node) {
-    return node.pod || PathOf(NodeFile::kConfiguration, node) == "";
-  };
-  ViolateFor(cluster, Among(cluster, nodes, has_no_file),
+  ViolateFor(cluster, Among(cluster, nodes, std::not_fn(KeepsRewrite)),
              "There is no configuration file that $ could rewrite and keep. Edit the ConfigMap or "
              "the command line instead.",
              open);
-  RequireOwnFile(cluster, nodes, NodeFile::kConfiguration, Check::kOwnConfiguration, open);
-  AskFor(Check::kNoIncludedDefinitions, Among(cluster, nodes, RewritesDefinitions), open);
+  RequireOwnFile(cluster, nodes, NodeFile::kConfiguration, Claim::kOwnConfiguration, open);
+  AskFor(Claim::kNoIncludedDefinitions, Among(cluster, nodes, RewritesDefinitions), open);
   // A restart would have undone a mistake that was made with CONFIG SET or ACL SETUSER.
   RequireLogins(cluster, nodes, open);
   for (const Remedy::Target& target : TargetsOf(cluster, nodes)) {
     if (!target.primary || !cluster.nodes[*target.primary].up) continue;
-    RequireSame(cluster, Aspect::kUsers, Check::kSameUsers, target, open);
-    RequireSame(cluster, Aspect::kSettings, Check::kSameSettings, target, open);
+    RequireSame(cluster, Aspect::kUsers, Claim::kSameUsers, target, open);
+    RequireSame(cluster, Aspect::kSettings, Claim::kSameSettings, target, open);
   }
 }
 
@@ -383,11 +374,16 @@ void IsUnused(const ObservedCluster& cluster, const Remedy& remedy, OpenPrecondi
       "migration, or repeat CLUSTER SETSLOT with the ID of the new primary. If the target is lost "
       "with all its replicas, CLUSTER SETSLOT STABLE gives up the keys that had moved.",
       open);
+  ViolateFor(cluster,
+             Among(cluster, NodesOfTargets(remedy),
+                   [&](const auto& n) { return StillReplicates(cluster, n); }),
+             "$ still replicates from its primary. Make it reachable, or stop it first.", open);
   // A node that returns is ignored, or brings a forgotten ID back.
-  const Nodes down = cluster.Where([](const ObservedNode& n) { return !n.up && !n.lost_address; });
-  if (down.empty()) return;
+  const Nodes down = cluster.Where([&](const ObservedNode& n) {
+    return !n.up && (!n.lost_address || forgotten.contains(n.line.name));
+  });
   open->conditions.push_back("Only if " + cluster.Names(down) + (down.size() > 1 ? " are" : " is") +
-                             " stopped for good");
+                             " stopped for good, and the files are lost or no longer needed");
 }
 
 void PrimariesAreReachable(const ObservedCluster& cluster, const Remedy& /*remedy*/,

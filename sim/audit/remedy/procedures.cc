@@ -26,7 +26,7 @@ void AddRun(const Script& commands, Runbook* out, std::string text = "Run") {
 }
 
 void AddWait(const std::string& goal, Script commands, Runbook* out) {
-  out->blocks.push_back({Block::Kind::kWait, "Wait until " + goal, std::move(commands)});
+  out->blocks.push_back({Block::Kind::kWait, "Wait until " + goal, std::move(commands), Script()});
 }
 
 // Waits until the reply of each node has so many lines that match.
@@ -36,12 +36,6 @@ Script UntilEach(const ObservedCluster& cluster, const Nodes& nodes, const std::
   if (nodes.size() * lines == 1) return Until(Piped(std::move(query), {"grep -q " + pattern}));
   return Until(Piped(std::move(query),
                      {"grep -c " + pattern, absl::StrCat("grep -qx ", nodes.size() * lines)}));
-}
-
-Nodes NodesOfTargets(const Remedy& remedy) {
-  Nodes nodes;
-  for (const Remedy::Target& target : remedy.targets) nodes.push_back(target.node);
-  return nodes;
 }
 
 Script UntilLinked(const ObservedCluster& cluster, const Nodes& replicas) {
@@ -119,17 +113,23 @@ void SaveSnapshots(const ObservedCluster& cluster, const Remedy& remedy, Runbook
            &waits);
   }
   Append(UntilEach(cluster, nodes, "info persistence", "rdb_bgsave_in_progress:0"), &waits);
-  AddRun(commands, out);
-  AddWait("the snapshot is written, then copy the file to a safe place", waits, out);
+  AddRun(commands, out, "Run, and copy the snapshot to a safe place once it is written");
+  AddWait("the snapshot is written", waits, out);
 }
 
 // Simultaneous elections compete for one epoch, so each waits for the one before.
 void ForceFailovers(const ObservedCluster& cluster, const Remedy& remedy, Runbook* out) {
   const char* const command = remedy.kind == Remedy::Kind::kTakeover ? "cluster failover takeover"
                                                                      : "cluster failover force";
+  const size_t voters = cluster.Where([](const auto& n) { return n.slots > 0; }).size();
+  size_t running = cluster.UpWhere([](const auto& n) { return n.slots > 0; }).size();
+  const bool lacks_majority = !HasMajority(cluster);
   for (const Remedy::Target& target : remedy.targets) {
     const std::string line = CommandOn(cluster, target.node, command);
     AddRun({line}, out);
+    // With a majority, the next audit shows which shards have not elected a replica by themselves.
+    const bool may_elect = lacks_majority && running++ * 2 > voters;
+    out->blocks.back().plain = may_elect ? Script() : Script{line};
     if (!target.primary ||
         cluster.sources.placeholder_ids.contains(cluster.nodes[*target.primary].line.name.str())) {
       out->blocks.back().text = "Unless its shard has a new primary by now, run";
@@ -248,7 +248,8 @@ void MoveReplicas(const ObservedCluster& cluster, const Remedy& remedy, Runbook*
   AddRun(commands, out, commands.size() > 1 ? "Run together" : "Run");
   AddWait("the sync has finished and all nodes know", waits, out);
   if (!release.empty())
-    out->blocks.push_back({Block::Kind::kRun, "Allow elections again", release});
+    out->blocks.push_back(
+        {Block::Kind::kRun, "Once the sync has finished, allow elections again", release});
 }
 
 // ---- Settings ----
@@ -270,8 +271,22 @@ void EnableAof(const ObservedCluster& cluster, const Remedy& /*remedy*/, Runbook
           out);
 }
 
-void RewriteConfig(const ObservedCluster& cluster, const Remedy& /*remedy*/, Runbook* out) {
-  AddRun(CommandsOnAll(cluster, "config rewrite"), out, "Run, and expect OK from every node");
+void RewriteConfig(const ObservedCluster& cluster, const Remedy& remedy, Runbook* out) {
+  Script commands;
+  for (const size_t node : NodesOfTargets(remedy))
+    commands.push_back(CommandOn(cluster, node, "config rewrite"));
+  if (commands.empty() || commands.size() == cluster.nodes.size())
+    commands = CommandsOnAll(cluster, "config rewrite");
+  AddRun(commands, out, "Run, and expect OK from every node");
+}
+
+void RunCommands(const ObservedCluster& cluster, const Remedy& remedy, Runbook* out) {
+  Script commands;
+  for (const Remedy::Target& target : remedy.targets) {
+    if (target.command.starts_with("config ") && RefusesConfig(cluster)) return;
+    commands.push_back(CommandOn(cluster, target.node, target.command));
+  }
+  AddRun(commands, out);
 }
 
 void LowerMinimum(const ObservedCluster& cluster, const Remedy& /*remedy*/, Runbook* out) {

@@ -25,6 +25,7 @@ void MoveReplicas(const ObservedCluster& cluster, const Remedy& remedy, Runbook*
 void SetOption(const ObservedCluster& cluster, const Remedy& remedy, Runbook* out);
 void EnableAof(const ObservedCluster& cluster, const Remedy& remedy, Runbook* out);
 void RewriteConfig(const ObservedCluster& cluster, const Remedy& remedy, Runbook* out);
+void RunCommands(const ObservedCluster& cluster, const Remedy& remedy, Runbook* out);
 void LowerMinimum(const ObservedCluster& cluster, const Remedy& remedy, Runbook* out);
 void RestoreMinimum(const ObservedCluster& cluster, const Remedy& remedy, Runbook* out);
 

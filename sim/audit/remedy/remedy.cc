@@ -1,8 +1,10 @@
 #include "sim/audit/remedy/remedy.h"
 
+#include <algorithm>
 #include <array>
 #include <iterator>
 
+#include "core/base/words.h"
 #include "sim/audit/remedy/preconditions.h"
 #include "sim/audit/remedy/procedures.h"
 
@@ -43,13 +45,14 @@ constexpr RemedyRow kRemedies[] = {
      .procedure = ForceFailovers,
      .destroys = kPromotionLoses,
      .preconditions = {PromotedHasTheData, DirectoriesExist},
-     .condition =
-         "Only if the old primary is stopped, and no replica has replaced it since the audit"},
+     .condition = "Only if the old primary is stopped, its files are lost or older than the "
+                  "replica's data, and no replica has replaced it since the audit"},
     {.name = "takeover",
      .procedure = ForceFailovers,
      .destroys = kPromotionLoses,
      .preconditions = {PromotedHasTheData, DirectoriesExist},
-     .condition = "Only if each old primary is stopped, and not just cut off"},
+     .condition = "Only if each old primary is stopped and not just cut off, and its files are "
+                  "lost or older than the replica's data"},
     {.name = "meet",
      .procedure = MeetNodes,
      .destroys = "MEET merges clusters. Where their slots overlap, one side loses its keys.",
@@ -124,10 +127,28 @@ constexpr RemedyRow kRemedies[] = {
      .destroys = "A shard with too few replicas then refuses writes.",
      .preconditions = {},
      .condition = "Only if you lowered it, and once the moved replicas are in sync"},
+    {.name = "commands",
+     .procedure = RunCommands,
+     .destroys = "",
+     .preconditions = {NoReplicaIsAhead}},
 };
-static_assert(std::size(kRemedies) == static_cast<size_t>(Remedy::Kind::kRestoreMinimum) + 1);
+static_assert(std::size(kRemedies) == static_cast<size_t>(Remedy::Kind::kCommands) + 1);
 
 const RemedyRow& RowOf(const Remedy& remedy) { return kRemedies[static_cast<size_t>(remedy.kind)]; }
+
+// The server itself makes sure that a coordinated failover loses no write, and that a primary
+// becomes a replica only while it is empty.
+bool IsGuardedByServer(const ObservedCluster& cluster, const Remedy& remedy) {
+  const auto is_idle = [&](const Remedy::Target& target) {
+    return !cluster.nodes[target.node].is_replica() && cluster.nodes[target.node].slots == 0;
+  };
+  return remedy.kind == Remedy::Kind::kFailover ||
+         (remedy.kind == Remedy::Kind::kReplicate && std::ranges::all_of(remedy.targets, is_idle));
+}
+
+bool SendsConfig(Remedy::Kind kind) {
+  return kind >= Remedy::Kind::kSetOption && kind <= Remedy::Kind::kRestoreMinimum;
+}
 
 }  // namespace
 
@@ -143,6 +164,12 @@ std::vector<Remedy::Target> TargetsOf(const ObservedCluster& cluster, const Node
   return targets;
 }
 
+Nodes NodesOfTargets(const Remedy& remedy) {
+  Nodes nodes;
+  for (const Remedy::Target& target : remedy.targets) nodes.push_back(target.node);
+  return nodes;
+}
+
 OpenPreconditions EvaluatePreconditions(const ObservedCluster& cluster, const Remedy& remedy) {
   OpenPreconditions open;
   const std::string condition =
@@ -154,11 +181,30 @@ OpenPreconditions EvaluatePreconditions(const ObservedCluster& cluster, const Re
   return open.violated.empty() ? open : OpenPreconditions{open.violated, {}, {}};
 }
 
-Runbook RunbookOf(const ObservedCluster& cluster, const Remedy& remedy) {
+Runbook RunbookOf(const ObservedCluster& cluster, const Remedy& remedy, bool follows_deferred) {
   const RemedyRow& row = RowOf(remedy);
   Runbook runbook{row.name, row.destroys, EvaluatePreconditions(cluster, remedy), {}, {}};
-  if (row.procedure != nullptr && !runbook.withheld() && !ReachableNodes(cluster).empty())
-    row.procedure(cluster, remedy, &runbook);
+  if (runbook.withheld() || ReachableNodes(cluster).empty()) return runbook;
+  const std::set<Claim>& unverified = runbook.open.unverified;
+  if (follows_deferred || (cluster.sources.saved && !unverified.empty())) {
+    runbook.is_deferred = follows_deferred || !IsGuardedByServer(cluster, remedy);
+    runbook.blocks.push_back({Block::Kind::kCheck,
+                              runbook.is_deferred ? "A saved list cannot show that this is safe. "
+                                                    "For the commands, audit the live cluster"
+                                                  : "A saved list cannot show that this is safe. "
+                                                    "First see that a live audit advises it too",
+                              {LiveAuditCommand(cluster)}});
+    if (runbook.is_deferred) return runbook;
+  }
+  // The operator has to change the configuration files instead.
+  if (SendsConfig(remedy.kind) && RefusesConfig(cluster)) return {.name = row.name};
+  if (!cluster.sources.saved && !unverified.empty()) {
+    std::vector<std::string> claims;
+    for (const Claim claim : unverified) claims.emplace_back(ClaimText(claim));
+    runbook.open.conditions.push_back("Only if " + Joined(claims, "; ") +
+                                      " (the audit cannot see that)");
+  }
+  if (row.procedure != nullptr) row.procedure(cluster, remedy, &runbook);
   return runbook;
 }
 

@@ -2,7 +2,7 @@
 // evaluates its preconditions, and writes its commands. No other code writes a command.
 //
 // A precondition is verified, violated or unknown. A violated one withholds the commands. An
-// unknown one becomes a read-only check, or a condition if only the operator can know.
+// unknown one leaves the decision to a live audit if the input was saved, and else to the operator.
 //
 // Texts contain names from the cluster and must be escaped. SOURCE:
 // tools/manual/simulator/audit.md, "Advice". Thread safety: values and pure functions.
@@ -11,7 +11,6 @@
 
 #include <cstddef>
 #include <cstdint>
-#include <map>
 #include <optional>
 #include <set>
 #include <string>
@@ -19,10 +18,22 @@
 #include <vector>
 
 #include "sim/audit/observe/observed_cluster.h"
-#include "sim/audit/remedy/checks.h"
+#include "sim/audit/remedy/claims.h"
 #include "sim/audit/remedy/cli_command.h"
 
 namespace gossamer::sim::audit {
+
+// A part of a runbook that can be pasted into a shell as a whole.
+struct Block {
+  enum class Kind : uint8_t { kCheck, kRun, kWait };
+
+  Kind kind = Kind::kRun;
+  std::string text;  // without its final colon or period
+  Script commands;
+  // A person runs the audit again where a script waits or tests. These are the commands for a
+  // person, if they differ; none means that the block is only for scripts.
+  std::optional<Script> plain = std::nullopt;
+};
 
 struct Remedy {
   enum class Kind : uint8_t {
@@ -46,11 +57,13 @@ struct Remedy {
     kRewriteConfig,
     kLowerMinimum,  // min-replicas-to-write
     kRestoreMinimum,
+    kCommands,  // each target's own `command`, which may let replicas sync
   };
   struct Target {
     size_t node = 0;
     std::optional<size_t> primary = {};  // which it follows, replaces, or gets slots from
     Nodes siblings = {};                 // the other running replicas of a primary that it replaces
+    std::string command = {};            // kCommands; quoted for the shell
   };
   struct Address {
     std::string host;
@@ -69,26 +82,30 @@ struct Remedy {
 
 // Returns the nodes as targets, each with its present primary and siblings.
 std::vector<Remedy::Target> TargetsOf(const ObservedCluster& cluster, const Nodes& nodes);
+Nodes NodesOfTargets(const Remedy& remedy);
 
 // The preconditions that are not verified.
 struct OpenPreconditions {
-  std::vector<std::string> violated;         // each says what is wrong, and what to do first
-  std::map<Check, std::set<size_t>> checks;  // with the nodes to check
-  std::vector<std::string> conditions;       // "Only if ..."
+  std::vector<std::string> violated;  // each says what is wrong, and what to do first
+  std::set<Claim> unverified;
+  std::vector<std::string> conditions;  // "Only if ..."
 };
 
 struct Runbook {
   std::string_view name = "manual";
-  std::string destroys;  // sentences: what happens if a precondition does not hold
-  OpenPreconditions open;
-  std::vector<Block> blocks;  // without the checks; empty if it is withheld
-  Script commands;            // those of the blocks, without waits and temporary settings
+  std::string destroys = {};  // sentences: what happens if a precondition does not hold
+  OpenPreconditions open = {};
+  std::vector<Block> blocks = {};  // empty if it is withheld
+  Script commands = {};            // those of the blocks, without waits and temporary settings
+  bool is_deferred = false;        // it has no commands, because only a live audit may advise them
 
   bool withheld() const { return !open.violated.empty(); }
 };
 
 OpenPreconditions EvaluatePreconditions(const ObservedCluster& cluster, const Remedy& remedy);
-Runbook RunbookOf(const ObservedCluster& cluster, const Remedy& remedy);
+// `follows_deferred`: the remedy depends on an earlier one that is deferred.
+Runbook RunbookOf(const ObservedCluster& cluster, const Remedy& remedy,
+                  bool follows_deferred = false);
 
 }  // namespace gossamer::sim::audit
 

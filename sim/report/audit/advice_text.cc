@@ -1,12 +1,12 @@
 #include "sim/report/audit/advice_text.h"
 
 #include <algorithm>
-#include <map>
-#include <set>
+#include <functional>
 #include <span>
 #include <string_view>
 #include <utility>
 
+#include "absl/strings/ascii.h"
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_join.h"
 #include "core/base/strings.h"
@@ -60,11 +60,23 @@ std::string SyncNote(const Placement& before, const Step& step) {
   return load_known ? note : note + " If a sync starts over, raise client-output-buffer-limit.";
 }
 
-Advice StepAdvice(const Audit& audit, const Placement& before, const Step& step) {
+// Says in words what the commands of the step do.
+std::string MovesText(const Placement& placement, const Step& step) {
+  std::string text;
+  for (const Move& move : step) {
+    absl::StrAppend(&text, placement.singles[move.node].name,
+                    move.is_failover() ? " replaces " : " follows ",
+                    placement.singles[move.primary].name, ". ");
+  }
+  return text;
+}
+
+Advice StepAdvice(const Audit& audit, const Placement& before, const Step& step,
+                  bool follows_deferred) {
   const Move& move = step.front();
   const PlacedNode& node = before.nodes[move.node];
   Advice advice;
-  advice.runbook = RunbookOf(audit.facts.observed, RemedyOf(step, before));
+  advice.runbook = RunbookOf(audit.facts.observed, RemedyOf(step, before), follows_deferred);
   std::vector<std::string> pods;
   for (const Move& one : step) {
     const auto& pod = audit.facts.observed.nodes[before.nodes[one.node].line].pod;
@@ -96,18 +108,24 @@ Advice StepAdvice(const Audit& audit, const Placement& before, const Step& step)
     advice.note += " " + audit.facts.observed.nodes[moved.line].label +
                    " cannot be elected, since it has cluster-replica-no-failover yes.";
   }
+  if (advice.runbook.is_deferred) advice.note = MovesText(before, step) + advice.note;
   if (!move.is_failover()) advice.note += SyncNote(before, step);
-  if (advice.note.starts_with(' ')) advice.note.erase(0, 1);
+  absl::RemoveExtraAsciiWhitespace(&advice.note);
   if (!pods.empty()) advice.title += " (pod " + Enumeration(pods, 2) + ")";
   return advice;
 }
 
-void AddSteps(const Audit& audit, std::vector<Advice>* advice) {
+void AddSteps(const Audit& audit, bool follows_deferred, std::vector<Advice>* advice) {
   Placement placement = audit.today;
   for (const Step& step : audit.steps) {
-    advice->push_back(StepAdvice(audit, placement, step));
+    advice->push_back(StepAdvice(audit, placement, step, follows_deferred));
+    follows_deferred = advice->back().runbook.is_deferred;
     Apply(step, &placement);
   }
+}
+
+std::string LineOf(const Setting& setting) {
+  return "\"" + setting.directive() + " " + setting.text() + "\"";
 }
 
 Advice SettingAdvice(const Audit& audit, const Setting& setting) {
@@ -124,57 +142,103 @@ Advice SettingAdvice(const Audit& audit, const Setting& setting) {
   const auto& [title, note] = kTexts[static_cast<size_t>(setting.kind)];
   const ObservedCluster& cluster = audit.facts.observed;
   Advice advice{Advice::Kind::kSetting, title, note, RunbookOf(cluster, RemedyOf(setting))};
-  if (RefusesConfig(cluster))
-    advice.note +=
-        " CONFIG was refused, so this needs another user or the name from rename-command.";
+  if (RefusesConfig(cluster)) {
+    advice.note += " CONFIG was refused, so add " + LineOf(setting) +
+                   " to the configuration files, and restart one node at a time.";
+  } else if (advice.runbook.is_deferred) {
+    advice.title += " (" + LineOf(setting) + ")";
+  }
   return advice;
 }
 
-// Adds the advised settings of these kinds, and then the item that saves them.
-void AddSettings(const Audit& audit, std::span<const Setting::Kind> kinds,
-                 std::vector<Advice>* advice) {
+// True if the setting's present value is a guess.
+bool IsAssumed(const ObservedCluster& cluster, const Setting& setting) {
+  using enum Setting::Kind;
+  if (setting.is_prerequisite || setting.kind == kNodeTimeout || setting.kind == kReplicaBuffer)
+    return false;
+  return cluster
+      .UpWhere([&](const ObservedNode& node) {
+        return setting.kind == kAppendOnly ? !node.traits.persistence_assumed
+                                           : !cluster.Config(node, setting.directive()).empty();
+      })
+      .empty();
+}
+
+// When a setting is applied.
+enum class Turn : uint8_t { kBeforeSteps, kAfterSteps, kLast };
+
+// Adds the settings of this turn as one step, which ends with the item that saves them.
+void AddSettings(const Audit& audit, Turn turn, std::vector<Advice>* advice) {
+  const ObservedCluster& cluster = audit.facts.observed;
   std::vector<std::string> lines;
-  for (const Setting::Kind kind : kinds) {
-    const auto setting = std::ranges::find(audit.settings, kind, &Setting::kind);
-    if (setting == audit.settings.end()) continue;
-    advice->push_back(SettingAdvice(audit, *setting));
-    lines.push_back("\"" + setting->directive() + " " + setting->text() + "\"");
+  bool all_deferred = true;
+  // A lower node timeout shortens the validity of replicas, so the factor is raised before.
+  std::vector<Setting> settings = audit.settings;
+  std::ranges::sort(settings, std::greater{}, &Setting::kind);
+  for (const Setting& setting : settings) {
+    const Turn own = setting.is_prerequisite       ? Turn::kBeforeSteps
+                     : IsAssumed(cluster, setting) ? Turn::kLast
+                                                   : Turn::kAfterSteps;
+    if (own != turn) continue;
+    Advice& item = advice->emplace_back(SettingAdvice(audit, setting));
+    item.joins_previous = !lines.empty();
+    lines.push_back(LineOf(setting));
+    if (turn == Turn::kLast) item.assumed = lines.back();
+    all_deferred = all_deferred && item.runbook.is_deferred;
   }
-  if (lines.empty()) return;
-  Runbook rewrite = RunbookOf(audit.facts.observed, {Remedy::Kind::kRewriteConfig});
-  const char* const where = rewrite.withheld()
+  if (lines.empty() || turn == Turn::kLast || all_deferred || RefusesConfig(cluster)) return;
+  Runbook rewrite = RunbookOf(cluster, {Remedy::Kind::kRewriteConfig});
+  const char* const where = rewrite.commands.empty()
                                 ? "the configuration of every node."
                                 : "any configuration that is generated or read-only, and to "
                                   "included files or command lines that would override it.";
-  advice->push_back(
-      {Advice::Kind::kSetting,
-       lines.size() > 1 ? "Keep the settings after a restart" : "Keep the setting after a restart",
-       "Add " + Enumeration(lines, lines.size()) + " to " + where, std::move(rewrite)});
+  advice->push_back({.kind = Advice::Kind::kSetting,
+                     .title = lines.size() > 1 ? "Keep the settings after a restart"
+                                               : "Keep the setting after a restart",
+                     .note = "Add " + Enumeration(lines, lines.size()) + " to " + where,
+                     .runbook = std::move(rewrite),
+                     .joins_previous = true});
 }
 
-void AddRepairs(const Audit& audit, std::vector<Advice>* advice) {
+Advice LastResortAdvice(const Audit& audit, const Problem& problem) {
+  const LastResort& resort = *problem.last_resort;
+  Advice item{Advice::Kind::kRepair, resort.title, resort.instructions, resort.runbook, &problem};
+  item.is_last_resort = true;
+  if (const auto& unserved = audit.unserved_after_promotions;
+      unserved && PromotesReplicas(problem)) {
+    item.runbook.destroys +=
+        " In a simulation, " +
+        (*unserved == 0 ? "all slots are then served."
+                        : SlotShare(*unserved) + " of the slots still need the other repairs.");
+  }
+  return item;
+}
+
+// A repair that neither is critical nor holds anything up waits for the cure of a critical finding.
+bool CanWait(const Audit& audit, const Problem& problem) {
+  return problem.risk != Risk::kCritical && problem.impact == Impact::kNone && audit.has_advice() &&
+         !audit.findings.empty() && audit.findings.front().risk == Risk::kCritical;
+}
+
+void AddRepairs(const Audit& audit, bool waiting, std::vector<Advice>* advice) {
+  std::vector<Advice> repairs;
   for (const Problem& problem : audit.facts.problems) {
     // A managed service has the same repair for most problems.
     const bool repeated = audit.facts.observed.service != nullptr &&
-                          std::ranges::count(*advice, problem.repair, &Advice::title) > 0;
-    if (repeated || audit.AdviceEnds(problem)) continue;
+                          std::ranges::count(repairs, problem.repair, &Advice::title) > 0;
+    if (repeated || audit.AdviceEnds(problem) || CanWait(audit, problem) != waiting) continue;
     Advice item{Advice::Kind::kRepair, problem.repair, problem.instructions, problem.runbook,
                 &problem};
     // The instructions of these are their commands.
     if (item.runbook.withheld() && problem.remedy.kind <= Remedy::Kind::kResync) item.note.clear();
-    if (const auto& unserved = audit.unserved_after_promotions;
-        unserved && PromotesReplicas(problem)) {
-      item.runbook.destroys +=
-          " In a simulation, " +
-          (*unserved == 0 ? "all slots are then served."
-                          : SlotShare(*unserved) + " of the slots still need the other repairs.");
-    }
-    advice->push_back(std::move(item));
+    repairs.push_back(std::move(item));
+    if (problem.last_resort) repairs.push_back(LastResortAdvice(audit, problem));
   }
   // Any other repair may start the sync that erases a last copy, and a withheld one needs others.
-  std::ranges::stable_sort(*advice, {}, [](const Advice& item) {
+  std::ranges::stable_sort(repairs, {}, [](const Advice& item) {
     return std::pair(item.problem->kind != "last_copy", item.runbook.withheld());
   });
+  advice->append_range(std::move(repairs));
 }
 
 void AddWithheld(const Audit& audit, std::vector<Advice>* advice) {
@@ -187,24 +251,16 @@ void AddWithheld(const Audit& audit, std::vector<Advice>* advice) {
   advice->back().runbook.open.violated = audit.step_obstacles;
 }
 
-// Steps and settings share their checks: each stands at the first item that needs it, with the
-// nodes of all. A repair may be skipped or change the answer, so it has its own.
-void InsertChecks(const ObservedCluster& cluster, std::vector<Advice>* advice) {
-  std::map<Check, std::set<size_t>> shared;
-  for (const Advice& item : *advice) {
-    if (item.problem != nullptr) continue;
-    for (const auto& [check, nodes] : item.runbook.open.checks)
-      shared[check].insert(nodes.begin(), nodes.end());
-  }
+// Numbers the steps. A person needs the command line of the live audit only once.
+void FinishItems(std::vector<Advice>* advice) {
+  size_t step = 0;
+  bool has_live_audit = false;
   for (Advice& item : *advice) {
-    std::vector<Block> checks;
-    for (const auto& [check, own] : item.runbook.open.checks) {
-      const std::set<size_t> nodes =
-          item.problem != nullptr ? own : std::exchange(shared[check], {});
-      if (!nodes.empty())
-        checks.push_back(CheckBlock(cluster, check, {nodes.begin(), nodes.end()}));
+    item.step = step += item.joins_previous ? 0 : 1;
+    for (Block& block : item.runbook.blocks) {
+      if (block.kind == Block::Kind::kCheck && std::exchange(has_live_audit, true))
+        block.plain.emplace();
     }
-    item.runbook.blocks.insert(item.runbook.blocks.begin(), checks.begin(), checks.end());
   }
 }
 
@@ -307,24 +363,26 @@ bool AdvisesRebalance(const Audit& audit) {
 }
 
 std::vector<Advice> AdviceOf(const Audit& audit) {
-  using enum Setting::Kind;
-  // The full syncs of the steps need the buffer, and their new primaries the file.
-  constexpr Setting::Kind kOrder[] = {kReplicaBuffer, kAppendOnly, kValidityFactor, kNodeTimeout,
-                                      kFullCoverage};
-  const size_t before_steps = audit.steps.empty() ? std::size(kOrder) : 2;
   std::vector<Advice> advice;
-  AddRepairs(audit, &advice);
-  AddSettings(audit, std::span(kOrder).first(before_steps), &advice);
-  AddSteps(audit, &advice);
-  AddSettings(audit, std::span(kOrder).subspan(before_steps), &advice);
+  AddRepairs(audit, /*waiting=*/false, &advice);
+  const size_t repairs = advice.size();
+  AddSettings(audit, Turn::kBeforeSteps, &advice);
+  const bool lacks_prerequisite =
+      std::ranges::any_of(std::span(advice).subspan(repairs), [](const Advice& item) {
+        return item.runbook.is_deferred && item.runbook.name != "rewrite_config";
+      });
+  AddSteps(audit, lacks_prerequisite, &advice);
+  AddSettings(audit, Turn::kAfterSteps, &advice);
+  AddRepairs(audit, /*waiting=*/true, &advice);
   if (AdvisesRebalance(audit)) advice.push_back(RebalanceAdvice(audit));
   if (const ClientOption* option = audit.client_option)
     advice.push_back(
         {Advice::Kind::kClient, std::string(option->title), std::string(option->instructions)});
   AddWithheld(audit, &advice);
-  // These come last, or the CONFIG REWRITE of a setting would save the temporary value.
+  // These follow all CONFIG REWRITEs, which would save the temporary value.
   if (audit.minimum_blocks_steps) AddTemporaryMinimum(audit.facts.observed, &advice);
-  InsertChecks(audit.facts.observed, &advice);
+  AddSettings(audit, Turn::kLast, &advice);
+  FinishItems(&advice);
   return advice;
 }
 
@@ -333,19 +391,34 @@ std::string CautionOf(const Advice& item) {
   if (runbook.withheld()) return "Withheld: " + absl::StrJoin(runbook.open.violated, " ");
   std::vector<std::string> sentences;
   for (const std::string& condition : runbook.open.conditions) sentences.push_back(condition + ".");
-  if (sentences.empty() && runbook.open.checks.empty()) return "";
-  if (!runbook.destroys.empty()) sentences.push_back(runbook.destroys);
-  const auto shown = std::ranges::count(runbook.blocks, Block::Kind::kCheck, &Block::kind);
-  if (std::cmp_less(shown, runbook.open.checks.size())) {
-    sentences.emplace_back("Stop if a check of this or an earlier item fails.");
-  } else if (shown > 0) {
-    sentences.emplace_back("Stop if a check fails.");
-  }
+  if (!sentences.empty() && !runbook.destroys.empty()) sentences.push_back(runbook.destroys);
   return absl::StrJoin(sentences, " ");
 }
 
-std::string CaptionOf(const Block& block) {
-  return block.text + (block.expected ? ". This must print " + *block.expected : "") + ":";
+std::vector<Block> PlainBlocksOf(const Advice& item) {
+  std::vector<Block> blocks;
+  for (const Block& block : item.runbook.blocks) {
+    const Script& commands = block.plain ? *block.plain : block.commands;
+    if (commands.empty()) continue;
+    const bool needs_no_caption =
+        block.text == "Run" && (blocks.empty() || blocks.back().text.empty());
+    if (needs_no_caption && !blocks.empty()) {
+      blocks.back().commands.append_range(commands);
+    } else {
+      blocks.push_back({block.kind, needs_no_caption ? "" : block.text + ":", commands});
+    }
+  }
+  return blocks;
+}
+
+std::string AssumedAdviceText(std::span<const Advice> advice) {
+  std::vector<std::string> lines;
+  for (const Advice& item : advice) {
+    if (!item.assumed.empty()) lines.push_back(item.assumed);
+  }
+  if (lines.empty()) return "";
+  return "If the nodes have the default settings, consider " + Enumeration(lines, lines.size()) +
+         ".";
 }
 
 bool MayBeUnlisted(const Audit& audit, const Shortfall& shortfall) {

@@ -6,6 +6,7 @@
 #define GOSSAMER_SIM_REPORT_AUDIT_ADVICE_TEXT_H_
 
 #include <cstdint>
+#include <span>
 #include <string>
 #include <vector>
 
@@ -18,15 +19,24 @@ struct Advice {
   Kind kind = Kind::kStep;
   std::string title;
   std::string note;
-  Runbook runbook = {};              // its blocks begin with the checks that no earlier item has
+  Runbook runbook = {};
   const Problem* problem = nullptr;  // of a repair
+  // Items with the same number are done together, and the audit is run again after them.
+  size_t step = 0;
+  bool joins_previous = false;
+  bool is_last_resort = false;  // for the repair before it
+  std::string assumed = {};     // the directive and its value, if the input does not show its need
 };
 
 // Returns what must be read before the blocks: why there are none, or the conditions and the risk.
 // It is empty if all preconditions are verified.
 std::string CautionOf(const Advice& item);
-// Returns the line above the block's commands.
-std::string CaptionOf(const Block& block);
+// Returns the blocks as a person follows them. Their texts are captions, and may be empty.
+std::vector<Block> PlainBlocksOf(const Advice& item);
+// Returns one sentence for all items that rest on an assumption, or nothing.
+std::string AssumedAdviceText(std::span<const Advice> advice);
+
+inline constexpr char kAdviceTitle[] = "Advice, in this order. Run the audit again after each step";
 
 // Returns the items in the order in which to apply them. They point into the audit.
 std::vector<Advice> AdviceOf(const Audit& audit);

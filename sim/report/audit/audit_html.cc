@@ -187,7 +187,8 @@ std::string MapCard(const Audit& audit) {
       "<ul class=\"legend\"><li><i class=\"primary\"></i>primary</li>"
       "<li><i class=\"replica\"></i>replica</li>"
       "<li><i class=\"primary exposed\"></i>one loss takes the whole shard</li>"
-      "<li><i class=\"primary moved\"></i>changed</li></ul>";
+      "<li><i class=\"primary moved\"></i>changed</li>"
+      "<li><i class=\"primary gone\"></i>down</li></ul>";
   return html::Card(
       "Where the shards live",
       audit.today.hosts.empty() ? "numbers are shards" : "a box per host; numbers are shards", out);
@@ -196,23 +197,26 @@ std::string MapCard(const Audit& audit) {
 // ---- Advice ----
 
 std::string AdviceCard(const Audit& audit) {
-  constexpr const char* kBlockClasses[] = {"check", "run", "wait"};
+  const std::vector<Advice> advice = AdviceOf(audit);
   std::string out;
-  size_t number = 0;
-  for (const Advice& item : AdviceOf(audit)) {
-    std::string entry = Element("b", "", Prose(absl::StrCat(++number, ". ", item.title)));
+  for (const Advice& item : advice) {
+    if (!item.assumed.empty()) continue;
+    const std::string number = item.joins_previous ? "" : absl::StrCat(item.step, ". ");
+    std::string entry = Element("b", "", Prose(number + item.title));
     if (!item.note.empty()) entry += Element("p", "", Prose(item.note));
     if (const std::string caution = CautionOf(item); !caution.empty())
       entry += Element("p", "caution", Prose(caution));
-    for (const Block& block : item.runbook.blocks) {
-      entry += Element("div", kBlockClasses[static_cast<size_t>(block.kind)],
-                       Element("p", "", Prose(CaptionOf(block))) +
+    for (const Block& block : PlainBlocksOf(item)) {
+      entry += Element("div", block.kind == Block::Kind::kCheck ? "check" : "run",
+                       (block.text.empty() ? "" : Element("p", "", Prose(block.text))) +
                            html::Command(absl::StrJoin(block.commands, "\n")));
     }
     out += Element("li", "", entry);
   }
+  if (const std::string assumed = AssumedAdviceText(advice); !assumed.empty())
+    out += Element("li", "", Prose(assumed));
   if (out.empty()) return out;
-  return html::Card("Advice, in this order", "Gossamer runs none of it",
+  return html::Card("Advice, in this order", "run the audit again after each step",
                     Element("ul", "steps runbook", out));
 }
 
@@ -234,10 +238,14 @@ std::string AuditHtml(const Audit& audit, std::string_view version) {
   const std::string title = "audit of " + audit.facts.source;
   std::string side = MapCard(audit) + ListCard("What no command can fix", AdditionsOf(audit));
   if (audit.timeout_search) side += ListCard("Node timeout", {TimeoutText(audit)});
+  const std::string advice = AdviceCard(audit);
+  const std::string findings = FindingsCard(audit);
+  const bool is_urgent = !audit.facts.problems.empty();
   // A phone shows the three parts in this order.
   const std::string parts =
-      Element("div", "", ProblemsCard(audit) + FindingsCard(audit)) +
-      Element("div", "side", side + AdviceCard(audit)) +
+      Element("div", "",
+              ProblemsCard(audit) + (is_urgent ? advice + findings : findings + advice)) +
+      Element("div", "side", side) +
       Element("div", "", DurabilityCard(audit) + ListCard("Notes", summary.notes));
   const std::string body = html::Masthead(title, summary.setup) +
                            html::VerdictHeading(summary.status, summary.tone, summary.verdict) +

@@ -94,8 +94,10 @@ Json AdviceJson(const Advice& item) {
     blocks.push_back({{"kind", kBlockKinds[static_cast<size_t>(block.kind)]},
                       {"text", block.text},
                       {"commands", block.commands},
-                      {"expect", block.expected ? Json(*block.expected) : Json()}});
+                      {"expect", Json()}});
   }
+  Json unverified = Json::array();
+  for (const Claim claim : runbook.open.unverified) unverified.push_back(ClaimText(claim));
   const bool conditional = !runbook.open.conditions.empty();
   // A script may forward an item without the rest of the report.
   std::vector<std::string> note = {item.problem == nullptr ? "" : ProblemText(*item.problem),
@@ -111,7 +113,10 @@ Json AdviceJson(const Advice& item) {
       {"remedy", runbook.name},
       {"destroys", runbook.destroys},
       {"withheld", runbook.open.violated},
-      {"runbook", std::move(blocks)}};
+      {"runbook", std::move(blocks)},
+      {"step", item.step},
+      {"unverified", std::move(unverified)},
+      {"assumed", !item.assumed.empty()}};
 }
 
 Json NodesJson(const Audit& audit) {

@@ -19,8 +19,8 @@ namespace gossamer::sim::audit {
 namespace {
 
 constexpr size_t kFindingsOnScreen = 10;
-constexpr size_t kStepsOnScreen = 3;
-constexpr ptrdiff_t kItemLinesOnScreen = 120;
+constexpr size_t kDetailedSteps = 2;
+constexpr size_t kStepsOnScreen = 6;
 constexpr int kHarmColumns = 21;
 constexpr size_t kTitleIndent = 5;
 
@@ -129,14 +129,15 @@ std::string ProblemsText(const Audit& audit, bool verbose, const Paint& paint) {
 }
 
 // Commands are not wrapped, so that they can be copied.
-std::string ItemLines(size_t number, const Advice& item, const Paint& paint) {
-  std::string out = absl::StrFormat("%3d  ", number) +
-                    paint(Tone::kTitle, Lines(item.title, kTitleIndent).substr(kTitleIndent));
-  if (!item.note.empty()) out += Lines(item.note, kTitleIndent);
+std::string ItemDetails(const Audit& audit, const Advice& item, const Paint& paint) {
+  std::string out = item.note.empty() ? "" : Lines(item.note, kTitleIndent);
+  const bool is_urgent = item.step == 1 && item.problem != nullptr && item.runbook.commands.empty();
+  if (const std::string nodes = is_urgent ? AllNodesText(audit, *item.problem) : ""; !nodes.empty())
+    out += Lines(nodes, kTitleIndent);
   if (const std::string caution = CautionOf(item); !caution.empty())
     out += paint(Tone::kDoubt, Lines(caution, kTitleIndent));
-  for (const Block& block : item.runbook.blocks) {
-    out += Lines(CaptionOf(block), kTitleIndent);
+  for (const Block& block : PlainBlocksOf(item)) {
+    if (!block.text.empty()) out += Lines(block.text, kTitleIndent);
     for (const std::string& line : block.commands) out += "       " + Printable(line) + "\n";
   }
   return out;
@@ -145,29 +146,30 @@ std::string ItemLines(size_t number, const Advice& item, const Paint& paint) {
 std::string AdviceText(const Audit& audit, bool verbose, const Paint& paint) {
   const std::vector<Advice> advice = AdviceOf(audit);
   if (advice.empty()) return "";
-  std::string out =
-      "\n" + paint(Tone::kTitle, "Advice, in this order (the audit runs none of it)") + "\n";
-  size_t steps = 0;
-  bool brief = false;
-  for (size_t i = 0; i < advice.size(); ++i) {
-    const Advice& item = advice[i];
-    steps += item.kind == Advice::Kind::kStep ? 1 : 0;
-    // A later item may depend on the checks of one that is left out.
-    const std::string lines = brief ? "" : ItemLines(i + 1, item, paint);
-    const bool fits =
-        steps <= kStepsOnScreen && std::ranges::count(lines, '\n') <= kItemLinesOnScreen;
-    if (!brief && (verbose || fits)) {
-      out += (i > 0 ? "\n" : "") + lines;
+  std::string out = "\n" + paint(Tone::kTitle, kAdviceTitle) + "\n";
+  size_t hidden = 0;
+  bool is_brief = false;
+  for (const Advice& item : advice) {
+    if (!item.assumed.empty()) continue;
+    // The next audit has the details of later steps, as they are then.
+    if (!verbose && item.step > kDetailedSteps && !item.joins_previous && !item.is_last_resort)
+      is_brief = true;
+    if (!verbose && item.step > kStepsOnScreen) {
+      hidden += item.joins_previous ? 0 : 1;
       continue;
     }
-    if (!std::exchange(brief, true))
-      out += "\n" + Lines("--verbose shows the remaining " + Plural(advice.size() - i, "item") +
-                              " with all commands.",
-                          kTitleIndent);
-    if (item.kind != Advice::Kind::kStep || steps <= kStepsOnScreen)
-      out += absl::StrFormat("%3d  ", i + 1) + Lines(item.title, kTitleIndent).substr(kTitleIndent);
+    out += (item.joins_previous ? std::string(kTitleIndent, ' ')
+                                : absl::StrFormat("%3d  ", item.step)) +
+           paint(Tone::kTitle, Lines(item.title, kTitleIndent).substr(kTitleIndent)) +
+           (is_brief ? "" : ItemDetails(audit, item, paint));
   }
-  return out;
+  if (is_brief) {
+    out += Lines((hidden > 0 ? Plural(hidden, "more step") + ". " : "") +
+                     "--verbose shows the details of all steps.",
+                 kTitleIndent);
+  }
+  const std::string assumed = AssumedAdviceText(advice);
+  return assumed.empty() ? out : out + Lines(assumed, 2, 2);
 }
 
 // ---- Sections of both formats ----
@@ -216,17 +218,20 @@ void WriteFindings(const Audit& audit, Document* out) {
 }
 
 void WriteAdvice(const Audit& audit, Document* out) {
-  size_t number = 0;
-  for (const Advice& item : AdviceOf(audit)) {
-    if (number == 0) out->Heading("Advice, in this order");
-    const std::string title = absl::StrCat(++number, ". ", item.title, ".");
+  const std::vector<Advice> advice = AdviceOf(audit);
+  if (!advice.empty()) out->Heading(kAdviceTitle);
+  for (const Advice& item : advice) {
+    if (!item.assumed.empty()) continue;
+    const std::string title =
+        absl::StrCat(item.joins_previous ? "" : absl::StrCat(item.step, ". "), item.title, ".");
     out->Paragraph({title + " " + item.note, title});
     out->Paragraph({CautionOf(item), CautionOf(item)});
-    for (const Block& block : item.runbook.blocks) {
-      out->Paragraph(CaptionOf(block));
+    for (const Block& block : PlainBlocksOf(item)) {
+      out->Paragraph(block.text);
       out->Commands(block.commands);
     }
   }
+  out->Paragraph(AssumedAdviceText(advice));
 }
 
 }  // namespace

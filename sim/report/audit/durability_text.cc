@@ -25,15 +25,14 @@ std::string WriteGapCell(const WriteCosts& costs) {
 
 std::string ComparisonNote(const Audit& audit) {
   const ReplicationComparison& comparison = *audit.replication;
-  std::string note = absl::StrCat("One run each, with ", ReplicationComparison::kWritesPerS,
-                                  " writes per second to ");
+  std::string note = absl::StrCat("One simulated run each, with ",
+                                  ReplicationComparison::kWritesPerS, " writes/s to ");
   if (comparison.reduced_shards == 0) {
-    absl::StrAppend(&note, "the shard of ", audit.today.singles[comparison.primary].name, ".");
+    absl::StrAppend(&note, audit.today.singles[comparison.primary].name, ".");
   } else {
     absl::StrAppend(&note, "one of ", comparison.reduced_shards,
                     " shards that stand for the cluster.");
   }
-  note += " Latencies are those of the simulated network.";
   if (audit.facts.sync_directives.empty()) note += " The mode needs gossamer-server.";
   return note;
 }

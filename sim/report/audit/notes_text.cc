@@ -1,8 +1,11 @@
 #include "sim/report/audit/notes_text.h"
 
+#include <algorithm>
+
 #include "absl/strings/str_cat.h"
 #include "core/base/strings.h"
 #include "sim/audit/observe/read_traits.h"
+#include "sim/report/audit/advice_text.h"
 #include "sim/text/text_format.h"
 
 namespace gossamer::sim::audit {
@@ -34,8 +37,10 @@ std::vector<std::string> NotesOf(const Audit& audit) {
   note_if(cluster.sources.used_password && cluster.service == nullptr,
           "The commands take the password from the environment: export REDISCLI_AUTH, which every "
           "version of valkey-cli and redis-cli reads.");
-  note_if(cluster.sources.saved && cluster.service == nullptr &&
-              (audit.has_advice() || !audit.facts.problems.empty()),
+  const auto shows_commands = [](const Advice& item) {
+    return item.assumed.empty() && !item.runbook.commands.empty();
+  };
+  note_if(cluster.sources.saved && std::ranges::any_of(AdviceOf(audit), shows_commands),
           "If the nodes need TLS or a user, give the client those options with a shell alias. For "
           "a password, export REDISCLI_AUTH.");
   note_if(cluster.sources.restricted_user && cluster.service == nullptr,

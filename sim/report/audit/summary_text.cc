@@ -166,6 +166,10 @@ std::string LeadWithoutFix(const Audit& audit) {
   }
   if (shortfalls.size() == 1 && shortfalls.front().kind == Shortfall::Kind::kMinReplicas)
     return absl::StrCat("Add replicas, or lower ", MinReplicasDirective(audit), ".");
+  // The other shortfalls follow from the numbers of nodes and domains, but this one from a search.
+  if (std::ranges::count(shortfalls, Shortfall::Kind::kElsewhere, &Shortfall::kind) ==
+      std::ssize(shortfalls))
+    return "No moves were found that fix that; a further replica would.";
   return "No command fixes that: something has to be added.";
 }
 

@@ -175,7 +175,10 @@ void AddGroup(Samples* w) {
             "Time in which two primaries accepted writes.",
             [&](const RunReport& r) { w->Sample({}, Seconds6(value(r, "two-primaries"))); });
   w->Family("gossamer_group_unavailable_seconds", "gauge", "Time in which no primary served.",
-            [&](const RunReport& r) { w->Sample({}, Seconds6(value(r, "slots-out-worst"))); });
+            [&](const RunReport& r) {
+              const uint64_t slot_us = r.unavailability.survivors + r.unavailability.lost;
+              w->Sample({}, Seconds6(static_cast<int64_t>(slot_us / kSlots)));
+            });
 }
 
 void AddTraffic(Samples* w) {

@@ -221,7 +221,7 @@ class SettingsReader {
       Assume(why + "other cluster options are assumed to have their defaults (--config).");
     } else {
       Assume(why + "node timeout is assumed to be " + FormatDuration(out_.scenario.node_timeout) +
-             ", and the other cluster options to have their defaults (--node-timeout, --config).");
+             ", and other options default (--node-timeout, --config).");
     }
   }
 

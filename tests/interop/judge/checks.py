@@ -1,8 +1,10 @@
-"""For each check that the audit prints, the damage that it must notice. Each is a context manager that repairs it afterwards."""
+"""For each precondition of a remedy, the damage that a live audit must notice.
+
+Each is a context manager that repairs it afterwards.
+"""
 
 import contextlib
 import dataclasses
-import re
 import tempfile
 
 import case
@@ -10,26 +12,20 @@ from judge import client, damage, latent, rest
 from judge.cluster import PROGRAM, Cluster, Node
 from servers import free_ports, info, until
 
-# The pattern of the check's text for each kind of damage.
+# The remedy that each kind of damage withholds.
 KINDS = {}
 
 
-def noticed_by(pattern):
+def withholds(remedy):
     def register(function):
-        KINDS[contextlib.contextmanager(function)] = pattern
+        KINDS[contextlib.contextmanager(function)] = remedy
     return register
-
-
-def damage_for(check):
-    kinds = [kind for kind, pattern in KINDS.items() if re.search(pattern, check["text"])]
-    assert kinds, f"no damage is known for: {check}"
-    return kinds
 
 
 @dataclasses.dataclass
 class Subject:
     cluster: Cluster
-    nodes: list  # that the check asks
+    nodes: list  # to which the remedy sends commands
     hosts: list  # of lists of nodes
 
     @property
@@ -70,7 +66,7 @@ def disconnected(replica):
     until(lambda: replica.replication()["master_link_status"] == "up", "the sync")
 
 
-@noticed_by("directories exist")
+@withholds("failover")
 def deleted_directory(subject):
     # The node would exit on news from the cluster.
     rest.settle(subject.cluster)
@@ -81,7 +77,7 @@ def deleted_directory(subject):
         yield
 
 
-@noticed_by("saving works")
+@withholds("failover")
 def failing_saves(subject):
     node = subject.node
     (node.data / "directory").mkdir()
@@ -92,19 +88,19 @@ def failing_saves(subject):
     node("SAVE")
 
 
-@noticed_by("share append-only files")
+@withholds("enable_aof")
 def shared_append_only_file(subject):
     with changed(subject.node, "dbfilename", "own.rdb"), changed(subject.node, "dir", subject.neighbour.data):
         yield
 
 
-@noticed_by("share a snapshot")
+@withholds("failover")
 def shared_snapshot(subject):
     with changed(subject.node, "dir", subject.neighbour.data):
         yield
 
 
-@noticed_by("share a configuration file")
+@withholds("rewrite_config")
 def shared_configuration(subject):
     node, file = subject.node, subject.neighbour.path / "server.conf"
     own = node.arguments
@@ -115,7 +111,7 @@ def shared_configuration(subject):
         node.arguments = own
 
 
-@noticed_by("no included file")
+@withholds("rewrite_config")
 def included_users(subject):
     node = subject.cluster.running[-1]
     file = node.path / "server.conf"
@@ -125,7 +121,7 @@ def included_users(subject):
     file.write_text(before)
 
 
-@noticed_by("same version")
+@withholds("failover")
 def other_version(subject):
     node = subject.node
     program = case.valkey() if PROGRAM == "redis-server" else "redis-server"
@@ -139,33 +135,33 @@ def other_version(subject):
             substitute.kill()
 
 
-@noticed_by("same ACL users")
+@withholds("failover")
 def extra_user(subject):
     subject.node("ACL", "SETUSER", "extra", "on")
     yield
     subject.node("ACL", "DELUSER", "extra")
 
 
-@noticed_by("same ACL users")
+@withholds("failover")
 def other_password(subject):
     subject.node("ACL", "SETUSER", client.USER, "resetpass", ">outdated")
     yield
     subject.node("ACL", "SETUSER", client.USER, "resetpass", f">{client.PASSWORD}")
 
 
-@noticed_by("same persistence, limits")
+@withholds("failover")
 def other_limit(subject):
-    with changed(subject.node, "maxmemory", "1gb"):
+    with changed(subject.node, "timeout", "600"):
         yield
 
 
-@noticed_by("same persistence, limits")
+@withholds("rebalance")
 def no_snapshots(subject):
     with changed(subject.node, "save", ""):
         yield
 
 
-@noticed_by("functions")
+@withholds("rebalance")
 def missing_function(subject):
     primary = next(node for node in subject.nodes if node.role == "master")
     primary("FUNCTION", "FLUSH")
@@ -173,13 +169,13 @@ def missing_function(subject):
     primary("FUNCTION", "LOAD", client.LIBRARY)
 
 
-@noticed_by("in sync")
+@withholds("failover")
 def broken_link(subject):
     with disconnected(subject.node):
         yield
 
 
-@noticed_by("can log in")
+@withholds("failover")
 def wrong_primary_password(subject):
     with contextlib.ExitStack() as stack:
         for node in subject.nodes:
@@ -187,7 +183,7 @@ def wrong_primary_password(subject):
         yield
 
 
-@noticed_by("may sync")
+@withholds("failover")
 def replication_denied(subject):
     for node in subject.nodes:
         node("ACL", "SETUSER", "default", "-psync")
@@ -200,7 +196,7 @@ def two_primaries(subject):
     return [node for node in subject.cluster.running if node.myself["slots"]][:2]
 
 
-@noticed_by("no slot is open")
+@withholds("failover")
 def open_slot(subject):
     source, target = two_primaries(subject)
     target("CLUSTER", "SETSLOT", min(source.slots), "IMPORTING", source.id)
@@ -217,12 +213,12 @@ def stranded(source, target):
     target("CLUSTER", "SETSLOT", client.slot(key), "STABLE")
 
 
-@noticed_by("keys on a second primary")
+@withholds("rebalance")
 def stranded_key(subject):
     yield from stranded(*two_primaries(subject))
 
 
-@noticed_by("idle node is empty")
+@withholds("replicate")
 def key_on_idle_node(subject):
     yield from stranded(two_primaries(subject)[0], subject.node)
 
@@ -234,17 +230,17 @@ def emptied(node):
     node("DEBUG", "RELOAD", "NOSAVE")
 
 
-@noticed_by("keys of its primary")
+@withholds("failover")
 def empty_replica(subject):
     yield from emptied(subject.node)
 
 
-@noticed_by("promoted has keys")
+@withholds("forced_failover")
 def empty_candidate(subject):
     yield from emptied(subject.node)
 
 
-@noticed_by("higher offset than its primary")
+@withholds("failover")
 def primary_behind(subject):
     replica = subject.node
     primary = subject.cluster.by_id()[replica.myself["primary"]]
@@ -253,8 +249,3 @@ def primary_behind(subject):
         primary("DEL", key)
         yield
         primary("SET", key, client.value(key))
-
-
-@noticed_by("no other replica .* has more keys")
-def worse_candidate(subject):
-    yield from emptied(subject.node)

@@ -191,6 +191,30 @@ def no_failover(cluster, rng):
     return kill([primary])
 
 
+def stale_replica(cluster, rng):
+    """A primary saves keys that its replicas have not received, and dies. They may not replace it."""
+    shards = [shard for shard in cluster.shards if len(shard) > 1 and not any(node.harmed for node in shard)]
+    if not shards:
+        raise NoVictim
+    primary, *replicas = shard = rng.choice(shards)
+    victims(shard, rng, len(shard))
+    recent = sorted(primary("KEYS", "*"))[::2]
+    with primary.writable():
+        for key in recent:
+            primary("DEL", key)
+        until(lambda: all(node("DBSIZE") == primary("DBSIZE") for node in replicas), "the deletions")
+        for replica in replicas:
+            replica.configure("cluster-replica-no-failover", "yes")
+            cut_link(replica)
+        for key in recent:
+            primary("SET", key, client.value(key))
+    primary("SAVE")
+    primary.kill()
+    for replica in replicas:
+        replica.repair_link()
+    return Damage([primary])
+
+
 def lost_majority(cluster, rng):
     return kill(victims(cluster.primaries, rng, (len(cluster.shards) + 1) // 2))
 
@@ -204,7 +228,7 @@ def paused_node(cluster, rng):
 # In the order of injection: those that need a working cluster come first.
 KINDS = [ghost_node, open_slot, unassigned_slot, failing_saves, full_memory, never_synced,
          broken_link, stale_password, unequal_replicas, forgotten_node, reset_node, lost_majority,
-         no_failover, dead_replica, dead_primary, paused_node]
+         stale_replica, no_failover, dead_replica, dead_primary, paused_node]
 LIGHT = [ghost_node, open_slot, dead_replica, dead_primary]
 
 

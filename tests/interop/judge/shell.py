@@ -38,13 +38,6 @@ def blocks(item, kind):
     return [block for block in item["runbook"] if block["kind"] == kind]
 
 
-def includes_users(output):
-    """`output` names configuration files, or has their include lines."""
-    def read(prefix, text):
-        return "".join(pathlib.Path(name).read_text() for name in re.findall(rf"^{prefix}(/.*)", text, re.M))
-    return re.search("^(user|loadmodule) ", read("include ", read("config_file:", output) + output), re.M)
-
-
 class Shell:
     def __init__(self, directory, servers, password=None, options=()):
         """The CLI always gets `options`, as with an alias."""
@@ -84,32 +77,6 @@ class Shell:
         ports = nodes if "--cluster " in script(block) else re.findall(r"(?:-p |:)(\d+)\b", script(block))
         return [nodes[port] for port in dict.fromkeys(ports) if port in nodes]
 
-    def _looks_right(self, check, item, output):
-        """What a person makes of an answer that has no expected text."""
-        if "two numbers of a line must be equal" in check["text"]:
-            return all(re.fullmatch(r"(\d+) \1", line) for line in output.split("\n"))
-        if "no included file or command line" in check["text"]:
-            return not (includes_users(output) or any("--user" in node.process.args for node in self._servers))
-        assert "more keys or a higher offset" in check["text"], f"the judge cannot read the answer to: {check}"
-        nodes = {node.name: node for node in self._servers}
-        copies = {nodes[name]: [sum(map(int, re.findall(rf"{field}(\d+)", text))) for field in (":keys=", "offset:")]
-                  for name, text in re.findall(r"^== (\S+\d)(.*?)(?=^==|\Z)", output, re.M | re.S)}
-        if "than its primary" in check["text"]:
-            kept = [node for node in copies if node.role == "master"]
-        else:
-            kept = [node for block in blocks(item, "run") for node in self.named(block) if node in copies]
-        assert kept, f"`{script(check)}` does not show the copy that is kept: {output}"
-        shard = {node: node.myself["primary"].strip("-") or node.id for node in copies}
-        return all(mine >= theirs for node in kept for other in copies if shard[other] == shard[node]
-                   for mine, theirs in zip(copies[node], copies[other]))
-
-    def objection(self, check, item):
-        """None if the check gives the expected answer."""
-        _, output, errors = self.execute(check)
-        assert not re.search(r"^(sh|awk|sed|grep): ", errors, re.M), f"`{script(check)}` fails: {errors}"
-        passes = self._looks_right(check, item, output) if check["expect"] is None else output == check["expect"]
-        return None if passes else f"{check['text']} Expected {check['expect']!r}, got {output!r} {errors}"
-
     def run(self, block):
         code, output, errors = self.execute(block)
         assert code == 0 and not ERROR_REPLY.search(f"{output}\n{errors}"), f"`{script(block)}` fails:\n{output[-1500:]}\n{errors}"
@@ -119,13 +86,11 @@ class Shell:
         assert code == 0, f"`{script(block)}` fails: {errors}"
 
     def follow(self, item, by_hand=lambda: None):
-        """Stops at the first check that objects, and returns why. `by_hand` does the step of an item without a run block."""
+        """Follows the blocks as a script does. `by_hand` does the step of an item without a run block."""
         manual, last = not blocks(item, "run"), None
         for block in item["runbook"]:
-            if block["kind"] == "check":
-                if objection := self.objection(block, item):
-                    return objection
-            elif block["kind"] == "run":
+            assert block["kind"] != "check", f"a live audit has to decide: {item['title']}"
+            if block["kind"] == "run":
                 self.run(last := block)
             elif last and item["remedy"] == "failover":
                 self._finish_failover(last, block)
@@ -137,7 +102,6 @@ class Shell:
                 self.wait(block, PATIENCE * (3 if item["remedy"] == "meet" else 1))
         if manual:
             by_hand()
-        return None
 
     def _finish_failover(self, run, wait):
         """The server gives up after 5 s, which a busy machine can exceed."""

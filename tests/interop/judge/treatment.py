@@ -44,8 +44,19 @@ def fail_over(cluster, replica, primary):
             return
 
 
-def apply(cluster):
+def bring_back(cluster):
+    """Starts the silent nodes with the files that they have."""
+    cluster.kill_paused()
+    for node in cluster.servers:
+        if not node.up:
+            node.start()
+    rest.settle(cluster)
+
+
+def apply(cluster, has_files):
     """Returns all that is missing at any stage. Every replica gets a turn, so it does not matter which node began as the primary."""
+    if has_files and len(cluster.running) < len(cluster.servers):
+        bring_back(cluster)
     missing, tried = restart_all(cluster), set()
     while True:
         rest.settle(cluster)

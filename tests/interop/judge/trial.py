@@ -8,11 +8,12 @@ from judge import advice, client, damage, plan, promise, rest, treatment, verdic
 from judge.cluster import new_cluster
 
 # Some advice is given only once the repairs are done.
-ROUNDS = 2
+ROUNDS = 3
+MOST_STEPS = 20
 
 
 class Trial:
-    def __init__(self, simulator, seed, kinds=None, access=None):
+    def __init__(self, simulator, seed, kinds=None, access=None, by_steps=None):
         self.seed = seed
         self.summary = []
         self.details = []
@@ -23,9 +24,13 @@ class Trial:
         self._plan = plan.choose(seed, self._rng)
         self._plan.damage = sorted(kinds or self._plan.damage, key=plan.KINDS.index)
         self._access = access or self._plan.access
+        self._has_files = self._rng.random() < 0.5  # the silent nodes
+        drawn = self._rng.random() < 0.5
+        self._by_steps = drawn if by_steps is None else by_steps
         self._twins = {}
         self._stage = "setup"
         self._damages = []
+        self._has_acted = False
 
     @property
     def result(self):
@@ -46,6 +51,7 @@ class Trial:
 
     def _judge(self, cluster):
         self._set_up(cluster)
+        first_access = self._access
         first, service = self._audit(cluster, "first audit")
         self._blame(cluster, verdict.check_damage(first, verdict.readable(self._damages, self._access)))
         if self._plan.uniform and not self._damages and not service.down:
@@ -54,16 +60,18 @@ class Trial:
         last, advised = self._advise(cluster, first, service)
 
         self._stage = "restart and failovers"
-        missing = treatment.apply(cluster)
+        if silent := len(cluster.servers) - len(cluster.running):
+            self.summary.append(f"{silent} silent, {'brought back' if self._has_files else 'lost'}")
+        missing = treatment.apply(cluster, self._has_files)
         self._record(f"after the {self._stage}: {client.describe(missing)}", cluster.entry("CLUSTER", "NODES").splitlines())
-        if last is first:
+        if not self._has_acted:
             # Nothing was done, so the cluster is its own twin.
             self._twins[True] = missing
         else:
             if missing and (worse := missing - self._twin(damaged=True)):
                 self._blame(cluster, [f"only with the advice, {client.describe(worse)}"])
-            self._blame(cluster, self._check_warned("last", last, lambda: missing - advised.missing))
-        self._blame(cluster, self._check_warned("first", first, lambda: self._twin(damaged=True) - service.missing))
+            self._blame(cluster, self._check_warned("last", last, self._access, lambda: missing - advised.missing))
+        self._blame(cluster, self._check_warned("first", first, first_access, lambda: self._twin(damaged=True) - service.missing))
         if self._access != "saved" and not self.problems:
             self._test_promise(cluster, missing)
 
@@ -95,25 +103,30 @@ class Trial:
 
     def _advise(self, cluster, report, service):
         """Returns the last report, and what clients found then."""
-        for number in range(1, ROUNDS + 1):
+        operator = advice.Operator(cluster, self._has_files, self._by_steps)
+        for number in range(1, (MOST_STEPS if self._by_steps else ROUNDS) + 1):
             self._stage = f"advice {number}"
             healing = [one for one in self._damages if one.heals and one.present()]
-            operator = advice.Operator(cluster)
             operator.follow(report["advice"], service)
+            self._has_acted |= bool(operator.done)
             self.summary.append(" ".join(operator.done) or "no steps")
+            needs_access = operator.objection and self._access != "full"
             if operator.objection:
-                self.summary.append("stopped by a check")
-                self._record("stopped by a check", [operator.objection])
-                if self._plan.uniform and not self._damages and not service.down:
-                    self._blame(cluster, [f"a healthy, uniform cluster fails a check: {operator.objection}"])
-            if not operator.done:
-                break
+                self._record("unverified", [operator.objection])
+            if needs_access:
+                # The advice asks for a live audit, or names what this user may not read.
+                self._access = "full"
+                self.summary.append("full access")
+            elif operator.objection and self._plan.uniform and not self._damages and not service.down:
+                self._blame(cluster, [f"a healthy, uniform cluster has an unverified precondition: {operator.objection}"])
+            if not operator.done and not needs_access:
+                return report, service
             earlier, (report, service) = report, self._audit(cluster, f"audit after advice {number}")
             # The prediction does not cover damage that ends without advice, and a saved list does not show new settings.
             if operator.predictable and self._access != "saved" and (all(one.present() for one in healing) or "meet" in operator.done):
                 self._blame(cluster, verdict.check_prediction(earlier, report))
-            if operator.objection:
-                break
+        if self._by_steps:
+            self._blame(cluster, [f"the advice has not ended after {MOST_STEPS} steps"])
         return report, service
 
     def _twin(self, damaged):
@@ -123,17 +136,17 @@ class Trial:
                 self._build(twin, self._plan.damage if damaged else [])
                 rest.settle(twin)
                 client.probe(twin)  # The same writes reach its files.
-                self._twins[damaged] = treatment.apply(twin)
+                self._twins[damaged] = treatment.apply(twin, self._has_files)
                 nodes = twin.entry("CLUSTER", "NODES").splitlines()
             self.summary.append("twin" if damaged else "undamaged twin")
             self._record(f"{self.summary[-1]}: {client.describe(self._twins[damaged])}", nodes)
         return self._twins[damaged]
 
-    def _check_warned(self, which, report, harm):
+    def _check_warned(self, which, report, access, harm):
         """`harm` is a function because it may need a twin."""
         if report["status"] == "OK" and harm():
             yield f"the {which} status is OK, but {client.describe(harm())}"
-        elif not report["health"] and self._damages and verdict.readable(self._damages, self._access) == self._damages and harm():
+        elif not report["health"] and self._damages and verdict.readable(self._damages, access) == self._damages and harm():
             if caused := harm() - self._twin(damaged=False):
                 yield f"the {which} audit has no health entry, but because of the damage {client.describe(caused)}"
 

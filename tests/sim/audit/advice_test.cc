@@ -69,6 +69,32 @@ TEST(AdviceTest, AnIdleNodeWithoutKeysIsPreferredToASwap) {
   EXPECT_EQ(c.AuditWithoutSimulation().steps.at(0).size(), 2u);
 }
 
+TEST(AdviceTest, FailoversAloneSpreadThePrimariesWhereverTheyCan) {
+  const std::vector<std::string> shards = {"ab", "ac", "ba", "bc", "ca", "cb"};
+  for (size_t code = 0; code < 6 * 6 * 6; ++code) {
+    const std::vector<std::string> layout = {shards[code % 6], shards[code / 6 % 6],
+                                             shards[code / 36]};
+    bool is_possible = false;
+    for (size_t chosen = 0; chosen < 8; ++chosen) {
+      const std::set<char> zones = {layout[0][chosen & 1], layout[1][chosen >> 1 & 1],
+                                    layout[2][chosen >> 2]};
+      is_possible = is_possible || zones.size() == 3;
+    }
+    if (!is_possible) continue;
+    const Audit audit = ReportedCluster(layout).AuditWithoutSimulation();
+    EXPECT_THAT(audit.shortfalls, testing::IsEmpty()) << testing::PrintToString(layout);
+    for (const Step& step : audit.steps) EXPECT_TRUE(step.front().is_failover());
+  }
+}
+
+TEST(AdviceTest, AStoppedReplicaThatStopsWritesIsStartedFirst) {
+  ReportedCluster c;
+  c.given.min_replicas_to_write = 1;
+  c.Stop(3);
+  EXPECT_THAT(AdviceOf(c.AuditWithoutSimulation()).at(0).title,
+              testing::EndsWith("start 10.0.0.3:6379"));
+}
+
 TEST(AdviceTest, TheBufferFitsTheHottestShard) {
   ReportedCluster c(kOneShardInOneZone);
   c.SetLoad(0, 1000, 0);
@@ -142,6 +168,7 @@ TEST(AdviceTest, KeysAreKeptUnlessTheInputShowsThatNoSlotIsImported) {
 TEST(AdviceTest, ALowerMinimumComesAfterAllSettingsAndIsRestored) {
   ReportedCluster c(kOneShardInOneZone);
   for (size_t node = 0; node < 6; ++node) c.config(node)["min-replicas-to-write"] = "1";
+  c.config(0)["cluster-require-full-coverage"] = "yes";
   Audit audit = c.AuditWithoutSimulation();
   audit.settings.push_back({Setting::Kind::kFullCoverage});
   const std::vector<Advice> advice = AdviceOf(audit);
@@ -150,7 +177,7 @@ TEST(AdviceTest, ALowerMinimumComesAfterAllSettingsAndIsRestored) {
   EXPECT_THAT(advice[3].runbook.commands,
               testing::ElementsAre(testing::EndsWith("config set min-replicas-to-write 1")));
   audit.facts.observed.nodes[1].report.config["min-replicas-to-write"] = "2";
-  audit.facts.observed.nodes[2].report.config.clear();
+  audit.facts.observed.nodes[2].report.config.erase("min-replicas-to-write");
   const std::vector<std::string> commands = AdviceOf(audit).back().runbook.commands;
   EXPECT_EQ(commands.at(1), "valkey-cli -h 10.0.0.1 -p 6379 config set min-replicas-to-write 2");
   EXPECT_THAT(commands.at(2), testing::EndsWith("OLD_VALUE"));

@@ -40,8 +40,9 @@ TEST(HealthTest, SuspectedPrimariesAreDownAndOnlyReplicasWithDataTakeOver) {
   c.Stop(4, flag::kPfail);
   c.BreakLink(5);
   EXPECT_EQ(Problems(c), "no_majority!2,4");
-  const Problem problem = c.Facts().problems.front();
-  EXPECT_THAT(problem.runbook.open.conditions, ElementsAre(HasSubstr("is stopped")));
+  EXPECT_THAT(c.Facts().problems.front().runbook.commands, IsEmpty());
+  const LastResort problem = c.Facts().problems.front().last_resort.value();
+  EXPECT_THAT(problem.runbook.open.conditions.at(0), HasSubstr("files are lost"));
   EXPECT_THAT(problem.runbook.commands,
               ElementsAre("valkey-cli -h 10.0.0.3 -p 6379 cluster failover takeover"));
   EXPECT_THAT(problem.runbook.destroys, HasSubstr("loses"));
@@ -117,18 +118,39 @@ TEST(HealthTest, PrimariesThatRefuseWrites) {
   EXPECT_EQ(Problems(c), "too_few_replicas!4 saves_fail:0,1 node_down:5");
 }
 
-TEST(HealthTest, OnlyAGhostIsForgottenWithoutACondition) {
+TEST(HealthTest, ANodeIsForgottenOnlyAsALastResort) {
   ReportedCluster c;
   const size_t ghost = c.AddIdleNode('a');
   c.Stop(ghost);
-  EXPECT_THAT(c.Facts().problems.front().runbook.open.conditions, Not(IsEmpty()));
+  const auto runbook = [&c] { return c.Facts().problems.front().last_resort.value().runbook; };
+  EXPECT_THAT(runbook().open.conditions.at(0), HasSubstr("files are lost"));
   c.line(ghost).address = c.line(5).address;
-  EXPECT_THAT(c.Facts().problems.front().runbook.open.conditions, IsEmpty());
-  EXPECT_THAT(c.Facts().problems.front().runbook.commands,
+  EXPECT_THAT(runbook().open.conditions.at(0), HasSubstr("files are lost"));
+  EXPECT_THAT(runbook().commands,
               ElementsAre("valkey-cli --cluster call 10.0.0.0:6379 cluster forget " +
                           c.line(ghost).name.str()));
   c.given.service = "memorystore";
-  EXPECT_TRUE(c.Facts().problems.front().runbook.commands.empty());
+  EXPECT_FALSE(c.Facts().problems.front().last_resort.has_value());
+}
+
+TEST(HealthTest, AReplicaThatItsPrimaryHearsFromIsNeverForgotten) {
+  ReportedCluster c;
+  c.Stop(3);
+  c.info(2)["slave0"] = "ip=10.0.0.3,port=6379,state=online,offset=9,lag=40";
+  EXPECT_FALSE(c.Facts().problems.front().last_resort->runbook.withheld());
+  c.info(2)["slave0"] = "ip=10.0.0.3,port=6379,state=online,offset=9,lag=1";
+  EXPECT_TRUE(c.Facts().problems.front().last_resort->runbook.withheld());
+  c.line(3).address = c.line(5).address;
+  EXPECT_EQ(Problems(c), "wrong_address:3");
+  EXPECT_EQ(c.Facts().problems.front().repair, "Correct the address that 10.0.0.3:6379 announces");
+}
+
+TEST(HealthTest, APromotionSaysHowOldTheReplicaIs) {
+  ReportedCluster c;
+  c.Stop(2);
+  c.BreakLink(3, "4000");
+  EXPECT_THAT(c.Facts().problems.front().last_resort->instructions,
+              HasSubstr("has received nothing for 4000 s"));
 }
 
 TEST(HealthTest, TheReplicaOfAForgottenPrimaryIsPromotedAndNotErased) {
@@ -323,9 +345,9 @@ TEST(HealthTest, AfterRestartsTheReplicaWithMoreKeysIsPromoted) {
     c.info(stale)["slave_repl_offset"] = "900";
     for (const char* since_s : {"-1", "4000"}) {
       c.BreakLink(stale, since_s);
-      EXPECT_THAT(Worst(c).runbook.commands,
+      EXPECT_THAT(Worst(c).last_resort->runbook.commands,
                   ElementsAre(CommandTo(full, "cluster failover force")));
-      EXPECT_THAT(Worst(c).instructions,
+      EXPECT_THAT(Worst(c).last_resort->instructions,
                   HasSubstr(absl::StrCat("(56 keys) overwrites 10.0.0.", stale, ":6379 (8 keys)")));
     }
     c.view.nodes.erase(c.view.nodes.begin() + 2);
@@ -338,23 +360,25 @@ TEST(HealthTest, ComparableOffsetsOutweighKeyCounts) {
   ReportedCluster c({"ab", "bca", "ca"});
   c.Stop(2);
   c.info(3) = c.info(4) = {};
-  EXPECT_THAT(Worst(c).runbook.open.checks[Check::kNewestReplica], ElementsAre(3, 4));
+  EXPECT_THAT(Worst(c).last_resort->runbook.open.unverified,
+              testing::Contains(Claim::kNewestReplica));
   for (const size_t node : {3, 4}) {
     c.BreakLink(node, "4000");
     SetKeys(c, node, node == 3 ? 56 : 8);
     c.info(node)["slave_repl_offset"] = absl::StrCat(node * 100);
   }
-  EXPECT_THAT(Worst(c).runbook.commands, ElementsAre(CommandTo(4, "cluster failover force")));
+  EXPECT_THAT(Worst(c).last_resort->runbook.commands,
+              ElementsAre(CommandTo(4, "cluster failover force")));
 }
 
 TEST(HealthTest, NoClusterCallBesideASilentNode) {
   ReportedCluster c;
   c.Stop(5);
   const std::string forget = "cluster forget " + c.line(5).name.str();
-  EXPECT_THAT(Worst(c).runbook.commands, testing::SizeIs(5));
-  EXPECT_THAT(Worst(c).runbook.commands, testing::Contains(CommandTo(4, forget)));
+  EXPECT_THAT(Worst(c).last_resort->runbook.commands, testing::SizeIs(5));
+  EXPECT_THAT(Worst(c).last_resort->runbook.commands, testing::Contains(CommandTo(4, forget)));
   c.report(3).contact = Contact::kSilent;
-  EXPECT_THAT(c.Facts().problems.back().runbook.commands, testing::SizeIs(4));
+  EXPECT_THAT(c.Facts().problems.back().last_resort->runbook.commands, testing::SizeIs(4));
   c.OwnView(2).nodes[2].importing = {{6000, c.line(0).name}};
   EXPECT_THAT(Worst(c).runbook.destroys, HasSubstr("10.0.0.5:6379 and 10.0.0.3:6379, and hangs"));
 }

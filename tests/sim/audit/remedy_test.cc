@@ -21,7 +21,6 @@ using ::testing::Contains;
 using ::testing::ElementsAre;
 using ::testing::HasSubstr;
 using ::testing::IsEmpty;
-using ::testing::Key;
 using ::testing::Not;
 
 // A cluster of which everything is known. By default, node 3 should replace node 2.
@@ -112,21 +111,68 @@ TEST(RemedyTest, ADifferenceIsAFindingAndWithholdsTheFailover) {
   }
 }
 
-TEST(RemedyTest, AnUnknownPreconditionBecomesACheckBeforeTheCommand) {
-  const std::pair<void (*)(NodeReport&), Check> cases[] = {
-      {[](NodeReport& r) { r.users.reset(); }, Check::kSameUsers},
-      {[](NodeReport& r) { r.all_config.reset(); }, Check::kSameSettings},
-      {[](NodeReport& r) { r.foreign_keys.reset(); }, Check::kKeysInOwnSlots},
-      {[](NodeReport& r) { r.primary_auth_accepted.reset(); }, Check::kReplicationLogin},
-      {[](NodeReport& r) { r.config.erase("dir"); }, Check::kDirectoryExists}};
-  for (const auto& [forget, check] : cases) {
+TEST(RemedyTest, AnUnknownPreconditionIsLeftToTheOperatorOrToALiveAudit) {
+  const std::pair<void (*)(NodeReport&), Claim> cases[] = {
+      {[](NodeReport& r) { r.users.reset(); }, Claim::kSameUsers},
+      {[](NodeReport& r) { r.all_config.reset(); }, Claim::kSameSettings},
+      {[](NodeReport& r) { r.foreign_keys.reset(); }, Claim::kKeysInOwnSlots},
+      {[](NodeReport& r) { r.primary_auth_accepted.reset(); }, Claim::kReplicationLogin},
+      {[](NodeReport& r) { r.config.erase("dir"); }, Claim::kDirectoryExists}};
+  for (const auto& [forget, claim] : cases) {
     FullyReadCluster c;
     forget(c.report(2));
     const Runbook runbook = AdviceOf(c.AuditWithoutSimulation()).at(0).runbook;
-    EXPECT_THAT(runbook.open.checks, ElementsAre(Key(check)));
-    EXPECT_TRUE(runbook.blocks.at(0).expected.has_value());
-    EXPECT_EQ(runbook.blocks.at(1).commands, runbook.commands);
+    EXPECT_THAT(runbook.open.unverified, ElementsAre(claim));
+    EXPECT_THAT(runbook.open.conditions, ElementsAre(HasSubstr(ClaimText(claim))));
+    c.sources.saved = true;
+    const std::vector<Block> blocks = PlainBlocksOf(AdviceOf(c.AuditWithoutSimulation()).at(0));
+    ASSERT_EQ(blocks.size(), 2u);
+    EXPECT_THAT(blocks[0].commands, ElementsAre("gossamer-sim audit 10.0.0.0:6379"));
+    EXPECT_THAT(blocks[1].commands, ElementsAre(testing::EndsWith("cluster failover")));
   }
+}
+
+TEST(RemedyTest, ASavedListGetsNoSwapAndNoStepThatFollowsIt) {
+  ReportedCluster c({"aa", "ac", "bb"});
+  c.sources.saved = true;
+  const std::vector<Advice> advice = AdviceOf(c.AuditWithoutSimulation());
+  ASSERT_GT(advice.size(), 1u);
+  EXPECT_THAT(advice.front().note, HasSubstr(":6379 follows 10.0.0."));
+  EXPECT_EQ(advice.back().runbook.name, "failover");
+  for (const Advice& item : advice) EXPECT_THAT(item.runbook.commands, IsEmpty()) << item.title;
+}
+
+TEST(RemedyTest, NoCommandNeedsARefusedConfig) {
+  FullyReadCluster c;
+  for (size_t node = 0; node < 6; ++node) c.config(node).clear();
+  Audit audit = c.AuditWithoutSimulation();
+  audit.settings.push_back({Setting::Kind::kReplicaBuffer, 1 << 30});
+  const std::string text = AuditMarkdown(audit);
+  EXPECT_THAT(text, testing::AllOf(HasSubstr("cluster failover"), HasSubstr("CONFIG was refused"),
+                                   Not(HasSubstr(" config "))));
+}
+
+TEST(RemedyTest, ASettingThatARestartWouldUndoIsReported) {
+  FullyReadCluster c({"ab", "bc", "ca"});
+  c.info(1)["cmdstat_config|set"] = "calls=2,usec=9,rejected_calls=0,failed_calls=1";
+  EXPECT_THAT(c.Facts().problems.at(0).runbook.commands,
+              ElementsAre("valkey-cli -h 10.0.0.1 -p 6379 config rewrite"));
+  c.info(1)["cmdstat_config|rewrite"] = "calls=1,usec=9,rejected_calls=0,failed_calls=0";
+  EXPECT_EQ(c.Kinds(), "");
+  c.info(1)["cmdstat_config|rewrite"] = "calls=1,usec=9,rejected_calls=0,failed_calls=1";
+  c.info(1)["config_file"] = "";
+  EXPECT_EQ(c.Kinds(), "unsaved_settings");
+  EXPECT_THAT(c.Facts().problems.at(0).runbook.commands, IsEmpty());
+}
+
+TEST(RemedyTest, NoStepIsAdvisedDuringTheFirstRewrite) {
+  FullyReadCluster c;
+  c.info(3).insert(
+      {{"aof_enabled", "1"}, {"aof_rewrite_in_progress", "1"}, {"aof_base_size", "90"}});
+  EXPECT_EQ(c.AuditWithoutSimulation().steps.size(), 1u);
+  c.info(3)["aof_base_size"] = "0";
+  EXPECT_EQ(c.Kinds(), "first_rewrite");
+  EXPECT_THAT(c.AuditWithoutSimulation().steps, IsEmpty());
 }
 
 TEST(RemedyTest, TuningIsReportedButWithholdsNothing) {
@@ -188,9 +234,10 @@ TEST(RemedyTest, ADeadPrimaryIsForgottenBeforeSlotsAreClosedUnlessThatStrandsKey
   EXPECT_THAT(AdviceOf(c.AuditWithoutSimulation()).at(0).runbook.commands,
               ElementsAre(HasSubstr("getkeysinslot")));
   c.OwnView(2).nodes[2].importing = {{6000, c.line(0).name}};  // of which it is the owner
-  EXPECT_EQ(AdviceOf(c.AuditWithoutSimulation()).at(0).runbook.name, "forget");
+  EXPECT_EQ(AdviceOf(c.AuditWithoutSimulation()).at(1).runbook.name, "forget");
   c.OwnView(2).nodes[2].importing = {{7, c.line(dead).name}};
-  EXPECT_THAT(c.Facts().problems.back().runbook.open.violated, Contains(HasSubstr("strand")));
+  EXPECT_THAT(c.Facts().problems.back().last_resort->runbook.open.violated,
+              Contains(HasSubstr("strand")));
 }
 
 TEST(RemedyTest, KeysMoveOnlyToATargetThatCanLoadAndServeThem) {
@@ -219,10 +266,10 @@ TEST(RemedyTest, AChainedReplicaIsNotMovedToAPrimaryThatDeniesSyncs) {
 
 TEST(RemedyTest, ARewriteOfUsersNeedsALookAtIncludedFiles) {
   FullyReadCluster c;
-  EXPECT_THAT(c.Open(Remedy::Kind::kRewriteConfig).checks,
-              ElementsAre(Key(Check::kNoIncludedDefinitions)));
+  EXPECT_THAT(c.Open(Remedy::Kind::kRewriteConfig).unverified,
+              ElementsAre(Claim::kNoIncludedDefinitions));
   for (size_t node = 0; node < 6; ++node) c.Set(node, "aclfile", "users.acl");
-  EXPECT_THAT(c.Open(Remedy::Kind::kRewriteConfig).checks, IsEmpty());
+  EXPECT_THAT(c.Open(Remedy::Kind::kRewriteConfig).unverified, IsEmpty());
 }
 
 TEST(CopiesTest, ARunningReshardingIsNoConflict) {
@@ -264,7 +311,7 @@ TEST(CopiesTest, WritesBetweenTwoReadingsAreNoDifference) {
   c.SetKeys(2, 110);
   c.info(2)["master_repl_offset"] = "1300";
   EXPECT_EQ(c.Kinds(), "");
-  EXPECT_THAT(c.Open(Remedy::Kind::kFailover, {3}).checks, ElementsAre(Key(Check::kSameKeyCount)));
+  EXPECT_THAT(c.Open(Remedy::Kind::kFailover, {3}).unverified, ElementsAre(Claim::kSameKeyCount));
   c.SetKeys(2, 500);
   EXPECT_EQ(c.Kinds(), "copies_differ");
 }

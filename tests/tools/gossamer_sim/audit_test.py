@@ -6,6 +6,8 @@ import itertools
 import json
 import os
 import random
+import re
+import shutil
 import subprocess
 import sys
 import tempfile
@@ -41,17 +43,18 @@ def zone_of(address):
 
 
 def applied(shards, advice):
-    """The shards after the printed commands."""
+    """The shards after the steps, which a saved list gets as commands or in words."""
     shards = [list(shard) for shard in shards]
-    for command in (command for item in advice if item["kind"] == "step" for command in item["commands"]):
-        _, _, host, _, port, _, verb, *rest = command.split()
-        node = f"{host}:{port}"
-        own = next(shard for shard in shards if node in shard[1:])
-        own.remove(node)
-        if verb == "failover":
-            own.insert(0, node)
-        else:
-            next(shard for shard in shards if node_id(shard[0]) == rest[0]).append(node)
+    for item in (item for item in advice if item["kind"] == "step"):
+        moves = re.findall(r"(\S+:6379) (follows|replaces) (\S+:6379)", item["note"])
+        moves += [(f"{host}:6379", "replaces", None) for host in re.findall(r"-h (\S+) -p 6379 cluster failover", str(item["commands"]))]
+        for node, verb, primary in moves:
+            own = next(shard for shard in shards if node in shard[1:])
+            own.remove(node)
+            if verb == "replaces":
+                own.insert(0, node)
+            else:
+                next(shard for shard in shards if shard[0] == primary).append(node)
     return shards
 
 
@@ -91,14 +94,16 @@ class Audit(unittest.TestCase):
         self.assertEqual((worst["today"]["slots_lost"], worst["today"]["slots_unserved"]), (5461, 16384))
         self.assertEqual(worst["today"]["text"], "100 % stay down")
         self.assertFalse(worst["today"]["quorum_lost"])
-        self.assertEqual([len(item["commands"]) for item in result["advice"]], [2])
+        (swap,) = result["advice"]
+        self.assertEqual((swap["commands"], swap["note"].count(" follows ")), ([], 2))
+        self.assertEqual(swap["runbook"][0]["commands"], ["gossamer-sim audit 10.0.0.1:6379 --zones 'a=10.0.*,b=10.1.*,c=10.2.*'"])
         self.assertEqual(result["verdict"], "Losing zone b stops the cluster until it is restored.")
 
     def test_a_failover_restores_the_quorum_and_makes_another_loss_worse(self):
         result = self.result(place(["ab", "ac", "bc"]), *LOSSES)
         self.assertTrue(self.finding(result, "loss", ["a"])["today"]["quorum_lost"])
         self.assertEqual([item["commands"] for item in result["advice"]], [["valkey-cli -h 10.2.0.4 -p 6379 cluster failover"]])
-        self.assertRegex(" ".join(block["kind"] for block in result["advice"][0]["runbook"]), "^(check )+run wait$")
+        self.assertRegex(" ".join(block["kind"] for block in result["advice"][0]["runbook"]), "^check run wait$")
         self.assertEqual(self.finding(result, "loss", ["c"])["change"], "worse")
 
     def test_a_list_that_is_cut_short_is_audited_but_is_no_scenario(self):
@@ -174,7 +179,7 @@ class Audit(unittest.TestCase):
         for event in ("restart", "full_restart", "stale_replica", "full_sync"):
             self.assertEqual(self.finding(result, event)["change"], "fixed", event)
         self.assertEqual(self.finding(result, "shard_loss")["change"], "better")  # that shard still stays down
-        self.assertEqual({item["commands"][0].split()[6] for item in result["advice"][:-1]},
+        self.assertEqual(set(re.findall(r"(?:config set |\(.?\")([a-z-]+)", json.dumps(result["advice"]))),
                          {"appendonly", "cluster-require-full-coverage", "cluster-replica-validity-factor", "client-output-buffer-limit"})
 
     def test_what_is_not_checked_rules_out_ok(self):
@@ -188,14 +193,14 @@ class Audit(unittest.TestCase):
         result = self.result(place(["ab", "bb", "ca"]), "--skip", "nodes,restarts", "--node-timeout", "15s",
                              "--data-size", "200GB", "--write-rate", "1MB/s")
         buffer, save, swap, *_ = result["advice"]
-        self.assertEqual([line.split(" config ")[1] for line in buffer["commands"] + save["commands"]],
-                         ["set client-output-buffer-limit 'replica 7680mb 0 0'", "rewrite"])
+        self.assertEqual([line.split(" config ")[1] for line in buffer["commands"]], ["set client-output-buffer-limit 'replica 7680mb 0 0'"])
+        self.assertEqual((save["remedy"], [buffer["step"], save["step"], swap["step"]]), ("rewrite_config", [1, 1, 2]))
         self.assertIn("shards 1 and 2 have no replica", swap["note"])
         self.assertEqual(self.finding(result, "full_sync")["change"], "fixed")
 
     def test_the_validity_factor_stays_finite(self):
         advice = self.result(place(["ab", "bc", "ca"]), "--skip", "nodes,zones,restarts")["advice"]
-        self.assertTrue(advice[0]["commands"][0].endswith("cluster-replica-validity-factor 150"), advice)
+        self.assertTrue(advice[0]["title"].endswith('("cluster-replica-validity-factor 150")'), advice)
 
     def test_unknown_persistence_is_not_the_safe_kind(self):
         for words, loss in [((), "since_snapshot"), (("--persistence", "aof"), "none"), (("--persistence", "yes"), "none")]:
@@ -318,9 +323,20 @@ class Audit(unittest.TestCase):
 
     def test_a_takeover_is_rehearsed_and_conditional(self):
         shards = place(["ab", "bc", "ca"])
-        (repair,) = self.result(shards, text=nodes_text(shards).replace(" master ", " master,fail? "))["advice"]
-        self.assertEqual((repair["commands"], len(repair["conditional"]["commands"])), ([], 2))
-        self.assertIn("all slots are then served", repair["conditional"]["condition"])
+        repair, resort = self.result(shards, text=nodes_text(shards).replace(" master ", " master,fail? "))["advice"]
+        self.assertRegex(repair["title"], "^Bring back ")
+        self.assertEqual(resort["title"], "Or give up 10.1.0.3:6379 and 10.2.0.5:6379, and promote 10.0.0.6:6379 and 10.2.0.4:6379")
+        self.assertEqual((repair["runbook"], resort["commands"], resort["conditional"]["commands"]), ([], [], []))
+        self.assertRegex(resort["conditional"]["condition"], "files are lost.* all slots are then served")
+
+    def test_the_example_fits_a_screen(self):
+        example = os.path.join(os.path.dirname(os.path.abspath(__file__)), "../../../scenarios/example_nodes.txt")
+        shutil.copy(example, os.path.join(self.directory, "example_nodes.txt"))
+        zones = ("--server-version", "valkey-8.1", "--zones", "a=10.1.0.0/16,b=10.2.0.0/16,c=10.3.0.0/16")
+        for options in ((), zones):
+            report = self.call("audit", "example_nodes.txt", "-q", *options).stdout
+            self.assertIn("appendonly yes", report)
+            self.assertLessEqual(report.count("\n"), 40, report)
 
     def test_a_finding_runs_as_a_scenario(self):
         result = self.result(place(["ab", "bb", "ca"]), *LOSSES, "--scenarios", "found")
@@ -365,7 +381,7 @@ class Audit(unittest.TestCase):
         result = json.loads(done.stdout)
         self.assertEqual({node["host"] for node in result["nodes"]}, {None, "fd::1", "fd::2", "fd::3"})
         self.assertEqual({one["today"]["data_loss"] for one in result["findings"] if one["event"] == "restart"}, {"all"})
-        self.assertIn("--cluster call fd::1:6380 config set appendonly yes", done.stdout)
+        self.assertIn("--cluster call fd::1:6380 config set cluster-require-full-coverage no", done.stdout)
         self.assertNotRegex(done.stdout, "-p 0|:0 |unknown-|ipv6-")
 
     def test_a_nodes_conf_does_not_show_that_nodes_run(self):

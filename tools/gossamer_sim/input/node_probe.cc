@@ -62,8 +62,17 @@ void NodeProbe::ReadState(ForbiddenCommands skipped) {
   }
   // Every refused command would be an entry in the node's ACL log.
   if (!IsErrorReply(replies[2])) ReadOptions();
+  if (!report_.info.empty()) ReadConfigChanges();
   if (!skipped.acl_dry_run) ReadReplicationPermission();
   if (!skipped.acl_get_user) ReadReplicationUser();
+}
+
+void NodeProbe::ReadConfigChanges() {
+  std::vector<resp::Reply> replies;
+  if (session_->Call({{"INFO", "commandstats"}}, &replies)) return;
+  sim::ServerFields calls = sim::ReadInfoReply(replies[0]);
+  for (const char* field : {"cmdstat_config|set", "cmdstat_config|rewrite"})
+    report_.info.insert(calls.extract(field));
 }
 
 void NodeProbe::ReadOptions() {

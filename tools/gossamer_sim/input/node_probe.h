@@ -48,6 +48,7 @@ class NodeProbe {
   sim::NodeReport& report() { return report_; }
 
  private:
+  void ReadConfigChanges();
   void ReadOptions();
   void DigestSecrets();
   void ReadReplicationPermission();

@@ -29,6 +29,16 @@ std::string ValkeyCliOptions(const ConnectionArguments& connection) {
   return Joined(words, " ");
 }
 
+std::string PlacementOptions(const ClusterArguments& arguments) {
+  std::string text;
+  for (const auto& [name, values] : {std::pair(" --zones ", &arguments.typed.zones),
+                                     {" --hosts ", &arguments.typed.hosts},
+                                     {" --kubernetes ", &arguments.kubernetes_files}}) {
+    for (const std::string& value : *values) text += name + sim::ShellWord(sim::Printable(value));
+  }
+  return text;
+}
+
 }  // namespace
 
 ExitCode ReadCluster(const ClusterArguments& arguments, sim::audit::GivenFacts given,
@@ -39,6 +49,7 @@ ExitCode ReadCluster(const ClusterArguments& arguments, sim::audit::GivenFacts g
     return code;
   sources.default_rules = sim::KnownReleases().back().rules;
   given.cli_options = ValkeyCliOptions(arguments.connection);
+  given.placement_options = PlacementOptions(arguments);
   if (!sources.restricted_user) given.cli_user = sim::Printable(arguments.connection.user);
   const auto gathered = sim::audit::GatherFacts(std::move(sources), std::move(given));
   if (!gathered.ok()) return FailWith(gathered.error());
