@@ -99,6 +99,25 @@ class Applications(unittest.TestCase):
         self.assert_catches("java -cp . Worker", {
             "no-refresh": "had not recovered", "subscriber-dies": "the channel 'news'", "poller-dies": "the queue 'jobs:b'"})
 
+    def assert_follows_sentinel(self, command):
+        text = {"version": 2, "name": "s", "sentinel": {"config": {"down-after-milliseconds": 2000}}, "workload": {"clients": 0},
+                "duration": "40s", "timeline": [{"at": "8s", "fault": "kill", "target": {"role": "primary"}}]}
+        (self.work / "s.json").write_text(json.dumps(text))
+        report = json.loads(self.sim("run", "s.json", "--json", "--binary", "/usr/bin/redis-server", "--app", command))
+        self.assertEqual(report["application"]["state"], "recovered")
+        self.assertGreater(report["application"]["acknowledged_writes"], 20)
+
+    def test_ioredis_follows_sentinel(self):
+        path = program_of("ioredis-5").environment["NODE_PATH"]
+        self.assert_follows_sentinel(shlex.join([f"NODE_PATH={path}", "node", str(WORKERS / "sentinel.cjs")]))
+
+    def test_celery_and_rq_follow_sentinel(self):
+        for library in ("celery", "rq"):
+            with self.subTest(library):
+                if subprocess.call([PYTHON, "-c", f"import {library}"], stderr=subprocess.DEVNULL) != 0:
+                    self.skipTest(f"needs python3-{library}")
+                self.assert_follows_sentinel(shlex.join([PYTHON, "-B", str(WORKERS / f"{library}_jobs.py")]))
+
     def assert_repeats(self, program):
         self.scenario({"shards": 3, "config": {"cluster-node-timeout": "500ms"}}, "4s",
                       {"at": "1s", "fault": "kill", "target": {"node": 0}})

@@ -12,7 +12,7 @@ packages_basic=(redis-tools)
 packages_test=(clang-format-22 shellcheck flake8 mypy python3-jsonschema python3-yaml python3-prometheus-client python3-junitparser
   python3-markdown-it mandoc zsh fish tshark dpkg-dev file chromium "${packages_servers[@]}" python3-redis iproute2
   curl gdb git parallel rsync eslint node-css-tree lintian systemd)
-packages_slow=(debootstrap mmdebstrap umoci crun containernetworking-plugins iptables)
+packages_slow=(debootstrap mmdebstrap umoci crun containernetworking-plugins iptables python3-celery python3-rq)
 packages_picture=(chromium fonts-inter)
 packages_package=(dpkg-dev file)
 packages_arm64=(qemu-user mmdebstrap umoci)
