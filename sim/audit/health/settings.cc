@@ -89,8 +89,8 @@ void CheckUnsavedSettings(Diagnosis& d, bool has_file) {
   d.AddForNodes(
       {.kind = "unsaved_settings",
        .nodes = d.cluster().UpWhere([&](const ObservedNode& n) {
-         return d.cluster().service == nullptr && SuccessfulCalls(n, "cmdstat_config|set") > 0 &&
-                SuccessfulCalls(n, "cmdstat_config|rewrite") == 0 && KeepsRewrite(n) == has_file;
+         return d.cluster().service == nullptr && HasUnsavedSettings(n) &&
+                KeepsRewrite(n) == has_file;
        }),
        .summary = "A restart of $ undoes what was changed with CONFIG SET.",
        .cause = has_file ? "No CONFIG REWRITE has succeeded since the start."

@@ -140,6 +140,11 @@ uint64_t NumberIn(std::string_view value, std::string_view name) {
              : static_cast<uint64_t>(gossamer::ParseInteger(found[1]).value_or(0));
 }
 
+uint64_t SuccessfulCalls(const ObservedNode& node, std::string_view field) {
+  const uint64_t calls = NumberIn(node.Info(field), "calls");
+  return calls - std::min(calls, NumberIn(node.Info(field), "failed_calls"));
+}
+
 // Returns the replicas in the primary's INFO, by address, with the seconds since their last reply.
 std::map<std::string, uint64_t> ReplicaLags(const ObservedNode& primary) {
   std::map<std::string, uint64_t> lags_s;
@@ -256,9 +261,12 @@ bool StillReplicates(const ObservedCluster& cluster, const ObservedNode& node) {
   });
 }
 
-uint64_t SuccessfulCalls(const ObservedNode& node, std::string_view field) {
-  const uint64_t calls = NumberIn(node.Info(field), "calls");
-  return calls - std::min(calls, NumberIn(node.Info(field), "failed_calls"));
+bool HasRewrittenConfig(const ObservedNode& node) {
+  return SuccessfulCalls(node, "cmdstat_config|rewrite") > 0;
+}
+
+bool HasUnsavedSettings(const ObservedNode& node) {
+  return SuccessfulCalls(node, "cmdstat_config|set") > 0 && !HasRewrittenConfig(node);
 }
 
 }  // namespace gossamer::sim::audit

@@ -37,8 +37,10 @@ std::vector<std::string> UnlistedReplicas(const ObservedCluster& cluster,
                                           const ObservedNode& primary);
 // True for a replica that counts as down, although its primary's INFO lists it as connected.
 bool StillReplicates(const ObservedCluster& cluster, const ObservedNode& node);
-// Returns how often a command has succeeded, by a field such as "cmdstat_config|set".
-uint64_t SuccessfulCalls(const ObservedNode& node, std::string_view field);
+// These go by the counts of commands since the start or the last CONFIG RESETSTAT, which have no
+// order. So a change after a CONFIG REWRITE goes unnoticed.
+bool HasRewrittenConfig(const ObservedNode& node);
+bool HasUnsavedSettings(const ObservedNode& node);
 
 }  // namespace gossamer::sim::audit
 

@@ -18,6 +18,7 @@ std::string_view ClaimText(Claim claim) {
       "the nodes have the same functions",
       "the nodes have the same ACL users",
       "the nodes have the same persistence, limits and logins",
+      "what was changed with CONFIG SET survives a restart",
       "each node can log in as a replica",
       "the data directories exist",
       "saving works",

@@ -21,6 +21,7 @@ enum class Claim : uint8_t {
   kSameFunctions,
   kSameUsers,
   kSameSettings,
+  kSavedSettings,
   kReplicationLogin,
   kDirectoryExists,
   kSavesSucceed,

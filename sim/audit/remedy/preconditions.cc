@@ -236,6 +236,7 @@ void HasFunctionsOfPrimary(const ObservedCluster& cluster, const Remedy& remedy,
 
 void IsAsDurableAsPrimary(const ObservedCluster& cluster, const Remedy& remedy,
                           OpenPreconditions* open) {
+  AskFor(Claim::kSavedSettings, Among(cluster, NodesOfTargets(remedy), HasUnsavedSettings), open);
   Nodes weaker;
   for (const Remedy::Target& target : remedy.targets) {
     const NodeTraits& own = cluster.nodes[target.node].traits;

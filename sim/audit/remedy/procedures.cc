@@ -71,6 +71,13 @@ void AddSlotsWait(const ObservedCluster& cluster, Runbook* out) {
           out);
 }
 
+void AddCountReset(const ObservedCluster& cluster, const Remedy& remedy, Runbook* out) {
+  if (!remedy.resets_counts) return;
+  out->blocks.push_back({Block::Kind::kRun,
+                         "Reset the statistics, so that the audit warns until the change is saved",
+                         CommandsOnAll(cluster, "config resetstat")});
+}
+
 // The traits will not do: where only INFO was read, they have a lower bound.
 std::string MinimumOf(const ObservedCluster& cluster, const ObservedNode& node) {
   const std::string_view own = FieldText(node.report.config, kMinimum);
@@ -255,6 +262,7 @@ void MoveReplicas(const ObservedCluster& cluster, const Remedy& remedy, Runbook*
 // ---- Settings ----
 
 void SetOption(const ObservedCluster& cluster, const Remedy& remedy, Runbook* out) {
+  AddCountReset(cluster, remedy, out);
   AddRun(CommandsOnAll(cluster, "config set " + remedy.directive + " " + ShellWord(remedy.value)),
          out);
   AddWait("all nodes have it",
@@ -263,7 +271,8 @@ void SetOption(const ObservedCluster& cluster, const Remedy& remedy, Runbook* ou
           out);
 }
 
-void EnableAof(const ObservedCluster& cluster, const Remedy& /*remedy*/, Runbook* out) {
+void EnableAof(const ObservedCluster& cluster, const Remedy& remedy, Runbook* out) {
+  AddCountReset(cluster, remedy, out);
   AddRun(CommandsOnAll(cluster, "config set appendonly yes"), out);
   AddWait("all files are written",
           UntilEach(cluster, ReachableNodes(cluster), "info persistence",

@@ -10,6 +10,7 @@
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_join.h"
 #include "core/base/strings.h"
+#include "sim/audit/observe/read_traits.h"
 #include "sim/audit/plan_remedies.h"
 #include "sim/audit/remedy/procedures.h"
 #include "sim/report/audit/finding_text.h"
@@ -128,7 +129,7 @@ std::string LineOf(const Setting& setting) {
   return "\"" + setting.directive() + " " + setting.text() + "\"";
 }
 
-Advice SettingAdvice(const Audit& audit, const Setting& setting) {
+Advice SettingAdvice(const Audit& audit, const Setting& setting, bool resets_counts = false) {
   constexpr std::pair<const char*, const char*> kTexts[] = {
       {"Use this node timeout on all nodes", "A node that pauses for longer is replaced."},
       {"Turn on the append-only file",
@@ -141,7 +142,9 @@ Advice SettingAdvice(const Audit& audit, const Setting& setting) {
        "A primary needs this much free memory during a sync."}};
   const auto& [title, note] = kTexts[static_cast<size_t>(setting.kind)];
   const ObservedCluster& cluster = audit.facts.observed;
-  Advice advice{Advice::Kind::kSetting, title, note, RunbookOf(cluster, RemedyOf(setting))};
+  Remedy remedy = RemedyOf(setting);
+  remedy.resets_counts = resets_counts;
+  Advice advice{Advice::Kind::kSetting, title, note, RunbookOf(cluster, remedy)};
   if (RefusesConfig(cluster)) {
     advice.note += " CONFIG was refused, so add " + LineOf(setting) +
                    " to the configuration files, and restart one node at a time.";
@@ -170,6 +173,9 @@ enum class Turn : uint8_t { kBeforeSteps, kAfterSteps, kLast };
 // Adds the settings of this turn as one step, which ends with the item that saves them.
 void AddSettings(const Audit& audit, Turn turn, std::vector<Advice>* advice) {
   const ObservedCluster& cluster = audit.facts.observed;
+  Runbook rewrite = RunbookOf(cluster, {Remedy::Kind::kRewriteConfig});
+  const bool may_go_unnoticed = (rewrite.withheld() || !rewrite.open.conditions.empty()) &&
+                                !cluster.UpWhere(HasRewrittenConfig).empty();
   std::vector<std::string> lines;
   bool all_deferred = true;
   // A lower node timeout shortens the validity of replicas, so the factor is raised before.
@@ -180,14 +186,14 @@ void AddSettings(const Audit& audit, Turn turn, std::vector<Advice>* advice) {
                      : IsAssumed(cluster, setting) ? Turn::kLast
                                                    : Turn::kAfterSteps;
     if (own != turn) continue;
-    Advice& item = advice->emplace_back(SettingAdvice(audit, setting));
+    Advice& item =
+        advice->emplace_back(SettingAdvice(audit, setting, may_go_unnoticed && lines.empty()));
     item.joins_previous = !lines.empty();
     lines.push_back(LineOf(setting));
     if (turn == Turn::kLast) item.assumed = lines.back();
     all_deferred = all_deferred && item.runbook.is_deferred;
   }
   if (lines.empty() || turn == Turn::kLast || all_deferred || RefusesConfig(cluster)) return;
-  Runbook rewrite = RunbookOf(cluster, {Remedy::Kind::kRewriteConfig});
   const char* const where = rewrite.commands.empty()
                                 ? "the configuration of every node."
                                 : "any configuration that is generated or read-only, and to "
@@ -216,8 +222,9 @@ Advice LastResortAdvice(const Audit& audit, const Problem& problem) {
 
 // A repair that neither is critical nor holds anything up waits for the cure of a critical finding.
 bool CanWait(const Audit& audit, const Problem& problem) {
-  return problem.risk != Risk::kCritical && problem.impact == Impact::kNone && audit.has_advice() &&
-         !audit.findings.empty() && audit.findings.front().risk == Risk::kCritical;
+  return problem.risk != Risk::kCritical && problem.impact == Impact::kNone &&
+         problem.kind != "unsaved_settings" && audit.has_advice() && !audit.findings.empty() &&
+         audit.findings.front().risk == Risk::kCritical;
 }
 
 void AddRepairs(const Audit& audit, bool waiting, std::vector<Advice>* advice) {

@@ -165,6 +165,19 @@ TEST(RemedyTest, ASettingThatARestartWouldUndoIsReported) {
   EXPECT_THAT(c.Facts().problems.at(0).runbook.commands, IsEmpty());
 }
 
+TEST(RemedyTest, AnUnsavedSettingIsNoticedAfterAnEarlierRewriteAndPutsAFailoverInDoubt) {
+  FullyReadCluster c;
+  c.Set(3, "appendonly", "no");
+  c.info(3)["cmdstat_config|rewrite"] = "calls=1";
+  EXPECT_THAT(AdviceOf(c.AuditWithoutSimulation()).at(0).runbook.blocks.at(0).commands,
+              ElementsAre(testing::EndsWith("config resetstat")));
+  FullyReadCluster after;
+  after.info(3)["cmdstat_config|set"] = "calls=1";
+  EXPECT_EQ(AdviceOf(after.AuditWithoutSimulation()).at(0).runbook.name, "rewrite_config");
+  EXPECT_THAT(after.Open(Remedy::Kind::kFailover, {3}).unverified,
+              ElementsAre(Claim::kSavedSettings));
+}
+
 TEST(RemedyTest, NoStepIsAdvisedDuringTheFirstRewrite) {
   FullyReadCluster c;
   c.info(3).insert(
