@@ -84,9 +84,14 @@ class Applications(unittest.TestCase):
 
     def test_a_python_service_and_its_flaws(self):
         path = program_of("redis-py-7").environment["PYTHONPATH"]
-        self.assert_catches(shlex.join([f"PYTHONPATH={path}", PYTHON, "-B", str(WORKERS / "worker.py")]), {
-            "no-timeout": "had not recovered", "consumer-dies": "the queue 'jobs:a'", "no-watchdog": "a subscription ends",
-            "group-created-once": "the group 'billing'"})
+        command = shlex.join([f"PYTHONPATH={path}", PYTHON, "-B", str(WORKERS / "worker.py")])
+        self.assert_catches(command, {
+            "no-timeout": "had not recovered", "consumer-dies": "the queue 'jobs:a'", "no-watchdog": "a subscription ends"})
+        # A consumer group only vanishes with the data of its shard.
+        self.scenario({"shards": 3, "replicas_per_shard": 0}, "60s", {"at": "8s", "fault": "kill", "target": {"all": True}, "for": "5s"})
+        for flaw, state in (("", "recovered"), ("group-created-once", "never")):
+            report = json.loads(self.sim("run", "s.json", "--json", "--app", command, "--app-env", f"FLAW={flaw}", code=1))
+            self.assertEqual(report["application"]["state"], state)
 
     def test_a_node_service_and_its_flaws(self):
         path = program_of("ioredis-5").environment["NODE_PATH"]

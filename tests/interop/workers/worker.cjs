@@ -58,10 +58,11 @@ async function readGroup(client) {
   }
 }
 
-// Subscribes again with a new client whenever the messages stop.
+// Subscribes again with a new client whenever the messages stop. One that is not watched also lacks the periodic refresh,
+// with which ioredis replaces a dead subscriber by itself.
 async function listen(command, event, name, watches) {
   for (;;) {
-    const client = connect({ shardedSubscribers: command === 'ssubscribe' });
+    const client = connect({ shardedSubscribers: command === 'ssubscribe', ...(watches ? {} : { slotsRefreshInterval: 0 }) });
     let last = Date.now();
     client.on(event, () => { last = Date.now(); });
     client.once('ready', () => client[command](name).catch((error) => console.log(command, String(error))));
