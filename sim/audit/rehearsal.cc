@@ -69,7 +69,8 @@ absl::StatusOr<Rehearsal> RehearseSteps(std::span<const Step> steps, Variant* cl
 }
 
 bool PromotesReplicas(const Problem& problem) {
-  return problem.last_resort && problem.last_resort->remedy.kind != Remedy::Kind::kForget &&
+  // The simulation needs a failed primary that the cluster still lists.
+  return problem.last_resort && (problem.kind == "primary_down" || problem.kind == "no_majority") &&
          !problem.last_resort->runbook.withheld();
 }
 

@@ -62,16 +62,25 @@ void CheckLastCopies(Diagnosis& d, bool empty_primary) {
                   .remedy = {Remedy::Kind::kSaveCopy}};
   const bool synchronous = std::ranges::any_of(
       primaries, [&](size_t node) { return d.node(node).Info("sync_enabled") == "1"; });
-  if (empty_primary && !synchronous && HasMajority(d.cluster())) {
+  if (synchronous || !HasMajority(d.cluster())) return d.AddForNodes(std::move(problem));
+  Remedy promotion;
+  std::string effects;
+  for (const size_t primary : primaries) {
+    Nodes own = replicas;
+    std::erase_if(own, [&](size_t node) { return d.node(node).primary != primary; });
+    effects += Verbatim(AddPromotion(d, own, Remedy::Kind::kPromoteCopy, &promotion));
+  }
+  const auto is_cut_off = [&](size_t node) { return d.node(node).traits.link_broken(); };
+  if (empty_primary) {
     problem.repair = "Promote the copy that has the keys";
     problem.instructions =
-        "Do not repair the replication link or restart a node of the shard before that.";
-    for (const size_t primary : primaries) {
-      Nodes own = replicas;
-      std::erase_if(own, [&](size_t node) { return d.node(node).primary != primary; });
-      problem.instructions +=
-          Verbatim(AddPromotion(d, own, Remedy::Kind::kPromoteCopy, &problem.remedy));
-    }
+        "Do not repair the replication link or restart a node of the shard before that." + effects;
+    problem.remedy = std::move(promotion);
+  } else if (!promotion.targets.empty() && std::ranges::all_of(replicas, is_cut_off)) {
+    promotion.condition = "Only if the data of both is saved, and the replica's is the one to keep";
+    problem.last_resort = {"Or keep the data of $, and give up the primary's",
+                           "The primary loses every key that only it has." + effects,
+                           std::move(promotion)};
   }
   d.AddForNodes(std::move(problem));
 }

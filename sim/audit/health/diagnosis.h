@@ -78,6 +78,8 @@ bool IsUniformDirective(std::string_view name);
 
 // Such a replica has the flag nofailover, whatever cluster-replica-no-failover says.
 bool IsOutsideInSyncSet(const ObservedNode& node);
+// True for a replica with cluster-replica-no-failover yes that has unsaved settings.
+bool MayHaveTemporaryNoFailover(const ObservedNode& node);
 
 }  // namespace gossamer::sim::audit
 

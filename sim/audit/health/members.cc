@@ -27,6 +27,35 @@ std::optional<LastResort> ForgetIfHealthy(const Diagnosis& d, const Nodes& nodes
   return LastResort{std::move(title), "", {Remedy::Kind::kForget, TargetsOf(d.cluster(), nodes)}};
 }
 
+// Reports the nodes whose files may have keys that no running node has, and removes them from
+// `down`.
+void ReportSilentCopies(Diagnosis& d, Nodes* down) {
+  if (down->empty()) return;
+  const ObservedCluster& cluster = d.cluster();
+  const Nodes nearly_empty =
+      cluster.UpWhere([&](const ObservedNode& n) { return IsSuspiciouslyEmpty(cluster, n); });
+  std::set<size_t> emptied;
+  Nodes copies;
+  std::erase_if(*down, [&](size_t node) {
+    const Nodes primaries = EmptiedPrimariesOf(cluster, nearly_empty, d.node(node));
+    emptied.insert_range(primaries);
+    if (!primaries.empty()) copies.push_back(node);
+    return !primaries.empty();
+  });
+  d.AddForNodes(
+      {.kind = "node_down",
+       .risk = Risk::kCritical,
+       .nodes = copies,
+       .summary = "{Node|Nodes} $ {is|are} unreachable, and may have the last copy of keys that "
+                  "are missing on " +
+                  Verbatim(d.NamesWithKeys({emptied.begin(), emptied.end()})) + ".",
+       .cause = "Other shards have far more keys.",
+       .repair = "Copy the data files of $, then bring {it|them} back",
+       .instructions =
+           "A node that starts replaces its data with that of its primary. To recover missing "
+           "keys, load the copy into a standalone server and send them with MIGRATE."});
+}
+
 void CheckDownNodes(Diagnosis& d) {
   const auto may_own_slots = [&](const ObservedNode& node) {
     return MayOwnUnlistedSlots(d.cluster(), node);
@@ -42,9 +71,10 @@ void CheckDownNodes(Diagnosis& d) {
                  .instructions = "Audit the whole node list first. Until then, do not forget "
                                  "{it|them} or move {its|their} replicas, which may have the last "
                                  "copy."});
-  const Nodes down = d.cluster().Where([&](const ObservedNode& node) {
+  Nodes down = d.cluster().Where([&](const ObservedNode& node) {
     return !node.up && node.slots == 0 && !node.lost_address && !may_own_slots(node);
   });
+  ReportSilentCopies(d, &down);
   Problem problem{.kind = "node_down",
                   .nodes = down,
                   .summary = "{Node|Nodes} $ {is|are} unreachable; {it owns|they own} no slots.",
@@ -53,17 +83,6 @@ void CheckDownNodes(Diagnosis& d) {
                   .instructions = "A node that starts with its nodes.conf rejoins its shard.",
                   .last_resort = ForgetIfHealthy(d, down, "Or remove $ from the cluster")};
   if (d.cluster().partial) problem.summary = "{Node|Nodes} $ {is|are} unreachable.";
-  const auto has_empty_primary = [&d](size_t node) {
-    return d.node(node).primary && IsSuspiciouslyEmpty(d.cluster(), d.node(*d.node(node).primary));
-  };
-  if (std::ranges::any_of(down, has_empty_primary)) {
-    problem.risk = Risk::kCritical;
-    problem.cause = "A primary has no keys, so its stopped replica may have the last copy.";
-    problem.repair = "Copy the data files of $";
-    problem.instructions =
-        "Do that before any start, since a replica then syncs from its empty primary.";
-    problem.last_resort.reset();
-  }
   d.AddForNodes(std::move(problem));
 }
 

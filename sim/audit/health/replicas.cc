@@ -1,5 +1,6 @@
 // Checks that replicas have the data of their primaries and can replace them.
 #include <algorithm>
+#include <functional>
 #include <iterator>
 #include <optional>
 #include <set>
@@ -50,7 +51,8 @@ void CheckLinks(Diagnosis& d, LinkState state, const char* summary) {
     return cluster.Config(n, "cluster-replica-validity-factor") == "0";
   };
   const bool asynchronous = any([](const auto& n) { return n.Info("sync_enabled") != "1"; });
-  if (asynchronous && (state != LinkState::kNeverUp || any(always_electable))) {
+  if (asynchronous && any(std::not_fn(HasNoFailover)) &&
+      (state != LinkState::kNeverUp || any(always_electable))) {
     absl::StrAppend(&cause, exposed ? " " : "",
                     "While cluster-replica-validity-factor allows, {it|they} can be elected and "
                     "then overwrite the primary's data.");
@@ -312,7 +314,24 @@ Remedy SetNoFailover(const Diagnosis& d, const Nodes& nodes, const std::string& 
       std::move(condition));
 }
 
+// The advice sets nofailover for the time of a replica's move.
+void CheckTemporaryNoFailover(Diagnosis& d) {
+  const Nodes nodes = d.cluster().UpWhere([&](const ObservedNode& n) {
+    return HasServingPrimary(d, n) && IsInSync(n) && ShardHasCandidate(d, n) &&
+           MayHaveTemporaryNoFailover(n) && !LacksSyncMode(d, n);
+  });
+  d.AddForNodes({.kind = "temporary_nofailover",
+                 .impact = Impact::kPinsNodes,
+                 .nodes = nodes,
+                 .summary = "{Replica|Replicas} $ cannot be elected (nofailover), probably since "
+                            "{it was|they were} moved.",
+                 .repair = "Let $ be elected again",
+                 .instructions = "If that setting is intended, keep it with CONFIG REWRITE.",
+                 .remedy = SetNoFailover(d, nodes, "no", "Only if that setting is not intended")});
+}
+
 void CheckCandidates(Diagnosis& d) {
+  CheckTemporaryNoFailover(d);
   for (const bool lacks_mode : {false, true}) {
     const Nodes nodes = d.cluster().UpWhere([&](const ObservedNode& n) {
       return HasServingPrimary(d, n) && IsInSync(n) && !ShardHasCandidate(d, n) &&
@@ -371,6 +390,11 @@ void CheckReplicaVersions(Diagnosis& d) {
 }
 
 }  // namespace
+
+bool MayHaveTemporaryNoFailover(const ObservedNode& node) {
+  return node.is_replica() && HasNoFailover(node) && !IsOutsideInSyncSet(node) &&
+         HasUnsavedSettings(node);
+}
 
 void CheckReplicas(Diagnosis& d) {
   const ObservedCluster& cluster = d.cluster();

@@ -85,12 +85,13 @@ void CheckVersions(Diagnosis& d) {
 }
 
 // The audit reads no files, but the counts of commands show that a file cannot have a change.
+// A rewrite would make a temporary nofailover permanent, so CheckReplicas() reports that first.
 void CheckUnsavedSettings(Diagnosis& d, bool has_file) {
   d.AddForNodes(
       {.kind = "unsaved_settings",
        .nodes = d.cluster().UpWhere([&](const ObservedNode& n) {
          return d.cluster().service == nullptr && HasUnsavedSettings(n) &&
-                KeepsRewrite(n) == has_file;
+                KeepsRewrite(n) == has_file && !MayHaveTemporaryNoFailover(n);
        }),
        .summary = "A restart of $ undoes what was changed with CONFIG SET.",
        .cause = has_file ? "No CONFIG REWRITE has succeeded since the start."

@@ -116,7 +116,7 @@ std::string AgeText(const Diagnosis& d, size_t index) {
   const std::optional<Duration> silent = d.node(*replica.primary).down_for;
   return absl::StrCat(
       " ", name, " has received nothing for ", seconds(replica.traits.link_down_for),
-      silent ? ", and its primary has been silent for " + seconds(*silent) : "", ".");
+      silent >= Seconds(1) ? ", and its primary has been silent for " + seconds(*silent) : "", ".");
 }
 
 // The files of a silent primary may be the best copy, so a promotion is only the last resort.
@@ -132,27 +132,18 @@ void AddPromotions(const Diagnosis& d, Problem* problem) {
   constexpr size_t kMostAges = 3;
   for (size_t i = 0; i < std::min(promoted.size(), kMostAges); ++i)
     effects += AgeText(d, promoted[i]);
-  const auto keeps_log = [&](size_t node) {
-    return !d.node(node).traits.persistence_assumed &&
-           d.node(node).traits.persistence == Persistence::kAppendOnly;
-  };
-  if (!std::ranges::all_of(promoted, keeps_log)) {
-    problem->instructions +=
-        " Without an append-only file, a primary can return empty or with an old snapshot, and "
-        "overwrites its replicas. So save their data first, and start no primary that has no "
-        "files.";
-  }
+  problem->instructions +=
+      " A primary that returns empty or with older data overwrites its replicas: first copy a "
+      "snapshot of a replica to a safe place, and start no primary that has lost its files.";
   problem->last_resort = {"Or give up $, and promote " + Verbatim(d.Names(promoted)),
                           Verbatim(effects.empty() ? "" : effects.substr(1)), std::move(remedy)};
 }
 
-// Names the unreachable replicas of primaries whose keys no running replica has.
+// Names the unreachable replicas, whose files can be newer than any running copy.
 void AddStoppedReplicas(const Diagnosis& d, Problem* problem) {
   Nodes stopped;
   for (const size_t primary : problem->nodes) {
-    const Nodes& replicas = d.node(primary).replicas;
-    if (std::ranges::any_of(replicas, [&](size_t n) { return MayHaveData(d.node(n)); })) continue;
-    std::ranges::copy_if(replicas, std::back_inserter(stopped),
+    std::ranges::copy_if(d.node(primary).replicas, std::back_inserter(stopped),
                          [&](size_t n) { return !d.node(n).up; });
   }
   if (!stopped.empty()) {
@@ -201,13 +192,24 @@ bool AddReturnedPrimaries(const Diagnosis& d, Problem* problem) {
   return true;
 }
 
+// A primary that starts during an election keeps its slots, whatever data it has loaded.
+void AwaitElection(const Diagnosis& d, Problem* problem) {
+  const Duration wait = ElectionDeadline(d.cluster(), d.node(problem->nodes.front()));
+  problem->repair = "Wait for the failover of $";
+  problem->instructions = absl::StrCat(
+      "Audit again in ", wait.ms() / 1000,
+      " s. Only if no replica is elected by then, start {it|them} with {its|their} data and "
+      "nodes.conf, or restore the network.");
+}
+
 // Adds the ways back for primaries that are down.
-void AddWithRecovery(Diagnosis& d, Problem problem) {
+void AddWithRecovery(Diagnosis& d, Problem problem, bool may_elect = false) {
   problem.impact = Impact::kOutage;
   problem.repair = "Bring back $";
   problem.instructions =
       "Start {it|them} with {its|their} data and nodes.conf, or restore the network and the "
       "cluster bus port.";
+  if (may_elect) AwaitElection(d, &problem);
   const auto is_ghost = [&](size_t node) { return d.node(node).lost_address; };
   const bool has_ghosts = std::ranges::any_of(problem.nodes, is_ghost);
   if (has_ghosts) {
@@ -299,12 +301,14 @@ void CheckDownPrimaries(Diagnosis& d) {
     by_obstacle[unlisted ? Obstacle::kUnlisted : least].push_back(primary);
   }
   for (const auto& [obstacle, primaries] : by_obstacle) {
-    AddWithRecovery(d, {.kind = "primary_down",
-                        .nodes = primaries,
-                        .summary = OutageLead(d, slots) +
-                                   "{primary|primaries} $ {is|are} unreachable and not replaced.",
-                        .cause = ObstacleText(obstacle),
-                        .repair = {}});
+    AddWithRecovery(d,
+                    {.kind = "primary_down",
+                     .nodes = primaries,
+                     .summary = OutageLead(d, slots) +
+                                "{primary|primaries} $ {is|are} unreachable and not replaced.",
+                     .cause = ObstacleText(obstacle),
+                     .repair = {}},
+                    /*may_elect=*/obstacle == Obstacle::kNone);
   }
 }
 
@@ -330,9 +334,14 @@ void AddCoverageRemedy(const Diagnosis& d, Problem* problem) {
     if (!node.primary && node.line.replicaof)
       by_forgotten_primary[*node.line.replicaof].push_back(index);
   }
-  for (const auto& [primary, replicas] : by_forgotten_primary) {
-    problem->instructions += AddPromotion(d, replicas, Remedy::Kind::kTakeover, &problem->remedy);
-  }
+  Remedy remedy;
+  std::string effects;
+  for (const auto& [primary, replicas] : by_forgotten_primary)
+    effects += AddPromotion(d, replicas, Remedy::Kind::kTakeover, &remedy);
+  if (remedy.targets.empty()) return;
+  problem->repair = "Bring back the forgotten primary";
+  problem->last_resort = {"Or give it up, and promote " + d.Names(NodesOfTargets(remedy)),
+                          effects.empty() ? "" : effects.substr(1), std::move(remedy)};
 }
 
 void ExplainEmptySlotMap(const Diagnosis& d, Problem* problem) {
@@ -430,7 +439,8 @@ void CheckCoverage(Diagnosis& d) {
     problem.instructions = "Bring back the failed primaries, then audit the whole node list.";
   } else {
     problem.cause = "They were never assigned, or their primary was forgotten or has not joined.";
-    problem.instructions = "If a node outside the cluster owns them, add it with CLUSTER MEET.";
+    problem.instructions =
+        "If a node outside the cluster owns them, start it and add it with CLUSTER MEET.";
     AddCoverageRemedy(d, &problem);
   }
   if (const Nodes refusing = RefusingPrimaries(d); !refusing.empty()) {

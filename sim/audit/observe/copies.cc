@@ -4,6 +4,7 @@
 #include <iterator>
 #include <span>
 #include <string_view>
+#include <utility>
 
 #include "absl/strings/str_cat.h"
 #include "core/base/strings.h"
@@ -16,6 +17,8 @@ namespace gossamer::sim::audit {
 namespace {
 
 // ---- Data ----
+
+constexpr uint64_t kReplTimeoutS = 60;
 
 uint64_t OffsetOf(const ObservedNode& node) { return node.InfoNumber("master_repl_offset"); }
 
@@ -47,7 +50,6 @@ bool IsDisconnectedAhead(const ObservedNode& replica, const ObservedNode& primar
   if (HasSameId(replica, primary, "master_replid2"))
     return OffsetOf(replica) >= primary.InfoNumber("second_repl_offset");
   // It may have loaded outdated files, and clients can refill one that has returned empty.
-  constexpr uint64_t kReplTimeoutS = 60;
   const std::optional<uint64_t> uptime_s = FieldNumber(primary.report.info, "uptime_in_seconds");
   const bool restarted =
       replica.traits.link == LinkState::kDown && uptime_s &&
@@ -188,13 +190,33 @@ CopyState CompareData(const ObservedNode& replica, const ObservedNode& primary) 
 }
 
 bool IsSuspiciouslyEmpty(const ObservedCluster& cluster, const ObservedNode& node) {
-  constexpr uint64_t kManyKeys = 20;
-  if (node.slots == 0 || KeyCountOf(node) != 0u) return false;
-  // With few hash tags, most shards are empty.
+  constexpr double kManyKeys = 20;
+  const std::optional<uint64_t> keys = KeyCountOf(node);
+  if (node.slots == 0 || !keys) return false;
+  // Clients refill a primary that has returned empty. With few hash tags, most shards are empty.
+  const double expected = kManyKeys + 10.0 * static_cast<double>(*keys);
   const Nodes filled = cluster.Where([&](const ObservedNode& other) {
-    return other.slots > 0 && KeyCountOf(other) > kManyKeys * other.slots / node.slots;
+    return other.slots > 0 &&
+           static_cast<double>(KeyCountOf(other).value_or(0)) >
+               expected * static_cast<double>(other.slots) / static_cast<double>(node.slots);
   });
   return filled.size() * 2 >= cluster.Where([](const auto& n) { return n.slots > 0; }).size();
+}
+
+Nodes EmptiedPrimariesOf(const ObservedCluster& cluster, const Nodes& nearly_empty,
+                         const ObservedNode& silent) {
+  // The list does not show the shard of a former primary, or of a replica that still follows one.
+  const bool knows_shard = silent.primary && cluster.nodes[*silent.primary].slots > 0;
+  Nodes primaries = nearly_empty;
+  std::erase_if(primaries, [&](size_t index) {
+    if (knows_shard && index != silent.primary) return true;
+    // A primary that ran long before the silence had the same keys, so its shard is just small.
+    const ObservedNode& primary = cluster.nodes[index];
+    const std::optional<uint64_t> uptime_s = FieldNumber(primary.report.info, "uptime_in_seconds");
+    return KeyCountOf(primary) > 0u && uptime_s && silent.down_for &&
+           std::cmp_greater(*uptime_s, silent.down_for->ms() / 1000 + kReplTimeoutS);
+  });
+  return primaries;
 }
 
 bool HasTooLowLimit(const ObservedNode& node, const ObservedNode& primary, const char* limit,

@@ -180,8 +180,12 @@ bool EvictsAnyKey(const ObservedNode& node) {
   return node.Info("maxmemory_policy").starts_with("allkeys");
 }
 
+Duration ElectionDeadline(const ObservedCluster& cluster, const ObservedNode& node) {
+  return cluster.NodeTimeout(node) * 2 + Seconds(5);
+}
+
 bool IsFailoverOverdue(const ObservedCluster& cluster, const ObservedNode& node) {
-  return node.down_for && *node.down_for > cluster.NodeTimeout(node) * 2 + Seconds(5);
+  return node.down_for && *node.down_for > ElectionDeadline(cluster, node);
 }
 
 std::optional<uint64_t> KeyCountOf(const ObservedNode& node) {
@@ -253,9 +257,13 @@ bool StillReplicates(const ObservedCluster& cluster, const ObservedNode& node) {
   constexpr uint64_t kMostLagS = 2;
   if (node.up || !node.primary) return false;
   const ObservedNode& primary = cluster.nodes[*node.primary];
-  const std::vector<std::string> addresses = node.lost_address
-                                                 ? UnlistedReplicas(cluster, primary)
-                                                 : std::vector{HostAndPort(node.host, node.port())};
+  std::vector<std::string> addresses = UnlistedReplicas(cluster, primary);
+  if (!node.lost_address) {
+    // It can announce a wrong IP address. A migration tool that replicates has another port.
+    const std::string port = absl::StrCat(":", node.port());
+    std::erase_if(addresses, [&](const std::string& at) { return !at.ends_with(port); });
+    addresses.push_back(HostAndPort(node.host, node.port()));
+  }
   return std::ranges::any_of(ReplicaLags(primary), [&](const auto& replica) {
     return replica.second <= kMostLagS && std::ranges::contains(addresses, replica.first);
   });

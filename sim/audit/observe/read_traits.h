@@ -26,6 +26,8 @@ uint64_t MemoryPercent(const ObservedNode& node);
 bool EvictsAnyKey(const ObservedNode& node);
 // True for a node that has been down for longer than a failover takes.
 bool IsFailoverOverdue(const ObservedCluster& cluster, const ObservedNode& node);
+// Returns how long after the failure of a primary its failover counts as overdue.
+Duration ElectionDeadline(const ObservedCluster& cluster, const ObservedNode& node);
 // Returns its keys in all databases, if its INFO shows them.
 std::optional<uint64_t> KeyCountOf(const ObservedNode& node);
 // True if one is Redis 7.4 or later, and the other is a different product.

@@ -175,12 +175,19 @@ void IdleNodesAreEmpty(const ObservedCluster& cluster, const Remedy& remedy,
 void PromotedHasTheData(const ObservedCluster& cluster, const Remedy& remedy,
                         OpenPreconditions* open) {
   const auto uncounted = [](const ObservedNode& node) { return !KeyCountOf(node); };
+  Nodes silent;
   for (const Remedy::Target& target : remedy.targets) {
     AskFor(Claim::kHasKeys, Among(cluster, {target.node}, uncounted), open);
     Nodes replicas = target.siblings;
     replicas.push_back(target.node);
     if (replicas.size() > 1 && !Among(cluster, replicas, uncounted).empty())
       AskFor(Claim::kNewestReplica, replicas, open);
+    if (target.primary) silent.append_range(cluster.nodes[*target.primary].replicas);
+  }
+  silent = Among(cluster, silent, [](const ObservedNode& node) { return !node.up; });
+  if (!silent.empty()) {
+    open->conditions.push_back("Only if " + cluster.Names(silent) +
+                               " cannot be started either, and the files are lost or older too");
   }
 }
 

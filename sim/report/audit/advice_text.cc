@@ -174,8 +174,7 @@ enum class Turn : uint8_t { kBeforeSteps, kAfterSteps, kLast };
 void AddSettings(const Audit& audit, Turn turn, std::vector<Advice>* advice) {
   const ObservedCluster& cluster = audit.facts.observed;
   Runbook rewrite = RunbookOf(cluster, {Remedy::Kind::kRewriteConfig});
-  const bool may_go_unnoticed = (rewrite.withheld() || !rewrite.open.conditions.empty()) &&
-                                !cluster.UpWhere(HasRewrittenConfig).empty();
+  const bool may_go_unnoticed = !cluster.UpWhere(HasRewrittenConfig).empty();
   std::vector<std::string> lines;
   bool all_deferred = true;
   // A lower node timeout shortens the validity of replicas, so the factor is raised before.
@@ -221,9 +220,11 @@ Advice LastResortAdvice(const Audit& audit, const Problem& problem) {
 }
 
 // A repair that neither is critical nor holds anything up waits for the cure of a critical finding.
+// That cure is planned for the running nodes with their present settings.
 bool CanWait(const Audit& audit, const Problem& problem) {
-  return problem.risk != Risk::kCritical && problem.impact == Impact::kNone &&
-         problem.kind != "unsaved_settings" && audit.has_advice() && !audit.findings.empty() &&
+  const bool changes_plan = problem.kind == "node_down" || problem.kind == "unsaved_settings";
+  return problem.risk != Risk::kCritical && problem.impact == Impact::kNone && !changes_plan &&
+         audit.has_advice() && !audit.findings.empty() &&
          audit.findings.front().risk == Risk::kCritical;
 }
 
@@ -296,7 +297,10 @@ std::string AdditionOf(const Audit& audit, const Shortfall& shortfall) {
       return absl::StrCat(
           "Add a replica that can be elected to ", shortfall.shards.size() > 1 ? "each of " : "",
           ShardsText(shortfall.shards),
-          shortfall.level == Level::kNode ? "" : ", outside the " + noun + " of its primary", ".");
+          shortfall.level == Level::kNode ? "" : ", outside the " + noun + " of its primary",
+          std::ranges::contains(audit.facts.problems, "node_down", &Problem::kind)
+              ? ", unless a node that you bring back becomes one."
+              : ".");
     case Shortfall::Kind::kMinReplicas:
       return absl::StrCat("Add a replica to ", shortfall.shards.size() > 1 ? "each of " : "",
                           ShardsText(shortfall.shards), ", apart from its other nodes. Or lower ",

@@ -69,7 +69,8 @@ class Operator:
             assert not (item["commands"] or promise.last_resorts(item) or blocks(item, "run")), "it is withheld, but has commands"
             return False
         condition = item["conditional"]["condition"] if item["conditional"] else ""
-        if self._has_files and "files are lost" in condition:
+        # No key is given up by choice.
+        if (self._has_files and "files are lost" in condition) or "is the one to keep" in condition:
             self.predictable = False
             return False
         if not (blocks(item, "run") or blocks(item, "check") or links_to_repair(self._cluster, item)):

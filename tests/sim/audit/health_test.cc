@@ -140,9 +140,67 @@ TEST(HealthTest, AReplicaThatItsPrimaryHearsFromIsNeverForgotten) {
   EXPECT_FALSE(c.Facts().problems.front().last_resort->runbook.withheld());
   c.info(2)["slave0"] = "ip=10.0.0.3,port=6379,state=online,offset=9,lag=1";
   EXPECT_TRUE(c.Facts().problems.front().last_resort->runbook.withheld());
+  c.info(2)["slave0"] = "ip=10.9.9.9,port=40000,state=online,offset=9,lag=1";
+  EXPECT_FALSE(c.Facts().problems.front().last_resort->runbook.withheld());
+  c.info(2)["slave0"] = "ip=10.9.9.9,port=6379,state=online,offset=9,lag=1";
+  EXPECT_TRUE(c.Facts().problems.front().last_resort->runbook.withheld());
+  c.info(2)["slave0"] = "ip=10.0.0.3,port=6379,state=online,offset=9,lag=1";
   c.line(3).address = c.line(5).address;
   EXPECT_EQ(Problems(c), "wrong_address:3");
   EXPECT_EQ(c.Facts().problems.front().repair, "Correct the address that 10.0.0.3:6379 announces");
+}
+
+TEST(HealthTest, APromotionDoesNotWriteOffASilentReplica) {
+  ReportedCluster c({"ab", "bca", "ca"});
+  c.Stop(2);
+  c.Stop(4);
+  c.BreakLink(3, "4000");
+  const Problem problem = c.Facts().problems.front();
+  EXPECT_THAT(problem.instructions, HasSubstr("unreachable replica 10.0.0.4:6379"));
+  EXPECT_THAT(problem.instructions, HasSubstr("start no primary that has lost its files"));
+  EXPECT_THAT(problem.last_resort.value().runbook.open.conditions,
+              testing::Contains(HasSubstr("10.0.0.4:6379 cannot be started")));
+}
+
+TEST(HealthTest, APrimaryIsNotStartedDuringAnElection) {
+  ReportedCluster c;
+  c.Stop(2);
+  c.BreakLink(3, "1");
+  EXPECT_EQ(c.Facts().problems.front().repair, "Wait for the failover of 10.0.0.2:6379");
+  c.BreakLink(3);
+  EXPECT_EQ(c.Facts().problems.front().repair, "Bring back 10.0.0.2:6379");
+}
+
+TEST(HealthTest, ASilentNodeMayHaveTheKeysThatAPrimaryLacks) {
+  for (const bool is_former_primary : {false, true}) {
+    ReportedCluster c;
+    for (size_t node = 0; node < 6; ++node) c.info(node)["db0"] = "keys=1000,expires=0";
+    if (is_former_primary) {
+      c.line(3).flags = c.line(2).flags;
+      c.line(3).replicaof.reset();
+    }
+    c.Stop(3);
+    EXPECT_EQ(Problems(c), "node_down:3");
+    c.info(2)["db0"] = "keys=1,expires=0";
+    EXPECT_EQ(Problems(c), "node_down!3");
+    EXPECT_FALSE(c.Facts().problems.front().last_resort.has_value());
+    c.line(3).ping_sent_ms = 1'000'000;
+    c.line(4).pong_received_ms = 1'100'000;
+    c.info(2)["uptime_in_seconds"] = "90";
+    EXPECT_EQ(Problems(c), "node_down!3");
+    c.info(2)["uptime_in_seconds"] = "9000";
+    EXPECT_EQ(Problems(c), "node_down:3");
+  }
+}
+
+TEST(HealthTest, TheNoFailoverOfAMovedReplicaIsUndoneAndNotSaved) {
+  ReportedCluster c({"abc", "bc", "ca"});
+  c.line(1).flags |= flag::kNoFailover;
+  EXPECT_EQ(Problems(c), "");
+  c.info(1)["cmdstat_config|set"] = "calls=1";
+  EXPECT_EQ(Problems(c), "temporary_nofailover:1");
+  EXPECT_THAT(c.Facts().problems.front().runbook.commands,
+              ElementsAre(testing::EndsWith("cluster-replica-no-failover no")));
 }
 
 TEST(HealthTest, APromotionSaysHowOldTheReplicaIs) {
@@ -156,7 +214,8 @@ TEST(HealthTest, APromotionSaysHowOldTheReplicaIs) {
 TEST(HealthTest, TheReplicaOfAForgottenPrimaryIsPromotedAndNotErased) {
   ReportedCluster c;
   c.view.nodes.erase(c.view.nodes.begin() + 2);
-  EXPECT_THAT(c.Facts().problems.front().runbook.commands,
+  EXPECT_THAT(c.Facts().problems.front().runbook.commands, IsEmpty());
+  EXPECT_THAT(c.Facts().problems.front().last_resort.value().runbook.commands,
               ElementsAre("valkey-cli -h 10.0.0.3 -p 6379 cluster failover takeover"));
 }
 
@@ -351,7 +410,7 @@ TEST(HealthTest, AfterRestartsTheReplicaWithMoreKeysIsPromoted) {
                   HasSubstr(absl::StrCat("(56 keys) overwrites 10.0.0.", stale, ":6379 (8 keys)")));
     }
     c.view.nodes.erase(c.view.nodes.begin() + 2);
-    EXPECT_THAT(Worst(c).runbook.commands,
+    EXPECT_THAT(Worst(c).last_resort.value().runbook.commands,
                 ElementsAre(CommandTo(full, "cluster failover takeover")));
   }
 }

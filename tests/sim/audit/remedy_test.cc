@@ -178,6 +178,12 @@ TEST(RemedyTest, AnUnsavedSettingIsNoticedAfterAnEarlierRewriteAndPutsAFailoverI
               ElementsAre(Claim::kSavedSettings));
 }
 
+TEST(RemedyTest, ASilentNodeIsBroughtBackBeforeAnyStep) {
+  FullyReadCluster c;
+  c.Stop(1);
+  EXPECT_EQ(AdviceOf(c.AuditWithoutSimulation()).at(0).title, "Bring back 10.0.0.1:6379");
+}
+
 TEST(RemedyTest, NoStepIsAdvisedDuringTheFirstRewrite) {
   FullyReadCluster c;
   c.info(3).insert(
@@ -317,6 +323,8 @@ TEST(CopiesTest, TheHistoryDecidesWhetherADisconnectedReplicaIsAhead) {
   EXPECT_EQ(c.Kinds(), "replica_not_synced");
   c.info(2)["second_repl_offset"] = "1000";
   EXPECT_EQ(c.Kinds(), "last_copy");
+  EXPECT_THAT(c.Facts().problems.front().last_resort.value().runbook.commands,
+              ElementsAre("valkey-cli -h 10.0.0.3 -p 6379 cluster failover force"));
 }
 
 TEST(CopiesTest, WritesBetweenTwoReadingsAreNoDifference) {
