@@ -24,8 +24,10 @@ import unittest
 SOURCE = pathlib.Path(__file__).resolve().parents[2]
 sys.path.insert(0, str(SOURCE / "tests/interop"))
 sys.path.insert(0, str(SOURCE / "tools/fidelity"))
+sys.path.insert(0, str(SOURCE / "tools/lint"))
 
 import catalog  # noqa: E402
+import layers  # noqa: E402
 import presets_test  # noqa: E402
 from servers import find_valkey, free_ports, until  # noqa: E402
 
@@ -108,6 +110,15 @@ class Simulator(Case):
         section = (SOURCE / "core/ARCHITECTURE.md").read_text(encoding="utf-8").split("## The tools directory\n")[1].split("\n## ")[0]
         named = {name for cell in re.findall(r"^\| (`.*?) \|", section, re.MULTILINE) for name in re.findall(r"`(\w+)/?`", cell)}
         self.assertEqual(named, {entry.name for entry in (SOURCE / "tools").iterdir() if entry.name.isidentifier()} - {"__pycache__"})
+
+    def test_the_map_of_sim_follows_the_layers(self):
+        section = (SOURCE / "core/ARCHITECTURE.md").read_text(encoding="utf-8").split("## The sim directory\n")[1].split("\n## ")[0]
+        allowed = {(upper, lower) for upper, below in layers.SIM.items() for lower in below if upper != "compat"}
+        drawn = set(re.findall(r"(\w+) --> (\w+)", section))
+        self.assertLessEqual(drawn, allowed)
+        for _ in layers.SIM:
+            drawn |= {(upper, lower) for upper, middle in drawn for start, lower in drawn if start == middle}
+        self.assertLessEqual(allowed, drawn)
 
     def test_changelog_begins_with_the_version_of_the_programs(self):
         version = re.search(r"^## (\d+\.\d+\.\d+)", (SOURCE / "CHANGELOG.md").read_text(encoding="utf-8"), re.MULTILINE)[1]
