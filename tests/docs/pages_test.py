@@ -104,7 +104,7 @@ class Simulator(Case):
         self.assertIn("<html", (self.work / "report.html").read_text(encoding="utf-8"))
 
     def test_manual(self):
-        self.check_manual("sh", {"audit", "tutorial", "fuzzing", "lost_writes"})
+        self.check_manual("sh", {"audit", "tutorial", "fuzzing", "debugging", "lost_writes"})
 
     def test_architecture_names_every_entry_of_tools(self):
         section = (SOURCE / "core/ARCHITECTURE.md").read_text(encoding="utf-8").split("## The tools directory\n")[1].split("\n## ")[0]
