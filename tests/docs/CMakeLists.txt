@@ -7,6 +7,7 @@ set(pages_test "${Python3_EXECUTABLE}" "${CMAKE_CURRENT_SOURCE_DIR}/pages_test.p
   $<TARGET_FILE:gossamer-sim> $<TARGET_FILE:gossamer-server>)
 gossamer_add_ctest(docs_simulator COMMAND ${pages_test} Simulator LABELS tools)
 gossamer_add_ctest(docs_guarantees COMMAND ${pages_test} Guarantees LABELS tools)
+gossamer_add_ctest(docs_site COMMAND "${Python3_EXECUTABLE}" "${CMAKE_CURRENT_SOURCE_DIR}/site_test.py" LABELS tools)
 gossamer_add_ctest(docs_studies COMMAND ${pages_test} Studies LABELS slow TIMEOUT 1800)
 gossamer_add_ctest(docs_server COMMAND ${pages_test} Server LABELS interop)
 set(runbook_test "${Python3_EXECUTABLE}" "${CMAKE_CURRENT_SOURCE_DIR}/runbook_test.py"

@@ -57,4 +57,7 @@ cd "$root/sim/report/page"
 status=0
 scripts ./*.js || status=1
 styles ./*.css || status=1
+cd "$root/tools/site/theme"
+scripts ./*.js || status=1
+styles ./*.css || status=1
 exit $status

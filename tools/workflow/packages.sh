@@ -9,8 +9,9 @@ packages_build=(
   g++ ninja-build ccache mold python3 protobuf-compiler "${packages_libraries[@]}" libgtest-dev libgmock-dev libbenchmark-dev)
 packages_servers=(redis-server redis-tools openssl)
 packages_basic=(redis-tools)
+packages_site=(mkdocs python3-markdown-it graphviz)
 packages_test=(clang-format-22 shellcheck flake8 mypy python3-jsonschema python3-yaml python3-prometheus-client python3-junitparser
-  python3-markdown-it mandoc zsh fish tshark dpkg-dev file chromium "${packages_servers[@]}" python3-redis iproute2
+  "${packages_site[@]}" mandoc zsh fish tshark dpkg-dev file chromium "${packages_servers[@]}" python3-redis iproute2
   curl gdb git parallel rsync eslint node-css-tree lintian systemd)
 packages_slow=(debootstrap mmdebstrap umoci crun containernetworking-plugins iptables python3-celery python3-rq)
 packages_picture=(chromium fonts-inter)

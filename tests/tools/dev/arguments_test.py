@@ -35,7 +35,7 @@ class Arguments(unittest.TestCase):
         self.assertIn("CI_BASE", self.output(".ci/run --help"))
 
     def test_surplus_arguments_are_rejected(self):
-        for command in ("format", "generate", "picture", "coverage", "install-deps", "package arm64", "fuzz peer 10"):
+        for command in ("format", "generate", "picture", "site", "coverage", "install-deps", "package arm64", "fuzz peer 10"):
             self.assertIn("unexpected argument '--check'", self.output(f"tools/dev {command} --check", 1))
         self.assertIn("'tidy'", self.output(".ci/run tidy", 2))
 
