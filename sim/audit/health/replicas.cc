@@ -1,7 +1,6 @@
 // Checks that replicas have the data of their primaries and can replace them.
 #include <algorithm>
 #include <functional>
-#include <iterator>
 #include <optional>
 #include <set>
 #include <string>
@@ -137,11 +136,11 @@ void CheckMinReplicas(Diagnosis& d) {
   if (nodes.empty()) return;
   const std::string directive =
       d.node(nodes.front()).traits.has_sync_minimum ? "min-sync-replicas" : "min-replicas-to-write";
-  Nodes stopped;
-  for (const size_t primary : nodes) {
-    std::ranges::copy_if(d.node(primary).replicas, std::back_inserter(stopped),
-                         [&](size_t n) { return !d.node(n).up && !d.node(n).lost_address; });
-  }
+  // A former primary becomes a replica when it returns.
+  const Nodes stopped = d.cluster().Where([&](const ObservedNode& n) {
+    return !n.up && !n.lost_address && n.slots == 0 &&
+           (!n.primary || std::ranges::contains(nodes, *n.primary));
+  });
   d.AddForNodes({.kind = "too_few_replicas",
                  .impact = Impact::kRefusesWrites,
                  .nodes = nodes,

@@ -11,6 +11,7 @@
 #include "sim/audit/health/diagnosis.h"
 #include "sim/audit/observe/node_files.h"
 #include "sim/audit/observe/read_traits.h"
+#include "sim/text/escape.h"
 
 namespace gossamer::sim::audit {
 namespace {
@@ -26,6 +27,24 @@ constexpr std::string_view kUniformDirectives[] = {"cluster-node-timeout",
                                                    "appendfsync",
                                                    "repl-timeout",
                                                    "dual-channel-replication-enabled"};
+
+// A wrong value of these can lose data, so the most frequent one is no safe advice.
+constexpr std::string_view kDataDirectives[] = {"cluster-replica-validity-factor",
+                                                "min-replicas-to-write", "maxmemory-policy",
+                                                "appendonly", "appendfsync"};
+
+void AdviseUsualValue(const Diagnosis& d, const std::string& value, Problem* problem) {
+  const std::string directive(problem->directive);
+  if (std::ranges::contains(kDataDirectives, problem->directive) || d.Found(Impact::kOutage)) {
+    problem->instructions += absl::StrCat(" Choose the value, and send CONFIG SET ", directive,
+                                          " to the nodes that have another.");
+    return;
+  }
+  const std::string command = absl::StrCat("config set ", directive, " ", ShellWord(value));
+  problem->remedy = d.CommandsFor(
+      problem->nodes, [&](const ObservedNode&) { return std::string(command); },
+      "Only if " + value + " is the intended value");
+}
 
 // Reports the nodes whose value is known and is not the most frequent one.
 template <class ValueOf>
@@ -46,6 +65,7 @@ void CheckUniform(Diagnosis& d, ValueOf value_of, Problem problem) {
   }
   problem.cause =
       absl::StrCat("It is ", Enumeration(parts, 3), ", but ", usual->first, " elsewhere.");
+  if (!problem.directive.empty()) AdviseUsualValue(d, usual->first, &problem);
   d.Add(std::move(problem));
 }
 

@@ -203,6 +203,16 @@ TEST(HealthTest, TheNoFailoverOfAMovedReplicaIsUndoneAndNotSaved) {
               ElementsAre(testing::EndsWith("cluster-replica-no-failover no")));
 }
 
+TEST(HealthTest, TheUsualValueOfASettingIsAdvisedUnlessItCanLoseData) {
+  ReportedCluster c;
+  c.config(3)["cluster-node-timeout"] = "500";
+  EXPECT_THAT(c.Facts().problems.front().runbook.commands,
+              ElementsAre("valkey-cli -h 10.0.0.3 -p 6379 config set cluster-node-timeout 15000"));
+  ReportedCluster other;
+  other.config(3)["appendonly"] = "no";
+  EXPECT_THAT(other.Facts().problems.front().runbook.commands, IsEmpty());
+}
+
 TEST(HealthTest, APromotionSaysHowOldTheReplicaIs) {
   ReportedCluster c;
   c.Stop(2);

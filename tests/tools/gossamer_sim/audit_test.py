@@ -193,7 +193,8 @@ class Audit(unittest.TestCase):
         result = self.result(place(["ab", "bb", "ca"]), "--skip", "nodes,restarts", "--node-timeout", "15s",
                              "--data-size", "200GB", "--write-rate", "1MB/s")
         buffer, save, swap, *_ = result["advice"]
-        self.assertEqual([line.split(" config ")[1] for line in buffer["commands"]], ["set client-output-buffer-limit 'replica 7680mb 0 0'"])
+        self.assertEqual([line.split(" config ")[1] for line in buffer["commands"]],
+                         ["set client-output-buffer-limit 'replica 7680mb 0 0'"])
         self.assertEqual((save["remedy"], [buffer["step"], save["step"], swap["step"]]), ("rewrite_config", [1, 1, 2]))
         self.assertIn("shards 1 and 2 have no replica", swap["note"])
         self.assertEqual(self.finding(result, "full_sync")["change"], "fixed")
