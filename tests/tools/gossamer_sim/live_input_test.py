@@ -256,7 +256,8 @@ class LiveInput(unittest.TestCase):
     def test_audit_names_a_refused_config_and_loopback_addresses(self) -> None:
         self.seed.config = self.peer.config = None
         text = self.audit_text("--seed-count", "1")
-        self.assertIn("rename-command", text)
+        self.assertIn("CONFIG GET is refused", text)
+        self.assertNotIn("config set", text)
         self.assertIn("All nodes announce 127.0.0.1", text)
 
     def test_passwords(self) -> None:
