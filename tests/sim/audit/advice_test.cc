@@ -17,10 +17,10 @@
 namespace gossamer::sim::audit {
 namespace {
 
-const std::vector<std::string> kOneShardInOneZone = {"ab", "bb", "ca"};
+std::vector<std::string> OneShardInOneZone() { return {"ab", "bb", "ca"}; }
 
 TEST(AdviceTest, NoSwapThatCannotFinishOrStopsWrites) {
-  EXPECT_EQ(ReportedCluster(kOneShardInOneZone).AuditWithoutSimulation().steps.size(), 1u);
+  EXPECT_EQ(ReportedCluster(OneShardInOneZone()).AuditWithoutSimulation().steps.size(), 1u);
   void (*const obstacles[])(ReportedCluster&) = {
       [](ReportedCluster& c) { c.BreakLink(5); },
       [](ReportedCluster& c) { c.given.min_replicas_to_write = 1; },
@@ -37,7 +37,7 @@ TEST(AdviceTest, NoSwapThatCannotFinishOrStopsWrites) {
         c.info(5)["maxmemory"] = "8000";
       }};
   for (const auto& obstacle : obstacles) {
-    ReportedCluster c(kOneShardInOneZone);
+    ReportedCluster c(OneShardInOneZone());
     obstacle(c);
     EXPECT_TRUE(c.AuditWithoutSimulation().steps.empty()) << &obstacle - obstacles;
   }
@@ -58,7 +58,7 @@ TEST(AdviceTest, NoReplicaWithLowerLimitsIsPromoted) {
 }
 
 TEST(AdviceTest, AnIdleNodeWithoutKeysIsPreferredToASwap) {
-  ReportedCluster c(kOneShardInOneZone);
+  ReportedCluster c(OneShardInOneZone());
   const size_t idle = c.AddIdleNode('c');
   const Audit audit = c.AuditWithoutSimulation();
   ASSERT_EQ(audit.steps.size(), 1u);
@@ -96,7 +96,7 @@ TEST(AdviceTest, AStoppedReplicaThatStopsWritesIsStartedFirst) {
 }
 
 TEST(AdviceTest, TheBufferFitsTheHottestShard) {
-  ReportedCluster c(kOneShardInOneZone);
+  ReportedCluster c(OneShardInOneZone());
   c.SetLoad(0, 1000, 0);
   c.SetLoad(2, 50'000'000'000, 5'000'000);
   EXPECT_EQ(c.AuditWithoutSimulation().settings.at(0).text(), "replica 9600mb 0 0");
@@ -132,7 +132,7 @@ Runner CostCounter(double* cost_ms) {
 TEST(AdviceTest, StepsThatDoNotFinishInTheRehearsalAreDropped) {
   double cost_ms = 0;
   const Audit audit =
-      RunAudit(ReportedCluster(kOneShardInOneZone).Facts(), {}, CostCounter(&cost_ms)).value();
+      RunAudit(ReportedCluster(OneShardInOneZone()).Facts(), {}, CostCounter(&cost_ms)).value();
   EXPECT_EQ(audit.rehearsal, Rehearsal::kFailed);
   EXPECT_TRUE(audit.steps.empty());
 }
@@ -153,7 +153,7 @@ TEST(AdviceTest, KeysAreKeptUnlessTheInputShowsThatNoSlotIsImported) {
       [](ReportedCluster& c) { c.info(6)["role"] = "slave"; },
       [](ReportedCluster& c) { c.sources.reported_errors = {"x has slots in importing state"}; }};
   for (const auto& doubt : doubts) {
-    ReportedCluster c(kOneShardInOneZone);
+    ReportedCluster c(OneShardInOneZone());
     c.info(c.AddIdleNode('a'))["db2"] = "keys=3,expires=0";
     c.OwnView(6);
     EXPECT_THAT(c.Facts().problems.at(0).instructions, testing::HasSubstr("FLUSHALL"));
@@ -166,7 +166,7 @@ TEST(AdviceTest, KeysAreKeptUnlessTheInputShowsThatNoSlotIsImported) {
 }
 
 TEST(AdviceTest, ALowerMinimumComesAfterAllSettingsAndIsRestored) {
-  ReportedCluster c(kOneShardInOneZone);
+  ReportedCluster c(OneShardInOneZone());
   for (size_t node = 0; node < 6; ++node) c.config(node)["min-replicas-to-write"] = "1";
   c.config(0)["cluster-require-full-coverage"] = "yes";
   Audit audit = c.AuditWithoutSimulation();
@@ -198,7 +198,7 @@ TEST(AdviceTest, AStepRestoresNoFailoverOnlyWhereItWasOff) {
 }
 
 TEST(AdviceTest, ASwapThatTheMinimumBlocksIsOfferedWithALowerOne) {
-  ReportedCluster c(kOneShardInOneZone);
+  ReportedCluster c(OneShardInOneZone());
   c.given.min_replicas_to_write = 1;
   const Audit audit = c.AuditWithoutSimulation();
   EXPECT_THAT(SummaryOf(audit).lead, testing::HasSubstr("needs a lower min-replicas-to-write"));
