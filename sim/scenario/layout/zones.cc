@@ -114,8 +114,10 @@ std::string GroupNodes(const std::vector<ZoneMembers>& groups, std::string_view 
       bool any = false;
       for (size_t i = 0; i < layout.nodes.size(); ++i) {
         const NodesConfNode& node = layout.nodes[i];
-        if (!Runs(node) || !IsMember(node, member)) continue;
+        if (!IsMember(node, member)) continue;
         any = true;
+        // A list that was right stays valid when one of its nodes becomes a ghost.
+        if (!Runs(node)) continue;
         std::string& own = (*group_of)[i];
         if (!own.empty() && own != name) {
           return "node " + AddressOf(node) + " is" + is + kind + " " + own + " and" + is + kind +

@@ -46,6 +46,14 @@ TEST(ZonesTest, AreToldByRangesPatternsAndLists) {
   EXPECT_EQ(AssignZones({{"x", {"10.2.0.0/16"}}}, &layout), "no node is '10.2.0.0/16', of zone x");
 }
 
+TEST(ZonesTest, ANamedNodeMayHaveLostItsAddress) {
+  NodesConf layout = Layout(Reply());
+  NodesConfNode& ghost = layout.nodes.back();
+  ghost.flags |= flag::kNoAddr;
+  ASSERT_FALSE(Runs(ghost));
+  EXPECT_EQ(AssignZones({{"x", {"10.1.0.0/16"}}, {"y", {ghost.name.str()}}}, &layout), "");
+}
+
 TEST(ZonesTest, AddressesTellZonesOverWhichShardsAreSpread) {
   EXPECT_EQ(ZonesText(ZonesByAddress(Layout(Reply()))),
             "{a: 10.1.0.0/24, b: 10.1.1.0/24, c: 10.1.2.0/24}");
