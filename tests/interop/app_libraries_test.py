@@ -65,7 +65,10 @@ class Applications(unittest.TestCase):
         self.scenario({"shards": 1, "replicas_per_shard": 0}, "20s",
                       {"at": "3s", "fault": "kill", "target": {"all": True}, "for": "2s"})
         self.assertIn("had not recovered", self.sim("run", "s.json", "--app", self.asyncio_worker("redis-py-5"), code=1))
-        self.sim("run", "s.json", "--app", self.asyncio_worker("redis-py-7"))
+        # The run still fails, since the restart loses the application's key.
+        text = self.sim("run", "s.json", "--app", self.asyncio_worker("redis-py-7"), code=1)
+        self.assertIn("pass app-failures is 0", text)
+        self.assertIn("fail emptied-shards is 1", text)
 
     def test_fuzz_finds_that_ioredis_needs_a_refresh(self):
         app = ("--app", f"node {shlex.quote(str(EXAMPLES / 'worker.js'))}", "--app-env",

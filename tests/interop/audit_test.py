@@ -50,7 +50,9 @@ class Audit(case.Case):
                 shell.follow(item)
         until_ok(nodes)
         after = self.audit(hosts, 0)
-        self.assertEqual(after["advice"], [])
+        # These servers have no configuration file that could keep the advised settings.
+        self.assertEqual([problem["kind"] for problem in after["health"]], ["unsaved_settings"])
+        self.assertEqual([item["commands"] for item in after["advice"]], [[]])
 
         # The simulated cluster has run for a while, so its heartbeats are spread out.
         time.sleep(TIMEOUT_MS / 1000)
