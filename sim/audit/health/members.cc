@@ -32,8 +32,7 @@ std::optional<LastResort> ForgetIfHealthy(const Diagnosis& d, const Nodes& nodes
 void ReportSilentCopies(Diagnosis& d, Nodes* down) {
   if (down->empty()) return;
   const ObservedCluster& cluster = d.cluster();
-  const Nodes nearly_empty =
-      cluster.UpWhere([&](const ObservedNode& n) { return IsSuspiciouslyEmpty(cluster, n); });
+  const Nodes nearly_empty = NearlyEmptyPrimaries(cluster);
   std::set<size_t> emptied;
   Nodes copies;
   std::erase_if(*down, [&](size_t node) {

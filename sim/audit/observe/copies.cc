@@ -189,18 +189,27 @@ CopyState CompareData(const ObservedNode& replica, const ObservedNode& primary) 
                                                                         : CopyState::kContained;
 }
 
-bool IsSuspiciouslyEmpty(const ObservedCluster& cluster, const ObservedNode& node) {
+Nodes NearlyEmptyPrimaries(const ObservedCluster& cluster) {
   constexpr double kManyKeys = 20;
-  const std::optional<uint64_t> keys = KeyCountOf(node);
-  if (node.slots == 0 || !keys) return false;
-  // Clients refill a primary that has returned empty. With few hash tags, most shards are empty.
-  const double expected = kManyKeys + 10.0 * static_cast<double>(*keys);
-  const Nodes filled = cluster.Where([&](const ObservedNode& other) {
-    return other.slots > 0 &&
-           static_cast<double>(KeyCountOf(other).value_or(0)) >
-               expected * static_cast<double>(other.slots) / static_cast<double>(node.slots);
+  Nodes owners = cluster.Where([](const ObservedNode& n) { return n.slots > 0; });
+  if (owners.empty()) return owners;
+  std::vector<double> keys_per_slot;
+  for (const size_t index : owners) {
+    const ObservedNode& node = cluster.nodes[index];
+    keys_per_slot.push_back(static_cast<double>(KeyCountOf(node).value_or(0)) /
+                            static_cast<double>(node.slots));
+  }
+  // The median is the norm, because most shards are empty if there are few hash tags.
+  std::ranges::sort(keys_per_slot);
+  const double usual = keys_per_slot[keys_per_slot.size() / 2];
+  std::erase_if(owners, [&](size_t index) {
+    const ObservedNode& node = cluster.nodes[index];
+    const std::optional<uint64_t> keys = KeyCountOf(node);
+    // Clients refill a primary that has returned empty, so it may have a few keys.
+    return !node.up || !keys ||
+           usual * static_cast<double>(node.slots) <= kManyKeys + 10.0 * static_cast<double>(*keys);
   });
-  return filled.size() * 2 >= cluster.Where([](const auto& n) { return n.slots > 0; }).size();
+  return owners;
 }
 
 Nodes EmptiedPrimariesOf(const ObservedCluster& cluster, const Nodes& nearly_empty,

@@ -26,9 +26,9 @@ enum class CopyState : uint8_t {
 CopyState CompareData(const ObservedNode& replica, const ObservedNode& primary);
 // Returns how many of its keys are in slots that its shard neither owns nor imports.
 std::optional<uint64_t> ForeignKeyCount(const ObservedNode& node);
-// True for a primary that has at most a tenth of the keys that its share of the slots suggests.
-bool IsSuspiciouslyEmpty(const ObservedCluster& cluster, const ObservedNode& node);
-// Returns those of the suspiciously empty primaries whose missing keys a silent node without slots
+// Returns the running primaries with less than a tenth of the keys that their slots suggest.
+Nodes NearlyEmptyPrimaries(const ObservedCluster& cluster);
+// Returns those of the nearly empty primaries whose missing keys a silent node without slots
 // may have in its files.
 Nodes EmptiedPrimariesOf(const ObservedCluster& cluster, const Nodes& nearly_empty,
                          const ObservedNode& silent);

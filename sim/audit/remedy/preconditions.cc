@@ -329,9 +329,8 @@ void HasOwnAppendOnlyFiles(const ObservedCluster& cluster, const Remedy& remedy,
   RequireOwnFile(cluster, Involved(cluster, remedy), NodeFile::kAppendOnly,
                  Claim::kOwnAppendOnlyFiles, open);
   // An empty primary may have started with appendonly no, beside the files that have its data.
-  const Nodes empty = cluster.UpWhere([&](const ObservedNode& node) {
-    return IsSuspiciouslyEmpty(cluster, node) &&
-           node.traits.persistence != Persistence::kAppendOnly;
+  const Nodes empty = Among(cluster, NearlyEmptyPrimaries(cluster), [](const ObservedNode& node) {
+    return node.traits.persistence != Persistence::kAppendOnly;
   });
   if (empty.empty()) return;
   open->conditions.push_back(

@@ -173,7 +173,6 @@ enum class Turn : uint8_t { kBeforeSteps, kAfterSteps, kLast };
 // Adds the settings of this turn as one step, which ends with the item that saves them.
 void AddSettings(const Audit& audit, Turn turn, std::vector<Advice>* advice) {
   const ObservedCluster& cluster = audit.facts.observed;
-  Runbook rewrite = RunbookOf(cluster, {Remedy::Kind::kRewriteConfig});
   const bool may_go_unnoticed = !cluster.UpWhere(HasRewrittenConfig).empty();
   std::vector<std::string> lines;
   bool all_deferred = true;
@@ -193,6 +192,7 @@ void AddSettings(const Audit& audit, Turn turn, std::vector<Advice>* advice) {
     all_deferred = all_deferred && item.runbook.is_deferred;
   }
   if (lines.empty() || turn == Turn::kLast || all_deferred || RefusesConfig(cluster)) return;
+  Runbook rewrite = RunbookOf(cluster, {Remedy::Kind::kRewriteConfig});
   const char* const where = rewrite.commands.empty()
                                 ? "the configuration of every node."
                                 : "any configuration that is generated or read-only, and to "
