@@ -52,7 +52,8 @@ void ReportSilentCopies(Diagnosis& d, Nodes* down) {
        .repair = "Copy the data files of $, then bring {it|them} back",
        .instructions =
            "A node that starts replaces its data with that of its primary. To recover missing "
-           "keys, load the copy into a standalone server and send them with MIGRATE."});
+           "keys, load the copy into a standalone server and send them with MIGRATE. If the files "
+           "are lost, send CLUSTER FORGET to all nodes."});
 }
 
 void CheckDownNodes(Diagnosis& d) {
@@ -109,9 +110,10 @@ void CheckRunningGhosts(Diagnosis& d) {
 }
 
 void CheckGhosts(Diagnosis& d) {
-  const Nodes ghosts = d.cluster().Where([&](const ObservedNode& n) {
+  Nodes ghosts = d.cluster().Where([&](const ObservedNode& n) {
     return n.lost_address && n.slots == 0 && !StillReplicates(d.cluster(), n);
   });
+  ReportSilentCopies(d, &ghosts);
   d.AddForNodes(
       {.kind = "ghost_nodes",
        .nodes = ghosts,

@@ -228,6 +228,12 @@ bool CanWait(const Audit& audit, const Problem& problem) {
          audit.findings.front().risk == Risk::kCritical;
 }
 
+// A node without slots is only critical if its files may be the last copy.
+bool ProtectsLastCopy(const Problem& problem) {
+  return problem.kind == "last_copy" ||
+         (problem.kind == "node_down" && problem.risk == Risk::kCritical);
+}
+
 void AddRepairs(const Audit& audit, bool waiting, std::vector<Advice>* advice) {
   std::vector<Advice> repairs;
   for (const Problem& problem : audit.facts.problems) {
@@ -244,7 +250,7 @@ void AddRepairs(const Audit& audit, bool waiting, std::vector<Advice>* advice) {
   }
   // Any other repair may start the sync that erases a last copy, and a withheld one needs others.
   std::ranges::stable_sort(repairs, {}, [](const Advice& item) {
-    return std::pair(item.problem->kind != "last_copy", item.runbook.withheld());
+    return std::pair(!ProtectsLastCopy(*item.problem), item.problem->runbook.withheld());
   });
   advice->append_range(std::move(repairs));
 }

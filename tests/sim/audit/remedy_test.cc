@@ -184,6 +184,23 @@ TEST(RemedyTest, ASilentNodeIsBroughtBackBeforeAnyStep) {
   EXPECT_EQ(AdviceOf(c.AuditWithoutSimulation()).at(0).title, "Bring back 10.0.0.1:6379");
 }
 
+TEST(RemedyTest, ASilentLastCopyIsSavedBeforeAnyRepairStartsItsNode) {
+  for (const bool is_ghost : {false, true}) {
+    ReportedCluster c;
+    for (size_t node = 0; node < 6; ++node) {
+      c.info(node)["db0"] = node == 2 ? "keys=1,expires=0" : "keys=1000,expires=0";
+      c.config(node)["min-replicas-to-write"] = "1";
+    }
+    c.Stop(3);
+    if (is_ghost) c.line(3).address = c.line(5).address;
+    const Audit audit = c.AuditWithoutSimulation();
+    EXPECT_EQ(audit.facts.problems.front().kind, "too_few_replicas");
+    const Advice first = AdviceOf(audit).at(0);
+    EXPECT_THAT(first.title, HasSubstr("Copy the data files"));
+    EXPECT_THAT(first.note, HasSubstr("CLUSTER FORGET"));
+  }
+}
+
 TEST(RemedyTest, NoStepIsAdvisedDuringTheFirstRewrite) {
   FullyReadCluster c;
   c.info(3).insert(
