@@ -52,6 +52,7 @@ gossamer_subdirectories(
   tools/guest_cluster
   tools/input_log
   tools/many_machines
+  tools/net
   tools/sweep
   tools/real_cluster
   tools/wireshark

@@ -5,6 +5,7 @@ gossamer_subdirectories(
   fidelity
   guest
   input_log
+  net
   real_server
   real_cluster
   guest_app

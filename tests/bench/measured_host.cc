@@ -22,7 +22,7 @@
 #include "core/cluster/cluster_node.h"
 #include "tools/gossamer_server/bus/bus_host.h"
 #include "tools/gossamer_server/bus/data_side.h"
-#include "tools/real_cluster/resp_client.h"
+#include "tools/net/loopback_client.h"
 #include "tools/real_server/process.h"
 
 namespace gossamer::bench {
@@ -185,15 +185,15 @@ class Server : public MeasuredHost {
             "--logfile",
             "server.log"};
   }
-  real::Reply Ask(const std::vector<std::string>& words) {
+  resp::Reply Ask(const std::vector<std::string>& words) {
     auto reply = client_.Ask(words, Seconds(60));
     if (!reply.ok()) Die(std::string(reply.status().message()));
-    if (reply->kind == real::Reply::Kind::kError) Die(words.back() + ": " + reply->text);
+    if (reply->kind == resp::Reply::Kind::kError) Die(words.back() + ": " + reply->text);
     return *std::move(reply);
   }
 
   std::unique_ptr<real::Process> process_;
-  real::RespClient client_;
+  net::LoopbackClient client_;
   clockid_t clock_{};
 };
 

@@ -28,7 +28,7 @@ class Hardening(unittest.TestCase):
     # Debian's Lua brings the same symbols into the programs, so these two look at libraries that hold only our code.
 
     def test_code_that_reads_from_the_network_has_a_stack_protector(self):
-        for library in ("bus", "resp", "commands", "scripting", "server_tool"):
+        for library in ("bus", "resp", "commands", "scripting", "server_tool", "net"):
             with self.subTest(library):
                 self.assertTrue("UND __stack_chk_fail" in read(f"lib/libgossamer_{library}.a", "--syms"))
 

@@ -1,7 +1,7 @@
 gossamer_program(gossamer-reconcile
   SOURCES agent.cc agent.h connections.cc connections.h main.cc pod_api.cc pod_api.h system.cc system.h
-  DEPS gossamer::reconcile gossamer_server_tool nlohmann_json::nlohmann_json)
+  DEPS gossamer::reconcile gossamer::storage gossamer_net gossamer_server_os nlohmann_json::nlohmann_json)
 gossamer_cold(gossamer-reconcile)
 gossamer_self_contained(gossamer-reconcile)
-# Of the server's library, it needs only the sockets.
+# Of the storage layer, it needs only the header of a snapshot.
 target_link_options(gossamer-reconcile PRIVATE LINKER:--gc-sections)

@@ -2,16 +2,16 @@
 
 #include <algorithm>
 #include <atomic>
+#include <functional>
+#include <system_error>
 #include <thread>
 #include <utility>
 
 #include "core/cluster/text/ip_literal.h"
-#include "core/config/server_config.h"
 #include "core/reconcile/step_run.h"
-#include "core/resp/client_session.h"
 #include "tools/gossamer_reconcile/system.h"
-#include "tools/gossamer_server/net/blocking_socket.h"
 #include "tools/gossamer_server/os/server_clock.h"
+#include "tools/net/connection.h"
 
 namespace gossamer::reconcile {
 namespace {
@@ -23,7 +23,7 @@ constexpr size_t kMaxThreads = 16;
 // Unlike a call of getaddrinfo, a program can be stopped when DNS does not answer.
 absl::StatusOr<std::string> Resolve(const std::string& host) {
   if (CanonicalIp(host)) return host;
-  const absl::Status unknown = absl::UnavailableError("its name has no address");
+  absl::Status unknown = absl::UnavailableError("its name has no address");
   if (host.starts_with('-')) return unknown;
   const auto lines = RunProgram({"getent", "ahosts", host}, "", kQueryTimeout);
   if (!lines.ok()) return absl::IsUnavailable(lines.status()) ? unknown : lines.status();
@@ -32,28 +32,35 @@ absl::StatusOr<std::string> Resolve(const std::string& host) {
   return *ip;
 }
 
+// Runs `work` on this thread and on up to `count` - 1 others, and waits for all of them.
+void RunOnThreads(size_t count, const std::function<void()>& work) {
+  std::vector<std::jthread> threads;
+  while (threads.size() + 1 < count) {
+    try {
+      threads.emplace_back(work);
+    } catch (const std::system_error&) {
+      break;  // The threads that exist, and this one, do the work.
+    }
+  }
+  work();
+}
+
 }  // namespace
 
 struct Connections::Link {
-  // Returns a reply to each command, or none and closes the connection.
+  // Returns a reply to each command, or none and closes the connection. It never connects: a step
+  // is meant for the process that was observed, and another one may have its address by now.
   std::vector<resp::Reply> Exchange(const std::vector<Arguments>& commands, Duration timeout) {
-    std::vector<resp::Reply> replies;
-    resp::ClientSession session;
-    for (const Arguments& command : commands)
-      session.Send(command, [&replies](const resp::Reply* reply) { replies.push_back(*reply); });
-    bool works = socket != nullptr && socket->Send(session.output(), timeout);
-    while (works && session.unanswered() > 0) {
-      if (session.DispatchReply()) continue;
-      const auto bytes = session.error().empty() ? socket->Receive(timeout) : std::nullopt;
-      works = bytes.has_value();
-      if (bytes) session.Feed(*bytes);
-    }
-    if (works) return replies;
-    socket = nullptr;
+    if (connection == nullptr) return {};
+    auto replies = connection->Call(commands, timeout);
+    if (replies) return *std::move(replies);
+    connection = nullptr;
+    failure = replies.error().kind;
     return {};
   }
 
-  std::unique_ptr<server::BlockingSocket> socket;
+  std::unique_ptr<net::Connection> connection;
+  std::optional<net::Error::Kind> failure;  // why there is no connection
   std::string ip;
   bool reusable = false;
   bool timed_out = false;
@@ -65,28 +72,50 @@ Connections::Connections(std::map<std::string, std::string> fixed_ips)
 Connections::~Connections() = default;
 
 void Connections::LoadCertificates() {
-  if (tls_.ok() && (*tls_ == nullptr || !(*tls_)->IsOutdated())) return;
-  server::ServerConfig config;
-  config.directory = Variable("TLS");
-  config.tls.replication = !config.directory.empty();
-  config.tls.cert_file = "tls.crt";
-  config.tls.key_file = "tls.key";
-  config.tls.ca_cert_file = "ca.crt";
-  tls_ = server::TlsContext::Load(config);
+  const std::string directory = Variable("TLS");
+  if (directory.empty()) {
+    tls_ = std::optional<net::TlsContext>();
+    return;
+  }
+  net::TlsOptions options;
+  options.ca_file = directory + "/ca.crt";
+  options.certificate_file = directory + "/tls.crt";
+  options.key_file = directory + "/tls.key";
+  // They are read first, so that a file that changes during the load is loaded again.
+  std::string files =
+      FileText(options.ca_file) + FileText(options.certificate_file) + FileText(options.key_file);
+  if (tls_.ok() && files == tls_files_) return;
+  tls_files_ = std::move(files);
+  if (auto loaded = net::TlsContext::Load(options)) {
+    tls_ = std::optional(*std::move(loaded));
+  } else {
+    tls_ = absl::InvalidArgumentError("cannot load '" + loaded.error().path +
+                                      "': " + loaded.error().cause);
+  }
 }
 
 absl::Status Connections::Connect(const Address& address, Link* link) const {
-  if (link->socket != nullptr && link->reusable && !link->socket->PeerClosed())
+  if (link->connection != nullptr && link->reusable && !link->connection->IsClosed())
     return absl::OkStatus();
-  link->socket = nullptr;
-  if (!tls_.ok()) return absl::InvalidArgumentError(tls_.status().message());
+  link->connection = nullptr;
+  link->failure.reset();
+  if (!tls_.ok()) return tls_.status();
   const auto fixed = fixed_ips_.find(address.host);
+  const Instant began = server::MonotonicNow();
   const auto ip = Resolve(fixed == fixed_ips_.end() ? address.host : fixed->second);
-  if (!ip.ok()) return ip.status();
-  auto socket = std::make_unique<server::BlockingSocket>();
-  if (!socket->Connect(*ip, address.port, tls_->get(), kConnectTimeout))
-    return absl::UnavailableError(*tls_ == nullptr ? "cannot connect" : "cannot connect with TLS");
-  link->socket = std::move(socket);
+  if (!ip.ok()) {
+    // RunProgram reports a program that it has stopped like one that has failed.
+    if (server::MonotonicNow() - began >= kConnectTimeout)
+      link->failure = net::Error::Kind::kTimedOut;
+    return ip.status();
+  }
+  const net::TlsContext* const tls = tls_->has_value() ? &**tls_ : nullptr;
+  auto opened = net::Connection::Open({*ip, address.port}, tls, kConnectTimeout);
+  if (!opened) {
+    link->failure = opened.error().kind;
+    return absl::UnavailableError(tls == nullptr ? "cannot connect" : "cannot connect with TLS");
+  }
+  link->connection = *std::move(opened);
   link->ip = *ip;
   // The queries show whether it was needed and accepted.
   if (!password_.empty()) link->Exchange({{"AUTH", password_}}, kQueryTimeout);
@@ -95,13 +124,12 @@ absl::Status Connections::Connect(const Address& address, Link* link) const {
 
 absl::StatusOr<Node> Connections::Query(const Address& address, bool with_migrations,
                                         Link* link) const {
-  const Instant began = server::MonotonicNow();
   const absl::Status connected = Connect(address, link);
   absl::StatusOr<Node> node =
       connected.ok()
           ? ParseNode(address, link->ip, link->Exchange(Queries(with_migrations), kQueryTimeout))
           : connected;
-  link->timed_out = link->socket == nullptr && server::MonotonicNow() - began >= kConnectTimeout;
+  link->timed_out = link->failure == net::Error::Kind::kTimedOut;
   // A name that has led to another node must be looked up again.
   link->reusable = node.ok() && (node->self.hostname == address.host || link->ip == address.host);
   return node;
@@ -124,16 +152,12 @@ Observation Connections::Observe(const Wanted& wanted, const Memory& memory) {
     }
     // In parallel, so that silent nodes cost one timeout together.
     std::atomic<size_t> next = 0;
-    const auto work = [&] {
+    RunOnThreads(std::min(batch.size(), kMaxThreads), [&] {
       for (size_t i = next++; i < batch.size(); i = next++) {
         observed.nodes.at(batch[i]) =
             Query(batch[i], wanted.assigns_slots(), links_.at(batch[i]).get());
       }
-    };
-    std::vector<std::thread> threads(std::min(batch.size(), kMaxThreads) - 1);
-    for (std::thread& thread : threads) thread = std::thread(work);
-    work();
-    for (std::thread& thread : threads) thread.join();
+    });
   }
   std::erase_if(links_, [&](const auto& link) { return !observed.nodes.contains(link.first); });
   return observed;

@@ -12,7 +12,7 @@
 #include <vector>
 
 #include "core/reconcile/reconcile.h"
-#include "tools/gossamer_server/net/tls_context.h"
+#include "tools/net/tls_context.h"
 
 namespace gossamer::reconcile {
 
@@ -41,7 +41,8 @@ class Connections {
 
   const std::map<std::string, std::string> fixed_ips_;
   const std::string password_;
-  absl::StatusOr<std::shared_ptr<const server::TlsContext>> tls_;
+  absl::StatusOr<std::optional<net::TlsContext>> tls_;
+  std::string tls_files_;  // the contents from which tls_ was loaded
   std::map<Address, std::unique_ptr<Link>> links_;
 };
 

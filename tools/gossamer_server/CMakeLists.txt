@@ -8,6 +8,14 @@ target_include_directories(gossamer_asio SYSTEM INTERFACE "${GOSSAMER_ASIO_INCLU
 target_compile_definitions(gossamer_asio INTERFACE ASIO_STANDALONE ASIO_NO_DEPRECATED)
 target_link_libraries(gossamer_asio INTERFACE Threads::Threads)
 
+# The file and clock helpers that gossamer-reconcile shares with the server.
+add_library(gossamer_server_os STATIC
+  os/atomic_file.cc os/atomic_file.h
+  os/server_clock.h)
+target_include_directories(gossamer_server_os PUBLIC "${PROJECT_SOURCE_DIR}")
+target_link_libraries(gossamer_server_os PUBLIC gossamer::base absl::status PRIVATE gossamer_flags)
+gossamer_reuse_pch(gossamer_server_os)
+
 add_library(gossamer_server_tool STATIC
   bus/bus_calls.h
   bus/bus_host.cc bus/bus_host.h
@@ -36,7 +44,6 @@ add_library(gossamer_server_tool STATIC
   net/tls_context.cc net/tls_context.h
   net/transport.cc net/transport.h
   os/aligned_clocks.h
-  os/atomic_file.cc os/atomic_file.h
   os/background_thread.cc os/background_thread.h
   os/call_filter.cc os/call_filter.h
   os/crash_report.cc os/crash_report.h
@@ -49,7 +56,6 @@ add_library(gossamer_server_tool STATIC
   os/process_title.cc os/process_title.h
   os/random_id.h
   os/resources.cc os/resources.h
-  os/server_clock.h
   os/supervision.cc os/supervision.h
   command_line.cc command_line.h
   config_applier.cc config_applier.h
@@ -57,7 +63,7 @@ add_library(gossamer_server_tool STATIC
   system_info.cc system_info.h)
 target_include_directories(gossamer_server_tool PUBLIC "${PROJECT_SOURCE_DIR}")
 target_link_libraries(gossamer_server_tool
-  PUBLIC gossamer::node gossamer_asio gossamer_input_log
+  PUBLIC gossamer::node gossamer_asio gossamer_input_log gossamer_server_os
   PRIVATE gossamer_flags absl::statusor absl::failure_signal_handler absl::stacktrace absl::symbolize OpenSSL::SSL)
 gossamer_reuse_pch(gossamer_server_tool)
 

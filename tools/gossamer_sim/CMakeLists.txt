@@ -63,14 +63,14 @@ gossamer_program(gossamer-sim
     cli/command_files.h
     input/cluster_sources.cc
     input/cluster_sources.h
+    input/connection_advice.cc
+    input/connection_advice.h
     input/contents_reader.cc
     input/contents_reader.h
     input/live_cluster.cc
     input/live_cluster.h
     input/live_topology.cc
     input/live_topology.h
-    input/node_connection.cc
-    input/node_connection.h
     input/node_probe.cc
     input/node_probe.h
     input/node_session.cc
@@ -141,7 +141,7 @@ gossamer_program(gossamer-sim
     commands/sweep_command.cc
     main.cc
   DEPS gossamer_sim_arguments gossamer_sim_tool gossamer_sweep gossamer_fidelity gossamer_real_cluster gossamer_input_log
-    absl::time nlohmann_json::nlohmann_json OpenSSL::SSL)
+    gossamer_net absl::time nlohmann_json::nlohmann_json)
 gossamer_cold(gossamer-sim ONCE)
 gossamer_self_contained(gossamer-sim)
 

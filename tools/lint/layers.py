@@ -84,6 +84,14 @@ SUBFOLDERS: dict[str, tuple[str, ...]] = {
     "tools/gossamer_sim": ("run", "cli", "input output fuzz replay", "commands"),
 }
 
+# Folders of tools/ that may include only themselves and paths that begin like these, so that their programs link little else.
+TOOLS: dict[str, tuple[str, ...]] = {
+    "tools/net": ("core/base/", "core/resp/", "core/cluster/text/"),
+    "tools/gossamer_reconcile": (
+        "core/", "tools/net/", "tools/gossamer_server/os/atomic_file.h", "tools/gossamer_server/os/server_clock.h",
+    ),
+}
+
 # The judge of data sees only what an outsider sees. It may include these headers, which have no node state, and no others, not even
 # indirectly.
 JUDGE = "sim/judge/"
@@ -171,6 +179,9 @@ def may_include(source: str, target: str) -> str | None:
     problem = subfolder_problem(module_of(source), module_of(target))
     if problem:
         return problem
+    folder = module_of(source)
+    if folder in TOOLS and not target.startswith((folder + "/", *TOOLS[folder])):
+        return f"{folder} may include {', '.join(TOOLS[folder])}, not {target}"
     if other in ("tools", "tests"):
         if tree == other or (tree == "tests" and other == "tools"):
             return None
@@ -420,6 +431,9 @@ def self_test() -> int:
         ("sim/measure/a.cc", '#include "sim/report/b.h"\n', "layer"),
         ("sim/novel/a.cc", '#include "core/base/b.h"\n', "layer"),
         ("tools/gossamer_sim/a.cc", '#include "tests/support/b.h"\n', "layer"),
+        ("tools/net/a.cc", '#include "sim/text/b.h"\n', "layer"),
+        ("tools/net/a.cc", '#include "tools/gossamer_server/os/b.h"\n', "layer"),
+        ("tools/gossamer_reconcile/a.cc", '#include "tools/gossamer_server/net/b.h"\n', "layer"),
         ("core/base/a.h", '#include "b.h"\n', "include-path"),
         ("sim/model/a.cc", '#include "core/base/b.cc"\n', "include-source"),
         ("core/base/a.cc", "#include <yaml-cpp/yaml.h>\n", "foreign"),
@@ -440,6 +454,7 @@ def self_test() -> int:
         ("core/cluster/a.cc", '// #include "sim/engine/b.h"\n/*\n#include "sim/engine/b.h"\n*/\n'),
         ("sim/scenario/a.cc", "#include <yaml-cpp/yaml.h>\n#include <nlohmann/json.hpp>\n"),
         ("tests/core/base/a.cc", '#include "core/base/b.h"\n#include <gtest/gtest.h>\n#include "tests/support/c.h"\n'),
+        ("tools/net/a.cc", '#include "tools/net/b.h"\n#include "core/resp/b.h"\n'),
         ("tools/gossamer_sim/a.cc", "#include <CLI/CLI.hpp>\n#include <unistd.h>\n"),
     ]
     cases = [(f"{path}: {text!r} must break {rule}", rule in rules_for(path, text)) for path, text, rule in bad]

@@ -16,11 +16,10 @@ add_library(gossamer_real_cluster STATIC
   real_clients.cc real_clients.h
   real_node.cc real_node.h
   real_run.cc real_run.h
-  resp_client.cc resp_client.h
   timeline.cc timeline.h)
 target_include_directories(gossamer_real_cluster PUBLIC "${PROJECT_SOURCE_DIR}")
 target_link_libraries(gossamer_real_cluster
-  PUBLIC gossamer_real_server nlohmann_json::nlohmann_json
+  PUBLIC gossamer_net gossamer_real_server nlohmann_json::nlohmann_json
   PRIVATE gossamer_flags absl::strings absl::str_format)
 gossamer_reuse_pch(gossamer_real_cluster)
 gossamer_cold(gossamer_real_cluster ONCE)

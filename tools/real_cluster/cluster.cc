@@ -106,7 +106,7 @@ absl::Status RealCluster::Launch(size_t index) {
   auto process = Process::Start(node.program->path, ArgumentsOf(node), node.OutputPath());
   if (!process.ok()) return ErrorAt(NameOf(index), process.status());
   node.process = *std::move(process);
-  node.client = std::make_unique<RespClient>(node.info.port);
+  node.client = std::make_unique<net::LoopbackClient>(node.info.port);
   return absl::OkStatus();
 }
 
@@ -208,7 +208,7 @@ absl::StatusOr<std::string> RealCluster::AskText(size_t index,
   }
   auto reply = node.client->Ask(words, kAnswer);
   if (!reply.ok()) return reply.status();
-  if (reply->kind == Reply::Kind::kError) return absl::FailedPreconditionError(reply->text);
+  if (reply->kind == resp::Reply::Kind::kError) return absl::FailedPreconditionError(reply->text);
   return std::move(reply->text);
 }
 

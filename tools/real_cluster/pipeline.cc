@@ -1,5 +1,6 @@
 #include "tools/real_cluster/pipeline.h"
 
+#include <netinet/in.h>
 #include <sys/socket.h>
 #include <unistd.h>
 
@@ -7,16 +8,20 @@
 #include <cerrno>
 #include <utility>
 
-#include "tools/real_cluster/resp_client.h"
+#include "tools/net/sockets.h"
 
 namespace gossamer::real {
 
 std::unique_ptr<Pipeline> Pipeline::Open(uint16_t port) {
-  const absl::StatusOr<int> fd = BeginConnect(port);
-  if (!fd.ok()) return nullptr;
+  sockaddr_in address = {};
+  address.sin_family = AF_INET;
+  address.sin_port = htons(port);
+  address.sin_addr.s_addr = htonl(INADDR_LOOPBACK);
+  const auto fd = net::BeginConnect(reinterpret_cast<const sockaddr*>(&address), sizeof(address));
+  if (!fd) return nullptr;
   std::unique_ptr<Pipeline> pipeline(new Pipeline(*fd));
   // On the loopback interface a refusal has arrived by now.
-  return ConnectStatus(*fd).ok() ? std::move(pipeline) : nullptr;
+  return net::ConnectError(*fd) == 0 ? std::move(pipeline) : nullptr;
 }
 
 Pipeline::~Pipeline() {

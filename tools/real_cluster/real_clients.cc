@@ -12,7 +12,7 @@
 #include "core/slots/key_slot.h"
 #include "sim/clients/key_values.h"
 #include "sim/clients/request_pool.h"
-#include "tools/real_cluster/resp_client.h"
+#include "tools/net/loopback_client.h"
 #include "tools/real_server/clocks.h"
 
 namespace gossamer::real {
@@ -30,14 +30,15 @@ void RaiseFileLimit() {
 class KeyReader {
  public:
   // Returns the reply, or nothing if no node serves the key.
-  std::optional<Reply> Ask(uint32_t port, const std::vector<std::string>& command) {
+  std::optional<resp::Reply> Ask(uint32_t port, const std::vector<std::string>& command) {
     constexpr int kMaxRedirections = 5;
     constexpr Duration kPatience = Seconds(2);
     bool asking = false;
     for (int i = 0; i <= kMaxRedirections && !silent_.contains(port); ++i) {
-      RespClient& client = clients_.try_emplace(port, static_cast<uint16_t>(port)).first->second;
+      net::LoopbackClient& client =
+          clients_.try_emplace(port, static_cast<uint16_t>(port)).first->second;
       if (asking) client.Ask({"ASKING"}, kPatience).IgnoreError();
-      absl::StatusOr<Reply> reply = client.Ask(command, kPatience);
+      absl::StatusOr<resp::Reply> reply = client.Ask(command, kPatience);
       if (!reply.ok()) {
         silent_.insert(port);
         break;
@@ -51,7 +52,7 @@ class KeyReader {
   }
 
  private:
-  std::map<uint32_t, RespClient> clients_;
+  std::map<uint32_t, net::LoopbackClient> clients_;
   std::set<uint32_t> silent_ = {sim::kNoServer};
 };
 
@@ -80,13 +81,13 @@ void FindLosses(const sim::WriteHistory& history, const sim::ClientMap* map,
           std::span(versions).subspan(at, std::min(kFieldsAtOnce, versions.size() - at));
       std::vector<std::string> command = {"HMGET", key};
       for (const uint32_t version : some) command.push_back(std::to_string(version));
-      const std::optional<Reply> found = reader.Ask(owner, command);
+      const std::optional<resp::Reply> found = reader.Ask(owner, command);
       if (!found || found->items.size() != some.size()) {
         result->out_of_reach += some.size();
         continue;
       }
       for (size_t i = 0; i < some.size(); ++i) {
-        if (found->items[i].kind == Reply::Kind::kNull) NoteLoss(history.at(some[i]), result);
+        if (found->items[i].kind == resp::Reply::Kind::kNull) NoteLoss(history.at(some[i]), result);
       }
     }
   }

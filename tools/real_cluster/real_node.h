@@ -11,7 +11,7 @@
 #include <vector>
 
 #include "sim/model/world.h"
-#include "tools/real_cluster/resp_client.h"
+#include "tools/net/loopback_client.h"
 #include "tools/real_server/process.h"
 #include "tools/real_server/program.h"
 
@@ -25,7 +25,7 @@ struct RealNode {
   std::map<std::string, std::string> options;  // cluster-*, and those of the workload
 
   std::unique_ptr<Process> process;  // null: down
-  std::unique_ptr<RespClient> client;
+  std::unique_ptr<net::LoopbackClient> client;
   std::set<uint32_t> pauses;  // the incidents that hold it
 
   // This is its role in its own view, when it was last asked.

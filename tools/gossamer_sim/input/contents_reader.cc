@@ -20,7 +20,7 @@ uint64_t ContentsReader::NumberOf(std::string_view secret) {
 }
 
 std::vector<resp::Reply> ContentsReader::Call(const std::string& permission,
-                                              const std::vector<RespCommand>& commands,
+                                              const std::vector<net::Command>& commands,
                                               NodeSession* session) {
   std::vector<resp::Reply> replies;
   if (MissingPermissions().contains(permission) || session->Call(commands, &replies)) return {};
@@ -33,7 +33,7 @@ std::vector<resp::Reply> ContentsReader::Call(const std::string& permission,
 
 void ContentsReader::ReadDefinitions(NodeSession* session, sim::NodeReport* report) {
   const auto number = [this](std::string_view secret) { return NumberOf(secret); };
-  const auto ask = [&](const char* permission, RespCommand command) {
+  const auto ask = [&](const char* permission, net::Command command) {
     std::vector<resp::Reply> replies = Call(permission, {std::move(command)}, session);
     return replies.empty() ? resp::Reply() : std::move(replies.front());
   };
@@ -53,7 +53,7 @@ bool ContentsReader::CountKeys(const SlotSet& slots, NodeSession* session, SlotC
   size_t limit = 1;
   for (Slot next = 0; next < kSlots; limit = kBatchSlots) {
     std::vector<Slot> batch;
-    std::vector<RespCommand> commands;
+    std::vector<net::Command> commands;
     for (; next < kSlots && batch.size() < limit; ++next) {
       if (!slots.test(next)) continue;
       batch.push_back(next);

@@ -37,7 +37,7 @@ class ContentsReader {
 
   // Returns no replies if one is an error. All commands need the ACL rule `permission`.
   std::vector<resp::Reply> Call(const std::string& permission,
-                                const std::vector<RespCommand>& commands, NodeSession* session);
+                                const std::vector<net::Command>& commands, NodeSession* session);
   // These add to `counts`, for the selected database, and return false if they fail.
   bool CountKeys(const SlotSet& slots, NodeSession* session, SlotCounts* counts);
   bool CountKeysOutside(const SlotSet& owned, uint64_t database, NodeSession* session,

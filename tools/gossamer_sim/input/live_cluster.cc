@@ -24,6 +24,7 @@
 #include "core/cluster/text/ip_literal.h"
 #include "sim/scenario/layout/cluster_address.h"
 #include "sim/scenario/types/diagnostics.h"
+#include "tools/gossamer_sim/input/connection_advice.h"
 #include "tools/gossamer_sim/input/contents_reader.h"
 #include "tools/gossamer_sim/input/live_topology.h"
 #include "tools/gossamer_sim/input/node_probe.h"
@@ -33,8 +34,8 @@
 namespace gossamer::tool {
 namespace {
 
-constexpr std::chrono::seconds kSeedTimeout(4);
-constexpr std::chrono::seconds kPeerTimeout(2);
+constexpr Duration kSeedTimeout = Seconds(4);
+constexpr Duration kPeerTimeout = Seconds(2);
 // Nodes whose turn in a round has not come by then are skipped.
 constexpr std::chrono::seconds kRoundTime(5);
 // The first round waits for silent nodes. This stays well below the usual 1024 open files.
@@ -105,7 +106,7 @@ bool SameClusterState(const sim::NodeReport& a, const sim::NodeReport& b) {
 class ClusterSurvey {
  public:
   ClusterSurvey(const ClusterArguments& arguments, std::optional<std::string> password,
-                const TlsContext& tls, sim::ClusterSources* sources)
+                const net::TlsContext* tls, sim::ClusterSources* sources)
       : arguments_(arguments), password_(std::move(password)), tls_(tls), sources_(*sources) {}
 
   std::optional<NodeFailure> Run(ReadDepth depth) {
@@ -150,16 +151,16 @@ class ClusterSurvey {
     }
   }
 
-  std::unique_ptr<NodeSession> NewSession(NodeEndpoint endpoint, bool trusted,
-                                          std::chrono::seconds timeout) const {
+  std::unique_ptr<NodeSession> NewSession(net::Endpoint endpoint, bool trusted,
+                                          Duration timeout) const {
     return std::make_unique<NodeSession>(
         std::move(endpoint), Credentials{arguments_.connection.user, password_, !trusted}, tls_,
         timeout);
   }
 
-  NodeEndpoint EndpointOf(const NodesConfNode& node) const {
-    NodeEndpoint endpoint{std::string(node.address.endpoint.ip.view()), node.address.endpoint.port,
-                          arguments_.connection.server_name};
+  net::Endpoint EndpointOf(const NodesConfNode& node) const {
+    net::Endpoint endpoint{std::string(node.address.endpoint.ip.view()), node.address.endpoint.port,
+                           arguments_.connection.server_name};
     std::string hostname = node.address.hostname;
     if (!CanonicalIp(endpoint.host)) {
       if (hostname.empty()) hostname = endpoint.host;
@@ -179,7 +180,7 @@ class ClusterSurvey {
       const std::string id = node.name.str();
       if (id == topology_.seed_id) seed_node_ = &node;
       if (&node == seed_node_ || (node.flags & (flag::kHandshake | flag::kNoAddr)) != 0) continue;
-      NodeEndpoint endpoint = EndpointOf(node);
+      net::Endpoint endpoint = EndpointOf(node);
       if (endpoint.host.empty() || endpoint.port == 0) {
         sources_.reports[id].error = "it has no address to connect to";
         continue;
@@ -296,7 +297,7 @@ class ClusterSurvey {
     // Behind a port-forward, no announced address can be reached.
     const auto answered = [](const SurveyPeer& peer) { return peer.probe.answered(); };
     if (seed_node_ == nullptr || std::ranges::none_of(peers_, answered)) return;
-    NodeEndpoint endpoint = EndpointOf(*seed_node_);
+    net::Endpoint endpoint = EndpointOf(*seed_node_);
     if (!sources_.own_ip.empty()) endpoint.host = sources_.own_ip;
     const bool tried = endpoint.host == arguments_.host && endpoint.port == arguments_.port;
     if (tried || endpoint.host.empty() || endpoint.port == 0) return;
@@ -356,7 +357,7 @@ class ClusterSurvey {
 
   const ClusterArguments& arguments_;
   const std::optional<std::string> password_;
-  const TlsContext& tls_;
+  const net::TlsContext* const tls_;  // null without TLS
   sim::ClusterSources& sources_;
   LiveTopology topology_;
   const NodesConfNode* seed_node_ = nullptr;  // in topology_; null if unknown
@@ -368,10 +369,16 @@ class ClusterSurvey {
 ExitCode ReadLiveCluster(const ClusterArguments& arguments, ReadDepth depth,
                          sim::ClusterSources* sources) {
   sources->name = sim::HostAndPort(arguments.host, arguments.port);
-  TlsContext tls;
+  std::optional<net::TlsContext> tls;
   if (arguments.connection.tls) {
-    const std::string error = tls.Load(arguments.connection);
-    if (!error.empty()) return Fail(ExitCode::kUsage, error);
+    auto loaded = net::TlsContext::Load({.ca_file = arguments.connection.ca_file,
+                                         .ca_directory = arguments.connection.ca_directory,
+                                         .certificate_file = arguments.connection.certificate_file,
+                                         .key_file = arguments.connection.key_file,
+                                         .insecure = arguments.connection.insecure,
+                                         .may_ask_passphrase = true});
+    if (!loaded) return Fail(ExitCode::kUsage, Explain(loaded.error()));
+    tls = *std::move(loaded);
   }
   std::optional<std::string> password = FindPassword(arguments.connection);
   if (Interrupted()) return ExitCode::kInterrupted;
@@ -385,7 +392,7 @@ ExitCode ReadLiveCluster(const ClusterArguments& arguments, ReadDepth depth,
   sources->used_password = password.has_value();
   const IgnoredSigpipe ignored_sigpipe;
   const std::optional<NodeFailure> failure =
-      ClusterSurvey(arguments, std::move(password), tls, sources).Run(depth);
+      ClusterSurvey(arguments, std::move(password), tls ? &*tls : nullptr, sources).Run(depth);
   if (Interrupted()) return ExitCode::kInterrupted;
   if (!failure) return ExitCode::kPass;
   return Fail(failure->code, sim::Printable(sources->name + ": " + failure->text));

@@ -26,7 +26,7 @@ void NodeProbe::SetOtherServer() {
 }
 
 void NodeProbe::ReadState(ForbiddenCommands skipped) {
-  std::vector<RespCommand> commands = {
+  std::vector<net::Command> commands = {
       {"CLUSTER", "MYID"}, {"INFO"}, {"CONFIG", "GET", "cluster-node-timeout"}};
   if (!skipped.cluster_info) commands.push_back({"CLUSTER", "INFO"});
   if (!skipped.slot_migrations) commands.push_back({"CLUSTER", "GETSLOTMIGRATIONS"});
@@ -77,7 +77,7 @@ void NodeProbe::ReadConfigChanges() {
 
 void NodeProbe::ReadOptions() {
   // Patterns would miss hidden options, and servers before 7.0 take one name per command.
-  std::vector<RespCommand> commands;
+  std::vector<net::Command> commands;
   for (const std::string_view name : sim::WantedConfigNames()) {
     commands.push_back({"CONFIG", "GET", std::string(name)});
   }
@@ -117,8 +117,8 @@ void NodeProbe::ReadReplicationPermission() {
   const auto configured = report_.config.find("masteruser");
   if (configured == report_.config.end()) return;
   const std::string user = configured->second.empty() ? "default" : configured->second;
-  const std::vector<RespCommand> commands = {{"ACL", "DRYRUN", user, "PSYNC", "?", "-1"},
-                                             {"ACL", "DRYRUN", user, "REPLCONF", "ACK", "0"}};
+  const std::vector<net::Command> commands = {{"ACL", "DRYRUN", user, "PSYNC", "?", "-1"},
+                                              {"ACL", "DRYRUN", user, "REPLCONF", "ACK", "0"}};
   std::vector<resp::Reply> replies;
   if (session_->Call(commands, &replies)) return;
   forbidden_.acl_dry_run = replies[0].text.starts_with("NOPERM");

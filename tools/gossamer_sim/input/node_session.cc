@@ -5,6 +5,8 @@
 #include "absl/strings/str_replace.h"
 #include "core/base/words.h"
 #include "sim/scenario/types/diagnostics.h"
+#include "tools/gossamer_sim/input/connection_advice.h"
+#include "tools/gossamer_sim/run/run_pool.h"
 
 namespace gossamer::tool {
 
@@ -21,17 +23,25 @@ std::string_view NodeSession::PasswordOf(std::string_view user) const {
   return authenticated_ && same_user ? *credentials_.password : std::string_view();
 }
 
-NodeFailure NodeSession::ConnectionFailure() const {
-  return {ExitCode::kEnvironment, connection_->error(), connection_->failure()};
+NodeFailure NodeSession::FailureOf(const net::Error& error) const {
+  return {ExitCode::kEnvironment, Explain(error, tls_ != nullptr), ContactAfter(error)};
+}
+
+std::optional<NodeFailure> NodeSession::Exchange(const std::vector<net::Command>& commands,
+                                                 std::vector<resp::Reply>* replies) {
+  auto received = connection_->Call(commands, timeout_);
+  if (!received) return FailureOf(received.error());
+  *replies = *std::move(received);
+  return std::nullopt;
 }
 
 std::optional<NodeFailure> NodeSession::Authenticate(bool required) {
   const std::string& user = credentials_.user;
   const std::string& password = *credentials_.password;
-  const RespCommand auth =
-      user.empty() ? RespCommand{"AUTH", password} : RespCommand{"AUTH", user, password};
+  const net::Command auth =
+      user.empty() ? net::Command{"AUTH", password} : net::Command{"AUTH", user, password};
   std::vector<resp::Reply> replies;
-  if (!connection_->Call({auth}, &replies)) return ConnectionFailure();
+  if (auto failure = Exchange({auth}, &replies)) return failure;
   authenticated_ = !IsErrorReply(replies[0]);
   // The environment may hold the password of another cluster.
   if (authenticated_ || (!required && user.empty())) return std::nullopt;
@@ -42,12 +52,12 @@ std::optional<NodeFailure> NodeSession::Authenticate(bool required) {
 }
 
 std::optional<NodeFailure> NodeSession::LogIn() {
-  connection_.emplace(timeout_);
+  auto opened = net::Connection::Open(endpoint_, tls_, timeout_, Interrupted);
+  if (!opened) return FailureOf(opened.error());
+  connection_ = *std::move(opened);
   std::vector<resp::Reply> replies;
   // The password is sent only to something that has answered in RESP.
-  if (!connection_->Open(endpoint_, tls_) || !connection_->Call({{"PING"}}, &replies)) {
-    return ConnectionFailure();
-  }
+  if (auto failure = Exchange({{"PING"}}, &replies)) return failure;
   needs_password_ = replies[0].text.starts_with("NOAUTH");
   if (IsErrorReply(replies[0]) &&
       (replies[0].text.starts_with("DENIED") || replies[0].text.starts_with("ERR max number"))) {
@@ -62,10 +72,10 @@ std::optional<NodeFailure> NodeSession::LogIn() {
           : "it needs a password; give it in VALKEYCLI_AUTH, with --askpass or with -a"};
 }
 
-std::optional<NodeFailure> NodeSession::Call(const std::vector<RespCommand>& commands,
+std::optional<NodeFailure> NodeSession::Call(const std::vector<net::Command>& commands,
                                              std::vector<resp::Reply>* replies) {
   std::optional<NodeFailure> failure = connection_ ? std::nullopt : LogIn();
-  if (!failure && !connection_->Call(commands, replies)) failure = ConnectionFailure();
+  if (!failure) failure = Exchange(commands, replies);
   if (failure) Close();
   return failure;
 }

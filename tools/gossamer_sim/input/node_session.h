@@ -5,15 +5,17 @@
 #ifndef GOSSAMER_TOOLS_GOSSAMER_SIM_INPUT_NODE_SESSION_H_
 #define GOSSAMER_TOOLS_GOSSAMER_SIM_INPUT_NODE_SESSION_H_
 
-#include <chrono>
+#include <memory>
 #include <optional>
 #include <string>
 #include <string_view>
 #include <utility>
 #include <vector>
 
-#include "tools/gossamer_sim/input/node_connection.h"
+#include "core/base/time.h"
+#include "sim/scenario/generate/node_report.h"
 #include "tools/gossamer_sim/run/exit_code.h"
+#include "tools/net/connection.h"
 
 namespace gossamer::tool {
 
@@ -35,16 +37,17 @@ inline bool IsErrorReply(const resp::Reply& reply) {
 
 class NodeSession {
  public:
-  // `tls` must outlive the session. `timeout` is that of NodeConnection.
-  NodeSession(NodeEndpoint endpoint, Credentials credentials, const TlsContext& tls,
-              std::chrono::milliseconds timeout)
+  // `tls` is null, or outlives the session. `timeout` limits each of connecting, the TLS handshake
+  // and a call.
+  NodeSession(net::Endpoint endpoint, Credentials credentials, const net::TlsContext* tls,
+              Duration timeout)
       : endpoint_(std::move(endpoint)),
         credentials_(std::move(credentials)),
         tls_(tls),
         timeout_(timeout) {}
 
   // Sends the commands at once. An error reply is no failure. A failure closes the connection.
-  std::optional<NodeFailure> Call(const std::vector<RespCommand>& commands,
+  std::optional<NodeFailure> Call(const std::vector<net::Command>& commands,
                                   std::vector<resp::Reply>* replies);
   bool needs_password() const { return needs_password_; }
   // Returns the password with which this session has logged in as `user`, or an empty text.
@@ -57,13 +60,15 @@ class NodeSession {
  private:
   std::optional<NodeFailure> LogIn();
   std::optional<NodeFailure> Authenticate(bool required);
-  NodeFailure ConnectionFailure() const;
+  std::optional<NodeFailure> Exchange(const std::vector<net::Command>& commands,
+                                      std::vector<resp::Reply>* replies);
+  NodeFailure FailureOf(const net::Error& error) const;
 
-  const NodeEndpoint endpoint_;
+  const net::Endpoint endpoint_;
   const Credentials credentials_;
-  const TlsContext& tls_;
-  const std::chrono::milliseconds timeout_;
-  std::optional<NodeConnection> connection_;
+  const net::TlsContext* const tls_;
+  const Duration timeout_;
+  std::unique_ptr<net::Connection> connection_;
   bool needs_password_ = false;
   bool authenticated_ = false;
 };
