@@ -10,7 +10,6 @@ gossamer_layer(commands
     util/numbers.cc
     util/redis_commands.h
     util/secrets.cc
-    util/sha256.cc
     table/categories.cc
     table/command_syntax.cc
     table/command_syntax.h
@@ -108,7 +107,6 @@ gossamer_layer(commands
     util/names.h
     util/numbers.h
     util/secrets.h
-    util/sha256.h
     table/categories.h
     table/command.h
     table/command_table.h

@@ -4,9 +4,9 @@
 #include <utility>
 
 #include "core/base/quoted_words.h"
+#include "core/base/sha256.h"
 #include "core/base/strings.h"
 #include "core/base/words.h"
-#include "core/commands/util/sha256.h"
 
 namespace gossamer {
 namespace {

@@ -3,8 +3,8 @@
 #include <string_view>
 #include <vector>
 
+#include "core/base/sha256.h"
 #include "core/base/strings.h"
-#include "core/commands/util/sha256.h"
 #include "gmock/gmock.h"
 #include "gtest/gtest.h"
 #include "tests/core/commands/command_rig.h"

@@ -4,7 +4,7 @@
 #include <memory>
 #include <utility>
 
-#include "core/commands/util/sha256.h"
+#include "core/base/sha256.h"
 #include "sim/scenario/generate/node_contents.h"
 
 namespace gossamer::tool {

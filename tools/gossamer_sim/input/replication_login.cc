@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-#include "core/commands/util/sha256.h"
+#include "core/base/sha256.h"
 #include "sim/scenario/generate/node_report.h"
 
 namespace gossamer::tool {

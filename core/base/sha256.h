@@ -1,6 +1,6 @@
 // SHA-256 of FIPS 180-4, in which the passwords of users are kept. Thread safety: a pure function.
-#ifndef GOSSAMER_CORE_COMMANDS_UTIL_SHA256_H_
-#define GOSSAMER_CORE_COMMANDS_UTIL_SHA256_H_
+#ifndef GOSSAMER_CORE_BASE_SHA256_H_
+#define GOSSAMER_CORE_BASE_SHA256_H_
 
 #include <string>
 #include <string_view>
@@ -12,4 +12,4 @@ std::string Sha256Text(std::string_view text);
 
 }  // namespace gossamer
 
-#endif  // GOSSAMER_CORE_COMMANDS_UTIL_SHA256_H_
+#endif  // GOSSAMER_CORE_BASE_SHA256_H_

@@ -1,4 +1,4 @@
-#include "core/commands/util/sha256.h"
+#include "core/base/sha256.h"
 
 #include <array>
 #include <bit>
