@@ -28,8 +28,9 @@ class RemovalCheck {
   }
 
  private:
-  void RefuseIf(bool condition, std::string reason) {
-    if (condition) reasons_.push_back(std::move(reason));
+  // Programs depend on the codes, so they never change.
+  void RefuseIf(bool condition, const std::string& reason, const char* code) {
+    if (condition) reasons_.push_back(reason + " [" + code + "]");
   }
 
   const NodeView* OwnerOf(const std::string& shard) const {
@@ -41,21 +42,24 @@ class RemovalCheck {
   void CheckRole() {
     const auto follows = [this](const NodeView& one) { return one.replica_of == node_.id; };
     const bool has_replicas = std::ranges::any_of(view_.nodes, follows);
-    RefuseIf(node_.owns_slots, has_replicas
-                                   ? "it owns slots, so fail over or move them first"
-                                   : "it owns slots and has their only copy, so move them first");
-    RefuseIf(!node_.owns_slots && has_replicas, "it has replicas, so remove or move those first");
+    RefuseIf(node_.owns_slots,
+             has_replicas ? "it owns slots, so fail over or move them first"
+                          : "it owns slots and has their only copy, so move them first",
+             "owns-slots");
+    RefuseIf(!node_.owns_slots && has_replicas, "it has replicas, so remove or move those first",
+             "has-replicas");
     const NodeView* const primary = view_.Find(node_.replica_of);
     RefuseIf(primary != nullptr && primary->owns_slots && primary->suspected,
-             "its primary is down, so it may have the only copy of the data");
+             "its primary is down, so it may have the only copy of the data", "shard-down");
   }
 
   void CheckOwnData() {
     const bool releases = facts_.has_record() && facts_.record()->release;
-    RefuseIf(local_.moves_slots || releases, "it takes part in a slot migration");
+    RefuseIf(local_.moves_slots || releases, "it takes part in a slot migration", "migration");
     const NodeView* const primary = view_.Find(view_.primary);
     RefuseIf(local_.has_keys && (primary == nullptr || !primary->owns_slots),
-             "it has keys although its shard owns no slots, and may have their only copy");
+             "it has keys although its shard owns no slots, and may have their only copy",
+             "stray-keys");
   }
 
   void CheckOnlineReplicas() {
@@ -76,7 +80,8 @@ class RemovalCheck {
     const bool has_other = std::ranges::any_of(view_.nodes, [&](const NodeView& one) {
       return stays(one) && (!is_unmatched(one) || has_unnamed);
     });
-    RefuseIf(!has_other, "no other replica is online, so its primary would have the only copy");
+    RefuseIf(!has_other, "no other replica is online, so its primary would have the only copy",
+             "single-copy");
   }
 
   void CheckCopies(const Record& record) {
@@ -85,9 +90,10 @@ class RemovalCheck {
       return;
     const int64_t replicas_left = std::ssize(record.copies) - (listed ? 2 : 1);
     RefuseIf(replicas_left == 0,
-             "no other replica is in the in-sync set, so its primary would have the only copy");
+             "no other replica is in the in-sync set, so its primary would have the only copy",
+             "single-copy");
     RefuseIf(replicas_left < facts_.options.min_replicas,
-             "the in-sync set would have fewer replicas than min-sync-replicas");
+             "the in-sync set would have fewer replicas than min-sync-replicas", "min-replicas");
   }
 
   void CheckSeats(const Leader& leader) {
@@ -102,10 +108,11 @@ class RemovalCheck {
       return one.id != node_.id && one.capable && !one.suspected &&
              (facts_.options.witnesses != 0 || one.shard == view_.shard);
     };
-    RefuseIf(leader.open(), seat + ", whose last change is not confirmed yet");
-    RefuseIf(!IsMajority(record.seats, stays), seat + ", which has no majority without it");
+    RefuseIf(leader.open(), seat + ", whose last change is not confirmed yet", "committee");
+    RefuseIf(!IsMajority(record.seats, stays), seat + ", which has no majority without it",
+             "committee");
     RefuseIf(!node_.suspected && std::ranges::count_if(view_.nodes, is_left) < 3,
-             seat + ", which needs three nodes for a failover");
+             seat + ", which needs three nodes for a failover", "few-nodes");
   }
 
   // No primary answers for such a shard, and its record cannot change.
@@ -114,8 +121,10 @@ class RemovalCheck {
     if (!IsInForce(&record) || owner == nullptr) return;
     if (owner->id == view_.myself ? local_.leader != nullptr : !owner->suspected) return;
     const std::string shard = facts_.Named(owner->id) + ", whose shard is down";
-    RefuseIf(ContainsNode(record.copies, node_.id), "it is in the in-sync set of " + shard);
-    RefuseIf(ContainsNode(record.seats, node_.id), "it has a seat in the committee of " + shard);
+    RefuseIf(ContainsNode(record.copies, node_.id), "it is in the in-sync set of " + shard,
+             "shard-down");
+    RefuseIf(ContainsNode(record.seats, node_.id), "it has a seat in the committee of " + shard,
+             "shard-down");
   }
 
   const ShardFacts& facts_;
