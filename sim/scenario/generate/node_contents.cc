@@ -102,6 +102,8 @@ std::optional<ServerFields> ReadUsers(const resp::Reply& reply, const SecretNumb
       rules.push_back(secret ? absl::StrCat(kAliasPrefix, number(parts[i]))
                              : std::string(parts[i]));
     }
+    // The Helm chart's jobs leave such a user until a restart.
+    if (parts[1].starts_with("gossamer-job-") && std::ranges::contains(parts, "off")) continue;
     SortRunsOfRules(&rules);
     users.emplace(parts[1], absl::StrJoin(rules, " "));
   }

@@ -372,6 +372,8 @@ TEST(CopiesTest, SecretsAreComparedButNotKept) {
   EXPECT_EQ(rules("on #abc #def -@all +get +set"),
             rules("on sanitize-payload #def #abc -@all +set +get"));
   EXPECT_NE(rules("on #abc"), rules("on #def"));
+  EXPECT_EQ(ReadUsers(ListReply({"user a on", "user gossamer-job-1-x off +@all"}), number)->size(),
+            1U);
   EXPECT_NE(rules("+@read -get"), rules("-get +@read"));
   for (const char* name :
        {"requirepass", "masterauth", "tls-key-file-pass", "ldap.bind_key", "hz"}) {
