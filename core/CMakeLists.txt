@@ -5,11 +5,11 @@ gossamer_subdirectories(
   bus
   cluster
   resp
-  reconcile
   scripting
   keyspace
   replication
   sync
+  reconcile
   persistence
   commands
   storage

@@ -22,7 +22,8 @@ set(GOSSAMER_SUITE_data
   interop_durable_partition
   interop_durable_damage
   interop_durable_recovery
-  interop_durable_stalls)
+  interop_durable_stalls
+  kubernetes_losses)
 
 # Short tests of both programs.
 set(GOSSAMER_SUITE_asan

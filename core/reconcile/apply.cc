@@ -22,7 +22,7 @@ MaybeStep AssignUnownedSlots(const Survey& survey) {
   if (std::ranges::any_of(survey.nodes(), &Node::in_atomic_migration))
     return Wait("a slot migration is under way");
   if (survey.wanted().was_formed && unowned.count() == kSlots)
-    return Wait(std::string("every shard has lost every copy") + kAwaitsOperator);
+    return AwaitOperator("every shard has lost every copy");
   const std::vector<Shard>& shards = survey.wanted().shards;
   MaybeStep step;
   for (size_t i = 0; i < shards.size(); ++i) {
@@ -97,6 +97,10 @@ MaybeStep AwaitService(const Survey& survey) {
     for (const auto& [id, entry] : node.table) {
       if (why.empty() && (survey.ReplacementOf(entry) != nullptr || survey.IsSurplus(entry)))
         why = "it still knows " + id + ", formerly " + entry.hostname;
+      const Node* const peer = survey.WithId(id);
+      if (why.empty() && peer != nullptr && entry.hostname.empty() &&
+          survey.ShardOf(peer->address.host) != nullptr)
+        why = "it has not learned the host name of " + peer->address.Text();
     }
     if (!why.empty()) return Wait(pod.Text() + " is not ready: " + why);
   }
@@ -121,7 +125,9 @@ bool OpenSlotsSurviveRestart(const Survey& survey) {
 // only its restart with more memory helps. One side at a time may then forget the slot.
 MaybeStep SettleAndRestart(const Survey& survey) {
   const Wanted& wanted = survey.wanted();
-  MaybeStep settle = wanted.rebalances && !wanted.seed ? SettleSlots(survey) : std::nullopt;
+  // Even without rebalancing, a job that was superseded may have left a slot open.
+  const bool settles = !wanted.seed && (wanted.rebalances || !wanted.accepts_loss);
+  MaybeStep settle = settles ? SettleSlots(survey) : std::nullopt;
   if (settle && !(settle->migration && survey.memory().migration_keeps_failing &&
                   OpenSlotsSurviveRestart(survey)))
     return settle;
@@ -132,6 +138,18 @@ MaybeStep SettleAndRestart(const Survey& survey) {
 MaybeStep Rebalance(const Survey& survey) {
   if (!survey.wanted().rebalances || survey.wanted().seed) return std::nullopt;
   return MoveSlots(survey, {});
+}
+
+// Clients may use a new password once the job has ended. A pod that has to restart for it has done
+// so.
+MaybeStep AwaitPasswords(const Survey& survey) {
+  for (const Address& pod : survey.pods()) {
+    for (const std::string& password : survey.wanted().passwords) {
+      if (!survey.At(pod)->login.Accepts(password))
+        return Wait(pod.Text() + " does not accept every password of the Secret yet");
+    }
+  }
+  return std::nullopt;
 }
 
 }  // namespace
@@ -156,7 +174,7 @@ MaybeStep Form(const Survey& survey) {
 Step Apply(const Survey& survey) {
   // The rules after Form may assume that all pods answer.
   for (const auto rule : {ReplaceBrokenPod, Form, SetMode, AwaitService, SettleAndRestart,
-                          Rebalance, SpreadPrimaries}) {
+                          AwaitPasswords, Rebalance, SpreadPrimaries}) {
     if (MaybeStep step = rule(survey)) return *step;
   }
   return {Step::Kind::kDone, "the cluster is complete"};

@@ -51,25 +51,16 @@ MaybeStep ForgetLostPeer(const Survey& survey, const Node& node) {
   for (const auto& [id, entry] : node.table) {
     if (!entry.down || id == node.self.primary) continue;
     if (!WasRemoved(survey, entry) && !IsSuperseded(survey, node, entry)) continue;
-    Step step = Send(node, "forgets " + id + ", formerly " + survey.HostnameOf(id),
-                     {"CLUSTER", "CANREMOVE", id});
-    step.commands[0].kind = Command::Kind::kCheckRemoval;
-    step.commands.push_back({node.address, {"CLUSTER", "FORGET", id}, true});
+    Step step{Step::Kind::kSend,
+              node.address.Text() + " forgets " + id + ", formerly " + survey.HostnameOf(id)};
+    CheckRemoval(node, id, &step);
+    step.commands.push_back({node.address, {"CLUSTER", "FORGET", id}, !step.commands.empty()});
     Combine(step, &all);
   }
   return all;
 }
 
 // ---- Joining ----
-
-// A retired pod is empty too, but no table has its name any more.
-bool WasMember(const Survey& survey, const Node& node) {
-  return std::ranges::any_of(survey.nodes(), [&node](const Node* other) {
-    return other != &node && std::ranges::any_of(other->table, [&node](const auto& line) {
-             return line.second.hostname == node.address.host;
-           });
-  });
-}
 
 // Returns the primary outside the release that the shard's pods follow or have followed.
 const Node* ForeignPrimaryOf(const Survey& survey, const Shard& shard) {
@@ -167,6 +158,14 @@ MaybeStep AllowFullSyncs(const Survey& survey, const Node& node) {
 }
 
 }  // namespace
+
+bool WasMember(const Survey& survey, const Node& node) {
+  return std::ranges::any_of(survey.nodes(), [&node](const Node* other) {
+    return other != &node && std::ranges::any_of(other->table, [&node](const auto& line) {
+             return line.second.hostname == node.address.host;
+           });
+  });
+}
 
 MaybeStep JoinCluster(const Node& node, const Node& member) {
   const bool knows = node.Find(member.self.id) != nullptr;

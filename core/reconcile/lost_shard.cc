@@ -37,8 +37,8 @@ bool MayLose(const Wanted& wanted, const Node& node) {
   return wanted.accepts_loss || (wanted.recreates_lost_shards && !node.has_keys);
 }
 
-Step AwaitOperator(const std::string& hostname, const std::string& loss) {
-  return Wait("the shard of " + hostname + " has lost " + loss + kAwaitsOperator);
+Step AwaitOperatorOfShard(const std::string& hostname, const std::string& loss) {
+  return AwaitOperator("the shard of " + hostname + " has lost " + loss);
 }
 
 // The cluster gets that long to recover by itself.
@@ -52,7 +52,10 @@ Step PromoteCopy(const Survey& survey, const Node& copy, const Entry& lost) {
     return Wait(copy.address.Text() + " has not been elected yet");
   int64_t margin = 0;
   for (const auto& [id, entry] : copy.table) {
-    if (!entry.slots.empty()) margin += survey.ReplacementOf(entry) == nullptr ? 1 : -1;
+    // A primary that has joined after the loss never learns of the lost one, and gives no vote.
+    const Node* const voter = survey.WithId(id);
+    const bool can_vote = voter != nullptr && voter->Find(lost.id) != nullptr;
+    if (!entry.slots.empty()) margin += can_vote ? 1 : -1;
   }
   return FailOver(copy, margin > 0 ? "FORCE" : "TAKEOVER");
 }
@@ -141,7 +144,7 @@ Step ReplaceLostOwner(const Survey& survey, const Node& node, const Shard& shard
   const bool is_stray = survey.IsStray(successor);
   const bool loses_nothing = is_stray ? HasLostOnlyItsId(survey, successor, shard, lost) : has_copy;
   if (!loses_nothing && !MayLose(survey.wanted(), successor))
-    return AwaitOperator(name, seems_complete ? "its committee" : "every complete copy");
+    return AwaitOperatorOfShard(name, seems_complete ? "its committee" : "every complete copy");
   if (&successor != &node)
     return Wait(successor.address.Text() + " has not replaced " + name + " yet");
   if (is_stray) return AdoptStray(survey, successor, lost);
@@ -174,7 +177,8 @@ MaybeStep ResumeShard(const Survey& survey, const Node& node) {
     return std::nullopt;
   const auto may_lose = [&survey](const Node* one) { return MayLose(survey.wanted(), *one); };
   if (loses_nothing || std::ranges::all_of(members, may_lose)) return FailOver(node, "ACCEPT-LOSS");
-  return AwaitOperator(node.address.host, has_copy ? "its committee" : "every complete copy");
+  return AwaitOperatorOfShard(node.address.host,
+                              has_copy ? "its committee" : "every complete copy");
 }
 
 }  // namespace gossamer::reconcile

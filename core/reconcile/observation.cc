@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "core/base/integer_text.h"
+#include "core/base/sha256.h"
 #include "core/base/strings.h"
 #include "core/bus/types.h"
 #include "core/cluster/text/ip_literal.h"
@@ -13,7 +14,20 @@ namespace gossamer::reconcile {
 namespace {
 
 // The positions in Queries().
-enum Query : uint8_t { kNodes, kInfo, kClusterInfo, kConfig, kMigrations };
+enum Query : uint8_t {
+  kNodes,
+  kInfo,
+  kClusterInfo,
+  kConfig,
+  kMoreConfig,
+  kDefaultUser,
+  kCanRemove,
+  kMigrations,
+  kUsers,
+  kWhoAmI,
+};
+
+constexpr std::string_view kJobUserPrefix = "gossamer-job-";
 
 Entry EntryOf(const NodesConfNode& line) {
   const Endpoint& endpoint = line.address.endpoint;
@@ -74,7 +88,47 @@ void ReadMigrations(const resp::Reply& reply, Node* node) {
   }
 }
 
+void ReadDefaultUser(const resp::Reply& reply, Node* node) {
+  for (size_t i = 1; i < reply.items.size(); i += 2) {
+    if (reply.items[i - 1].text != "passwords") continue;
+    for (const resp::Reply& hash : reply.items[i].items) node->login.hashes.insert(hash.text);
+  }
+}
+
+void ReadClaims(const resp::Reply& users, const resp::Reply& own, Node* node) {
+  if (users.kind != resp::Reply::Kind::kArray || own.kind != resp::Reply::Kind::kBulk) return;
+  node->user = own.text;
+  for (const resp::Reply& user : users.items) {
+    if (const auto claim = Generation::FromUserName(user.text)) node->claims.insert(*claim);
+  }
+}
+
+absl::Status ErrorOf(const resp::Reply& reply) {
+  const std::string code = reply.text.substr(0, reply.text.find(' '));
+  if (code == "NOAUTH") return absl::UnauthenticatedError("it rejects the password");
+  if (code == "BUSY") return absl::ResourceExhaustedError(reply.text);
+  return absl::FailedPreconditionError(reply.text);
+}
+
 }  // namespace
+
+std::optional<Generation> Generation::FromUserName(std::string_view name) {
+  if (!name.starts_with(kJobUserPrefix)) return std::nullopt;
+  const std::vector<std::string_view> parts = SplitWords(name.substr(kJobUserPrefix.size()), "-");
+  const int64_t number = parts.size() == 2 ? ParseInteger(parts[0]).value_or(-1) : -1;
+  // The number of the next generation has to be readable too.
+  if (number < 0 || number == INT64_MAX) return std::nullopt;
+  const Generation generation{static_cast<uint64_t>(number), std::string(parts[1])};
+  return generation.UserName() == name ? std::optional(generation) : std::nullopt;
+}
+
+std::string Generation::UserName() const {
+  return std::string(kJobUserPrefix) + std::to_string(number) + "-" + token;
+}
+
+bool Login::Accepts(std::string_view password) const {
+  return hashes.empty() || hashes.contains(Sha256Text(password));
+}
 
 std::optional<Address> Address::Parse(std::string_view text) {
   const size_t colon = text.rfind(':');
@@ -112,17 +166,22 @@ SlotSet Node::AssignedSlots() const {
   return set;
 }
 
-std::vector<Arguments> Queries(bool with_migrations) {
+std::vector<Arguments> Queries(bool for_job) {
   std::vector<Arguments> queries = {
       {"CLUSTER", "NODES"},
       {"INFO", "server", "persistence", "replication", "keyspace", "sync"},
       {"CLUSTER", "INFO"},
+      // A server that has rejected the password closes the connection at an 11th argument.
       {"CONFIG", "GET", "availability-zone", "cluster-announce-ip", "cluster-databases",
        "cluster-node-timeout", "min-sync-replicas", "repl-diskless-sync-delay", "replica-priority",
-       "save"}};
-  if (with_migrations) {
+       "save"},
+      {"CONFIG", "GET", "cluster-preferred-endpoint-type", "masterauth"},
+      {"ACL", "GETUSER", "default"},
+      {"COMMAND", "INFO", "cluster|canremove"}};
+  if (for_job) {
     queries[kInfo].emplace_back("memory");  // for number_of_libraries
-    queries.push_back({"CLUSTER", "GETSLOTMIGRATIONS"});
+    queries.insert(queries.end(),
+                   {{"CLUSTER", "GETSLOTMIGRATIONS"}, {"ACL", "USERS"}, {"ACL", "WHOAMI"}});
   }
   return queries;
 }
@@ -131,10 +190,7 @@ absl::StatusOr<Node> ParseNode(const Address& address, const std::string& ip,
                                std::span<const resp::Reply> replies) {
   if (replies.size() <= kConfig) return absl::UnavailableError("no reply");
   for (const resp::Reply& reply : replies.first(kConfig)) {
-    if (reply.kind == resp::Reply::Kind::kBulk) continue;
-    if (reply.text.starts_with("NOAUTH"))
-      return absl::UnauthenticatedError("it rejects the password");
-    return absl::FailedPreconditionError(reply.text);
+    if (reply.kind != resp::Reply::Kind::kBulk) return ErrorOf(reply);
   }
   Node node;
   node.address = address;
@@ -149,7 +205,18 @@ absl::StatusOr<Node> ParseNode(const Address& address, const std::string& ip,
                           node.fields.contains("cluster-announce-ip") &&
                           node.Field("cluster-announce-ip").empty();
   if (may_be_old || node.self.address.host.empty()) node.self.address.host = ip;
-  if (replies.size() > kMigrations) ReadMigrations(replies[kMigrations], &node);
+  if (replies.size() > kCanRemove) {
+    for (const auto& pair : PairsOf(replies[kMoreConfig])) node.fields.insert(pair);
+    node.login.used = node.Field("masterauth");
+    ReadDefaultUser(replies[kDefaultUser], &node);
+    // An operator may have disabled COMMAND.
+    const std::vector<resp::Reply>& found = replies[kCanRemove].items;
+    node.checks_removal = found.empty() ? !node.lacks_sync_mode() : !found[0].items.empty();
+  }
+  if (replies.size() > kWhoAmI) {
+    ReadMigrations(replies[kMigrations], &node);
+    ReadClaims(replies[kUsers], replies[kWhoAmI], &node);
+  }
   return node;
 }
 

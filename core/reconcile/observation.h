@@ -5,9 +5,11 @@
 #ifndef GOSSAMER_CORE_RECONCILE_OBSERVATION_H_
 #define GOSSAMER_CORE_RECONCILE_OBSERVATION_H_
 
+#include <compare>
 #include <cstdint>
 #include <map>
 #include <optional>
+#include <set>
 #include <span>
 #include <string>
 #include <string_view>
@@ -23,7 +25,7 @@ using Arguments = std::vector<std::string>;
 
 // The replica-priority of a node whose pod is terminating. Only Sentinel gives it a meaning.
 inline constexpr char kTerminatingPriority[] = "2147483647";
-// The repl-diskless-sync-delay with which start.sh keeps replicas from copying a node.
+// The repl-diskless-sync-delay with which a pod keeps replicas from copying a node.
 inline constexpr char kEndlessSyncDelay[] = "2147483647";
 
 struct Address {
@@ -57,6 +59,27 @@ struct Entry {
   SlotSet SlotsAsSet() const;
 };
 
+// The order of jobs. A job leaves its generation in each server, as the name of an ACL user.
+struct Generation {
+  // Returns nothing for the name of any other user.
+  static std::optional<Generation> FromUserName(std::string_view name);
+  std::string UserName() const;
+
+  uint64_t number = 0;
+  std::string token;
+
+  friend auto operator<=>(const Generation&, const Generation&) = default;
+};
+
+// The passwords of a node's user `default`.
+struct Login {
+  // It is true for any password if the node needs none, or does not say.
+  bool Accepts(std::string_view password) const;
+
+  std::set<std::string> hashes;  // SHA-256 of those that it accepts
+  std::string used;              // the one with which it logs in to other nodes
+};
+
 struct Node {
   Address address;  // at which it was asked
   Entry self;
@@ -68,6 +91,10 @@ struct Node {
   bool supports_atomic_migration = false;
   bool in_atomic_migration = false;
   std::string migration_failure;  // of its latest atomic migration
+  bool checks_removal = true;     // it has CLUSTER CANREMOVE
+  Login login;
+  std::set<Generation> claims;
+  std::string user;  // of the connection; empty if the node does not show its users
 
   // These return an empty string or 0 for a missing field.
   std::string Field(std::string_view name) const;
@@ -98,14 +125,22 @@ struct PodStatus {
 
 struct Observation {
   // The error of a node that was asked in vain is Unauthenticated if it rejects the password,
-  // FailedPrecondition if it is loading or busy, and otherwise Unavailable or InvalidArgument.
+  // DeadlineExceeded after a timeout, ResourceExhausted if a script keeps it busy,
+  // FailedPrecondition if it is loading, and otherwise Unavailable or InvalidArgument.
   std::map<Address, absl::StatusOr<Node>> nodes;
   // Only with Wanted::restarts_pods. A pod that is terminating or missing has an error.
   std::map<Address, absl::StatusOr<PodStatus>> pods;
+  // The name of the job that the release wants. Only with JobOptions::name.
+  absl::StatusOr<std::string> current_job = std::string();
 };
 
-// Returns the commands to send to each node. Migrations matter with Wanted::assigns_slots().
-std::vector<Arguments> Queries(bool with_migrations);
+// Says whether a node with that error runs, but serves nobody.
+inline bool IsStuck(const absl::Status& error) {
+  return absl::IsDeadlineExceeded(error) || absl::IsResourceExhausted(error);
+}
+
+// Returns the commands to send to each node. `for_job` is Wanted::assigns_slots().
+std::vector<Arguments> Queries(bool for_job);
 
 // Reads the replies to Queries(). `ip` is where the connection went.
 absl::StatusOr<Node> ParseNode(const Address& address, const std::string& ip,

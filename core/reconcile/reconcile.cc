@@ -5,7 +5,6 @@
 
 #include "core/base/strings.h"
 #include "core/base/words.h"
-#include "core/cluster/text/nodes_conf.h"
 #include "core/reconcile/survey.h"
 
 namespace gossamer::reconcile {
@@ -85,6 +84,7 @@ class Targets {
     if (stops && self->has_open_slots()) AddForJob();
     if (stops) return;
     AddSample(silent);
+    AddSample(wanted_.watched);
     if (FormsCluster(survey_)) AddForJob();
     const Node* const primary = survey_.WithId(self->self.primary);
     const Node& leader = primary != nullptr ? *primary : *self;
@@ -110,13 +110,13 @@ class Targets {
   std::set<Address> missing_;
 };
 
-Step HealSelf(const Survey& survey) {
+}  // namespace
+
+MaybeStep HealSelf(const Survey& survey) {
   const Node* const self = survey.At(survey.wanted().self);
   if (self == nullptr) return Wait(survey.WhySilent(survey.wanted().self));
-  return (FormsCluster(survey) ? Form(survey) : Heal(survey, *self, false)).value_or(Step());
+  return FormsCluster(survey) ? Form(survey) : Heal(survey, *self, false);
 }
-
-}  // namespace
 
 absl::Status ParseMembers(std::string_view text, Wanted* wanted) {
   std::vector<Shard> shards;
@@ -154,7 +154,7 @@ Step NextStep(const Wanted& wanted, const Observation& observed, const Memory& m
   const Survey survey(wanted, observed, memory);
   switch (wanted.goal) {
     case Goal::kHeal:
-      return HealSelf(survey);
+      return HealSelf(survey).value_or(Step());
     case Goal::kStart:
       return AwaitSuccessor(survey);
     case Goal::kStop:
@@ -182,16 +182,5 @@ std::string WhyNotReady(const Wanted& wanted, const Observation& observed, bool 
     return "it has not joined its shard";
   return name_is_current ? survey.WhyNoSuccessor(*self) : "its host name does not lead to it yet";
 }
-
-bool HadReplicas(std::string_view nodes_conf) {
-  const absl::StatusOr<NodesConf> conf = ParseNodesConf(nodes_conf);
-  if (!conf.ok()) return false;
-  const NodesConfNode& self = conf->nodes[conf->myself()];
-  return !self.slots.empty() && std::ranges::any_of(conf->nodes, [&self](const NodesConfNode& one) {
-    return one.replicaof == self.name;
-  });
-}
-
-bool EndsCleanly(const Node& node) { return node.self.is_replica || node.saves_at_shutdown(); }
 
 }  // namespace gossamer::reconcile

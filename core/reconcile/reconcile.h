@@ -1,5 +1,5 @@
-// NextStep() is the logic of the Helm chart: a function from the wanted and the observed state of a
-// cluster to the next step. README.md has the rules.
+// NextStep() is a function from the wanted and the observed state of a cluster to the next step.
+// README.md has the rules. Hosts use it through a Pod or a Job.
 //
 // A host observes what AddressesToObserve() names until that is nothing, carries out the step with
 // a StepRun, and repeats. It may stop at any point and begin again with an empty Memory. Thread
@@ -57,6 +57,8 @@ struct Wanted {
   std::optional<SavedSnapshot> snapshot;  // that `self` would load
   // The offset of the snapshot with which `self` has started after a crash, or 0 if it had none.
   std::optional<int64_t> crash_offset;
+  std::vector<Address> watched;        // pods that kHeal asks besides those that it needs itself
+  std::vector<std::string> passwords;  // that every pod accepts at the end of kApply
 
   bool is_job() const { return goal == Goal::kApply || goal == Goal::kRetire; }
   bool assigns_slots() const { return is_job() || recreates_lost_shards; }
@@ -74,13 +76,15 @@ struct Memory {
 struct Command {
   enum class Kind : uint8_t {
     kOnce,
-    kCheckRemoval,      // CLUSTER CANREMOVE, which the server may lack
+    kCheckRemoval,      // CLUSTER CANREMOVE, which may object to a single copy
     kAwaitPromotion,    // ROLE, until it is a primary's
     kMoveKeys,          // a slot, the target's IP address and port, a database, and options
     kBestEffort,        // an error reply counts as success
     kRestoreFunctions,  // those that the command before it has returned
     kCheckNoWrites,     // INFO, which must show no unsaved change
     kCheckStaying,      // CONFIG GET replica-priority, which must not be a terminating pod's
+    kCheckForgotten,    // the ID that CLUSTER NODES must not list
+    kShutDown,          // it succeeds without a reply
   };
 
   Address node;
@@ -97,7 +101,16 @@ struct Migration {
 };
 
 struct Step {
-  enum class Kind : uint8_t { kDone, kFail, kWait, kLinger, kSend, kEvictPod, kDeletePod };
+  enum class Kind : uint8_t {
+    kDone,
+    kFail,
+    kWait,
+    kLinger,
+    kSend,
+    kEvictPod,
+    kDeletePod,
+    kSuperseded
+  };
 
   Kind kind = Kind::kDone;
   std::string text = {};  // for the log; the same text again means that there was no progress
@@ -106,10 +119,9 @@ struct Step {
   std::optional<Migration> migration = {};  // what the commands amount to
   bool unbounded = false;                   // a wait that the servers end by themselves
   bool optional = false;                    // the goal is reached even if it keeps failing
+  bool is_preliminary = false;              // it only makes the job the one that may act
+  bool awaits_operator = false;             // a wait that lasts until an operator accepts a loss
 };
-
-// The end of the text of a wait that lasts until an operator accepts a loss.
-inline constexpr char kAwaitsOperator[] = "; `gossamer-reconcile recover` accepts that";
 
 // Reads `shards` from one line of addresses each, and `recreates_lost_shards` from the line
 // `recreate-lost-shards`. After an error `wanted` is unchanged.
@@ -124,11 +136,6 @@ Step NextStep(const Wanted& wanted, const Observation& observed, const Memory& m
 // Returns an empty string if `wanted.self` serves or could take over without client errors.
 // `name_is_current` says whether its host name has been seen to lead to it.
 std::string WhyNotReady(const Wanted& wanted, const Observation& observed, bool name_is_current);
-
-// Says whether the node of this nodes.conf has to reach kStart after an unclean end.
-bool HadReplicas(std::string_view nodes_conf);
-// Says whether the node's files or its primary will have all of its data after a shutdown.
-bool EndsCleanly(const Node& node);
 
 }  // namespace gossamer::reconcile
 

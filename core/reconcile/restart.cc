@@ -23,8 +23,9 @@ bool ServesNobody(const Survey& survey, const Address& pod) {
            survey.WhyNotInSync(*primary).empty() && !survey.WhyNotInSync(*node).empty();
   }
   const auto asked = survey.observed().nodes.find(pod);
-  if (asked == survey.observed().nodes.end() || !absl::IsUnavailable(asked->second.status()))
-    return false;
+  if (asked == survey.observed().nodes.end()) return false;
+  const absl::Status& error = asked->second.status();
+  if (!absl::IsUnavailable(error) && !absl::IsDeadlineExceeded(error)) return false;
   // It may be only the job that cannot reach it.
   return std::ranges::none_of(survey.nodes(), [&pod](const Node* node) {
     return std::ranges::any_of(node->table, [&pod](const auto& line) {

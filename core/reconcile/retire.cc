@@ -174,13 +174,13 @@ class Retirement {
               gone != nullptr
                   ? gone->address.Text() + " leaves"
                   : id + " leaves without a reset; delete its volume claim if it has one"};
+    for (const Node* node : members_) CheckRemoval(*node, id, &step);
     for (const Node* node : members_) {
+      if (node->self.id == id) continue;
+      // FORGET fails if gossip has been faster, so only the table tells whether it has worked.
       step.commands.push_back(
-          {node->address, {"CLUSTER", "CANREMOVE", id}, true, Command::Kind::kCheckRemoval});
-    }
-    for (const Node* node : members_) {
-      if (node->self.id != id)
-        step.commands.push_back({node->address, {"CLUSTER", "FORGET", id}, true});
+          {node->address, {"CLUSTER", "FORGET", id}, true, Command::Kind::kBestEffort});
+      step.commands.push_back({node->address, {id}, true, Command::Kind::kCheckForgotten});
     }
     return gone == nullptr ? step : WithReset(*gone, std::move(step));
   }

@@ -1,6 +1,7 @@
 #include "core/reconcile/step_run.h"
 
 #include <algorithm>
+#include <array>
 
 #include "core/base/strings.h"
 
@@ -17,22 +18,21 @@ bool Mentions(std::string_view text, std::string_view part) {
   return text.find(part) != std::string_view::npos;
 }
 
+// The values may ask for a single copy or a small cluster. SOURCE: tools/manual/server/cluster.md.
+bool IsWantedRisk(std::string_view reason) {
+  // Release 0.5.0 has no codes, and its wording can no longer change.
+  const std::array endings = {"[single-copy]", "[few-nodes]",
+                              "its primary would have the only copy",
+                              "needs three nodes for a failover"};
+  return std::ranges::any_of(endings, [reason](const char* end) { return reason.ends_with(end); });
+}
+
 bool IsHarmless(const Command& command, const std::string& error) {
   // An operator may have disabled CONFIG.
   if (command.kind == Command::Kind::kBestEffort || command.kind == Command::Kind::kCheckStaying)
     return true;
-  const bool checks = command.kind == Command::Kind::kCheckRemoval;
-  const bool forgets = command.arguments.size() > 1 && command.arguments[1] == "FORGET";
-  // Gossip may have been faster.
-  if (Mentions(error, "Unknown node")) return checks || forgets;
-  if (!checks) return false;
-  // The values may ask for a single copy. SOURCE: tools/manual/server/cluster.md.
-  const auto is_wanted = [](std::string_view reason) {
-    return Mentions(reason, "its primary would have the only copy") ||
-           Mentions(reason, "needs three nodes");
-  };
-  return Mentions(Lower(error), "unknown subcommand") ||
-         (!error.empty() && std::ranges::all_of(SplitWords(error, ";"), is_wanted));
+  return command.kind == Command::Kind::kCheckRemoval && !error.empty() &&
+         std::ranges::all_of(SplitWords(error, ";"), IsWantedRisk);
 }
 
 // Returns why a reply that is no error ends the command's sequence, or an empty string.
@@ -43,6 +43,9 @@ std::string Objection(const Command& command, const resp::Reply& reply) {
   if (command.kind == Command::Kind::kCheckStaying && !reply.items.empty() &&
       reply.items.back().text == kTerminatingPriority)
     return "its pod is terminating";
+  if (command.kind == Command::Kind::kCheckForgotten &&
+      Mentions("\n" + reply.text, "\n" + command.arguments[0]))
+    return "still knows " + command.arguments[0];
   return "";
 }
 
@@ -56,6 +59,8 @@ std::optional<Request> StepRun::Next() const {
     return Request{command.node, given, kPromotionPoll};
   if (command.kind == Command::Kind::kRestoreFunctions)
     return Request{command.node, {"FUNCTION", "RESTORE", last_reply_, "REPLACE"}};
+  if (command.kind == Command::Kind::kCheckForgotten)
+    return Request{command.node, {"CLUSTER", "NODES"}};
   if (command.kind != Command::Kind::kMoveKeys) return Request{command.node, given};
   if (keys_.empty()) return Request{command.node, {"CLUSTER", "GETKEYSINSLOT", given[0], "10"}};
   Arguments migrate = {"MIGRATE", given[1], given[2],
@@ -69,7 +74,7 @@ std::optional<Request> StepRun::Next() const {
 
 void StepRun::OnReply(const resp::Reply* reply) {
   const Command& command = commands_[at_];
-  if (reply == nullptr) return Finish("no reply");
+  if (reply == nullptr) return Finish(command.kind == Command::Kind::kShutDown ? "" : "no reply");
   if (reply->kind == resp::Reply::Kind::kError)
     return Finish(IsHarmless(command, reply->text) ? "" : "replies " + reply->text);
   if (command.kind == Command::Kind::kAwaitPromotion) {
@@ -98,7 +103,7 @@ Step Progress::Admit(Step step, Instant now) {
   ++memory_.rounds;
   memory_.has_moved_slots = memory_.has_moved_slots || step.migration.has_value();
   memory_.has_lingered = memory_.has_lingered || step.kind == Step::Kind::kLinger;
-  memory_.has_sent_commands = memory_.has_sent_commands || step.kind == Step::Kind::kSend;
+  if (step.kind == Step::Kind::kSend && !step.is_preliminary) memory_.has_sent_commands = true;
   const bool is_first = seen_.empty();
   repeats_ = seen_[step.text]++;
   // A wait for another reason is no progress.
@@ -109,8 +114,8 @@ Step Progress::Admit(Step step, Instant now) {
   if (step.unbounded && attempts_ == 0) advanced_at_ = now;
   if (step.optional && repeats_ >= kOptionalAttempts)
     return {Step::Kind::kDone, "this has failed, but the cluster works: " + step.text};
-  if (step.kind == Step::Kind::kDone || step.unbounded || now - advanced_at_ <= patience_)
-    return step;
+  const bool is_end = step.kind == Step::Kind::kDone || step.kind == Step::Kind::kSuperseded;
+  if (is_end || step.unbounded || now - advanced_at_ <= patience_) return step;
   return {Step::Kind::kFail, "timed out: " + step.text};
 }
 

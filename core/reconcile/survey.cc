@@ -223,6 +223,12 @@ const Node* Survey::BestSuccessor(std::vector<const Node*> replicas) const {
 
 Step Wait(std::string text) { return {Step::Kind::kWait, std::move(text)}; }
 
+Step AwaitOperator(const std::string& loss) {
+  Step step = Wait(loss + "; `gossamer-reconcile recover` accepts that");
+  step.awaits_operator = true;
+  return step;
+}
+
 Step Send(const Node& node, const std::string& text, Arguments arguments) {
   return {
       Step::Kind::kSend, node.address.Text() + " " + text, {{node.address, std::move(arguments)}}};
@@ -265,6 +271,14 @@ void CopyFunctions(const Node& from, const Node& to, Step* step) {
   Prepend({{from.address, {"FUNCTION", "DUMP"}},
            {to.address, {"FUNCTION", "RESTORE"}, true, Command::Kind::kRestoreFunctions}},
           step);
+}
+
+void CheckRemoval(const Node& node, const std::string& id, Step* step) {
+  if (!node.checks_removal || node.Find(id) == nullptr) return;
+  step->commands.push_back({node.address,
+                            {"CLUSTER", "CANREMOVE", id},
+                            !step->commands.empty(),
+                            Command::Kind::kCheckRemoval});
 }
 
 Arguments WithRanges(Arguments arguments, const SlotSet& slots) {

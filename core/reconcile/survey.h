@@ -84,6 +84,8 @@ class Survey {
 using MaybeStep = std::optional<Step>;
 
 Step Wait(std::string text);
+// `loss` says what only an operator may accept.
+Step AwaitOperator(const std::string& loss);
 Step Send(const Node& node, const std::string& text, Arguments arguments);
 Step Meet(const Node& node, const Node& peer);
 Step FailOver(const Node& replica, const std::string& option = "");
@@ -94,12 +96,19 @@ void Prepend(const std::vector<Command>& commands, Step* step);
 // Makes the step begin with a copy of the Lua libraries, since only replicas inherit them.
 void CopyFunctions(const Node& from, const Node& to, Step* step);
 Arguments WithRanges(Arguments arguments, const SlotSet& slots);
+// Adds CLUSTER CANREMOVE to the step, unless the node lacks the command or does not know the ID.
+void CheckRemoval(const Node& node, const std::string& id, Step* step);
+
+// reconcile.cc
+MaybeStep HealSelf(const Survey& survey);
 
 // heal.cc. With `admits`, pods join that have never been members.
 MaybeStep Heal(const Survey& survey, const Node& node, bool admits);
 MaybeStep SpreadNews(const Survey& survey);
 // Returns the node that the shard's other pods have to follow.
 const Node* LeaderOf(const Survey& survey, const Shard& shard);
+// Says whether another node's table has the node's host name, as it has unless that was retired.
+bool WasMember(const Survey& survey, const Node& node);
 // Makes the two nodes know each other.
 MaybeStep JoinCluster(const Node& node, const Node& member);
 

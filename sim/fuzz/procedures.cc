@@ -397,6 +397,62 @@ void ScaleInByChart(Runbook* r) {
   Reconcile(r, "retire", whole ? members : Runbook::Nodes{r->builder().Pick(members)});
 }
 
+// The operator takes a scaling change back while its job still runs.
+void TakeScalingBack(Runbook* r) {
+  TimelineBuilder& b = r->builder();
+  const bool grows = r->cluster().shards.size() < 4 || b.Chance(1, 2);
+  if (grows) r->AddShard(1);
+  const Runbook::Nodes all = r->AllNodes();
+  const Runbook::Nodes shard = r->cluster().shards.back().members;
+  b.scenario().config["cluster-allow-replica-migration"] = "no";
+  TimelineItem& earlier = r->Act(kReconcile, NodeList(grows ? all : shard));
+  earlier.mode = grows ? "apply" : "retire";
+  earlier.concurrent = true;
+  r->Wait(all, kRunning).delay = Millis(b.rng().Between(1, 2000));
+  Reconcile(r, grows ? "retire" : "apply", grows ? shard : all);
+}
+
+// From here on, the chart's agents start and stop the nodes, also for the run's other faults.
+void PutIntoPods(Runbook* r) {
+  AwaitAllReplicas(r);
+  Reconcile(r, "pods", r->AllNodes());
+}
+
+// Pods crash, lose their machines or are evicted, sometimes with a damaged file.
+void DisruptPods(Runbook* r) {
+  using enum FaultKind;
+  using enum FileDamage::Files;
+  TimelineBuilder& b = r->builder();
+  PutIntoPods(r);
+  for (auto left = b.Pick<int>({1, 1, 2}); left > 0; --left) {
+    Runbook::Nodes nodes = r->AnyShard().members;
+    if (b.Chance(1, 2)) b.rng().Shuffle(&nodes);
+    nodes.resize(b.Chance(3, 4) ? 1 : 2);
+    const FaultKind fault = b.Pick<FaultKind>({kKill, kKill, kHostLoss, kShutdown, kShutdown});
+    r->Stop(fault, nodes);
+    TimelineItem& stopped = r->Wait(nodes, kStopped);
+    stopped.delay = b.Chance(1, 2) ? Millis(100) : b.Length();
+    // A primary waits that long for a successor, which may be terminating too.
+    stopped.timeout = stopped.timeout + Seconds(70);
+    if (nodes.size() == 1 && b.Chance(1, 3)) {
+      TimelineItem& damage = b.AddFault(kFileDamage, NodeList(nodes));
+      damage.procedure = kRunbookName;
+      damage.length.reset();
+      damage.damage = b.Pick<FileDamage>({{FileDamage::Kind::kDelete, kNodesConf},
+                                          {FileDamage::Kind::kTruncate, kNodesConf},
+                                          {FileDamage::Kind::kTruncate, kData}});
+    }
+    TimelineItem& restart = r->Act(kRestart, NodeList(nodes));
+    if (fault != kKill && b.Chance(3, 4)) restart.pod.address = PodSpec::Address::kNew;
+    Reconcile(r, "pods", r->AllNodes());
+  }
+}
+
+void UpgradeByChart(Runbook* r) {
+  PutIntoPods(r);
+  Reconcile(r, "upgrade", r->AllNodes());
+}
+
 struct Procedure {
   // In a cluster with Valkey nodes, in an asynchronous and in a synchronous one.
   std::array<uint32_t, 3> weights;
@@ -430,6 +486,9 @@ constexpr Procedure kProcedures[] = {
     {{0, 2, 2}, LoseShardOfCache, 3},
     {{0, 2, 2}, ScaleOutByChart},
     {{0, 3, 3}, ScaleInByChart, 3, 2},
+    {{1, 3, 3}, TakeScalingBack, 3, 2},
+    {{12, 8, 8}, DisruptPods, 3, 2},
+    {{4, 2, 2}, UpgradeByChart, 3, 2},
 };
 
 void AddProcedure(Runbook* r) {

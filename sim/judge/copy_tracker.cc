@@ -281,16 +281,20 @@ bool CopyTracker::CanRecoverFrom(uint32_t replica, size_t end) const {
     has_it = HasLoaded(i) && !log_.settings().At(replica, entry.at).is_cache;
     both_run = entry.at;
   }
-  return has_it && status.running && status.is_gossamer &&
+  return has_it && status.running && (status.is_gossamer || start.status.has_agent) &&
          log_.Count({LogEntry::Kind::kNewAddress}, start.node, start.at, both_run) < 2 &&
          !log_.Disturbed(start.node, replica, both_run + Micros(1), log_.entries()[end].at);
 }
 
 Instant CopyTracker::DataCheckEnd(const LogEntry& start) const {
-  if (!start.status.is_gossamer || !start.status.is_primary ||
-      !log_.settings().Always(start.node, start.at, start.at + guarantees_.RepairTime(),
-                              &NodeSettings::checks_data))
-    return kNever;
+  const bool checks =
+      start.status.is_gossamer &&
+      log_.settings().Always(start.node, start.at, start.at + guarantees_.RepairTime(),
+                             &NodeSettings::checks_data);
+  // An agent does the same for Valkey, but trusts an append-only file.
+  const bool agent_checks = start.status.has_agent && !start.status.is_gossamer &&
+                            log_.settings().At(start.node, start.at).aof == AofMode::kOff;
+  if (!start.status.is_primary || !(checks || agent_checks)) return kNever;
   for (size_t i = next_; i < log_.entries().size(); ++i) {
     const LogEntry& later = log_.entries()[i];
     const bool steps_down = later.kind == LogEntry::Kind::kFollow && later.node == start.node;

@@ -96,7 +96,8 @@ void RunLog::Add(LogEntry::Kind kind, Instant at, uint32_t node, uint32_t other)
     if (!status.running) evictions_.OnStop(at, node);
   }
   if (kind == kStart) {
-    status.is_gossamer = other != 0;
+    status.is_gossamer = (other & kStartsGossamer) != 0;
+    status.has_agent = (other & kStartedByAgent) != 0;
     status.files_current = status.is_primary;
     settings_.Start(at, node);
     limits_.OnStart(at, node);

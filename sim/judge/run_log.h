@@ -29,6 +29,9 @@
 namespace gossamer::sim::judge {
 
 inline constexpr uint32_t kAllKeys = UINT32_MAX;
+// The bits of LogEntry::other for a start.
+inline constexpr uint32_t kStartsGossamer = 1;
+inline constexpr uint32_t kStartedByAgent = 2;
 
 struct Fault {
   enum class Kind : uint8_t {
@@ -75,6 +78,7 @@ struct NodeStatus {
   uint32_t shard = 0;          // equal for a primary, its replicas and its successors
   Instant changed_at = Instant{} - Seconds(3600);  // its process or its role
   bool removed = false;                            // by an operator, when it had no slots
+  bool has_agent = false;  // of the Helm chart, which has decided on its start
 };
 
 struct LogEntry {
@@ -156,7 +160,7 @@ class RunLog {
   size_t AddFault(Fault fault);
   void EndFault(size_t index, Instant at);
   void AddConnection(Instant at, uint32_t from, uint32_t to);
-  // For kFollow, `other` is the primary or kNoNode; for kStart, 1 for a Gossamer server.
+  // For kFollow, `other` is the primary or kNoNode; for kStart, it has the bits above.
   void Add(LogEntry::Kind kind, Instant at, uint32_t node, uint32_t other = 0);
   void AddDamage(Instant at, uint32_t node, const DamagedFiles& files);
   void AddSample(Instant at, const Sample& sample);

@@ -65,6 +65,9 @@ gossamer_layer(sim_model
     timeline/node_actions.cc
     timeline/polling.cc
     timeline/polling.h
+    timeline/pod_volume.cc
+    timeline/pods.cc
+    timeline/reconcile_client.cc
     timeline/reconciliation.cc
     timeline/scaling.cc
     timeline/slot_mover.cc
@@ -151,6 +154,9 @@ gossamer_layer(sim_model
     timeline/joining.h
     timeline/moments.h
     timeline/node_actions.h
+    timeline/pod_volume.h
+    timeline/pods.h
+    timeline/reconcile_client.h
     timeline/reconciliation.h
     timeline/scaling.h
     timeline/slot_mover.h
@@ -173,6 +179,6 @@ list(FILTER per_event EXCLUDE REGEX "real_data|data_nodes")
 list(REMOVE_ITEM rest ${per_event})
 set_source_files_properties(${per_event} PROPERTIES UNITY_GROUP per_event)
 set_source_files_properties(${rest} PROPERTIES UNITY_GROUP rest)
-list(FILTER rest INCLUDE REGEX "^outside/|reconciliation")
+list(FILTER rest INCLUDE REGEX "^outside/|/pod|/reconcil")
 set_source_files_properties(${rest} PROPERTIES UNITY_GROUP outside)
 set_target_properties(gossamer_sim_model PROPERTIES UNITY_BUILD_MODE GROUP)

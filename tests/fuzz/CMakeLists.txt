@@ -10,6 +10,10 @@ gossamer_fuzz(reconcile
   SOURCES reconcile_fuzz.cc
   DEPS gossamer::reconcile)
 
+gossamer_fuzz(pod
+  SOURCES pod_fuzz.cc
+  DEPS gossamer::reconcile)
+
 gossamer_fuzz(loader
   SOURCES loader_fuzz.cc
   DEPS gossamer::base gossamer::sim_scenario)

@@ -18,8 +18,12 @@ gossamer_add_ctest(kubernetes_moves COMMAND ${scripts} Moves DIRECTORY "${PROJEC
 gossamer_add_ctest(kubernetes_sync COMMAND ${scripts} Sync DIRECTORY "${PROJECT_SOURCE_DIR}" LABELS interop slow TIMEOUT 1200)
 set(healing "${Python3_EXECUTABLE}" "${CMAKE_CURRENT_SOURCE_DIR}/healing_test.py" ${programs})
 gossamer_add_ctest(kubernetes_healing COMMAND ${healing} Healing DIRECTORY "${PROJECT_SOURCE_DIR}" LABELS interop TIMEOUT 1200)
-gossamer_add_ctest(kubernetes_losses COMMAND ${healing} Losses SyncLosses Scaling Valkey Evictions DIRECTORY "${PROJECT_SOURCE_DIR}"
+# The test of lost volumes runs in every CI run, so it has only the losses that all clusters can have.
+gossamer_add_ctest(kubernetes_losses COMMAND ${healing} Losses DIRECTORY "${PROJECT_SOURCE_DIR}" LABELS interop slow TIMEOUT 1800)
+gossamer_add_ctest(kubernetes_special_losses COMMAND ${healing} SyncLosses Scaling Valkey Evictions DIRECTORY "${PROJECT_SOURCE_DIR}"
   LABELS interop slow TIMEOUT 1800)
+gossamer_add_ctest(kubernetes_changes COMMAND "${Python3_EXECUTABLE}" "${CMAKE_CURRENT_SOURCE_DIR}/changes_test.py" ${programs}
+  DIRECTORY "${PROJECT_SOURCE_DIR}" LABELS interop slow TIMEOUT 1800)
 
 # The whole chart and the image on a real kubelet. Its programs are fetched where the machine can; skipped where it cannot.
 gossamer_add_ctest(kubernetes_kubelet

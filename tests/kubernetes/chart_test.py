@@ -61,7 +61,7 @@ class Chart(unittest.TestCase):
         self.assertEqual(int(least), self.schema["properties"]["shards"]["minimum"])
 
     def test_manual_names_every_value(self):
-        manual = read("../../manual/server/kubernetes.md")
+        manual = read("../../manual/server/kubernetes_values.md")
         named = set(re.findall(r"^\| `([\w.]+)` \|", manual, re.MULTILINE))
         self.assertEqual(named, set(leaves(self.values)))
 
@@ -73,7 +73,7 @@ class Chart(unittest.TestCase):
         self.assertEqual(set(leaves(self.values)) - used, set())
 
     def test_scripts_are_shell(self):
-        scripts = glob.glob(f"{CHART}/scripts/*.sh")
+        scripts = glob.glob(f"{CHART}/*/*.sh")
         self.assertGreater(len(scripts), 3)
         for script in scripts:
             subprocess.run(["sh", "-n", script], check=True)

@@ -306,9 +306,11 @@ class Losses(Case):
             pod.agent.kill()
         for lost, job in ((pods[2], lambda: self.form(4)),
                           (pods[5], lambda: self.pods.run("retire.sh", pods[0].node, pods[6].node, pods[7].node))):
-            self.replace(lost)
-            lost.agent.kill()
+            # Without a list of members, its agent only lets the server start.
+            lost.lose_volume()
+            lost.start(MEMBERS=os.devnull)
             until(lambda: lost.answers() and not is_loading(lost), "the server")
+            lost.agent.kill()
             job()
         self.form(3)
         self.assertEqual(self.shares(), [5461, 5461, 5462])
@@ -530,7 +532,9 @@ class Valkey(Case):
         until(lambda: replica("ROLE")[0] == "master", "the failover")
         self.pods.pods.reverse()
         self.assertEqual(self.values(), {"later"})
-        primary.until_logged("delete its volume claim")
+        self.pods.pods.reverse()
+        until(lambda: primary.restart_if_ended() or primary.is_ready(), "the former primary to rejoin")
+        self.assertEqual(self.values(), {"later"})
 
     def test_a_snapshot_without_nodes_conf_takes_no_slot_of_another_shard(self):
         first, second, _ = self.install(replicas=0, save="3600 1")

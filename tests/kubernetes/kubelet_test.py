@@ -4,10 +4,12 @@
     kubelet_test.py <build directory> [unittest arguments]
 
 It makes the image from the build's own package, starts the single node of ./node, and runs itself there. Times are printed, not judged.
-GOSSAMER_0_4_0 names the server's package of that release, for the upgrade from it; without it, the old chart runs today's server.
+GOSSAMER_0_4_0 and GOSSAMER_0_5_0 name the server's packages of those releases, for the upgrades from them. Without the first, the old
+chart runs today's server; without the second, its test is skipped.
 """
 
 import base64
+import collections
 import contextlib
 import glob
 import json
@@ -50,10 +52,15 @@ def eventually(condition, what):
 class Writer(Load):
     """Writes each key once, so that a request without a reply leaves no doubt about the others."""
 
+    refreshes_from = None
+
     def run(self):
         while not self._ending.wait(0.05):
             key = f"key:{time.time_ns()}"
             try:
+                # As with a client library's periodic refresh, no slot stays with a node that has left.
+                if self.refreshes_from and len(self.values) % 10 == 0:
+                    self._learn(self.refreshes_from)
                 self("SET", key, key)
                 self.values[key] = key
             except (Reply, OSError, AssertionError, KeyError) as error:
@@ -93,6 +100,20 @@ class Case(unittest.TestCase):
 
     def upgrade(self, values):
         self.helm("upgrade", "db", CHART, "--reuse-values", "--set", values)
+
+    def failed_upgrade(self, values, *options):
+        """What Helm prints."""
+        done = subprocess.run(["helm", "--namespace", self.space, "upgrade", "db", CHART, "--reuse-values", "--set", values, *options],
+                              capture_output=True, text=True, check=False)
+        self.assertNotEqual(done.returncode, 0, done.stdout)
+        return done.stderr
+
+    def released_chart(self, commit):
+        archive = subprocess.run(["git", "-C", ROOT, "archive", f"{commit}:tools/kubernetes/chart"], capture_output=True, check=False)
+        if archive.returncode != 0:
+            self.skipTest("needs the repository's history")
+        subprocess.run(["tar", "-x", "-C", self.folder], input=archive.stdout, check=True)
+        return self.folder
 
     def connect(self, place):
         host, port = place.rsplit(":", 1)
@@ -239,13 +260,94 @@ class Synchronous(Asynchronous):
     VALUES = "syncReplication.enabled=true"
 
 
+class Changes(Case):
+    """Slots move key by key, which takes long enough to change one's mind."""
+
+    VALUES = "dnsCacheSeconds=0,lingerSeconds=2"
+
+    def shares(self):
+        counts = collections.Counter()
+        for first, last, primary, *_ in self.ask(self.pods()["db-0-0"], "CLUSTER", "SLOTS"):
+            counts[primary[2]] += last - first + 1
+        return sorted(counts.values())
+
+    def interrupt(self, values, condition):
+        """Begins an upgrade, and ends Helm as an operator would once the slots meet the condition."""
+        with subprocess.Popen(["helm", "--namespace", self.space, "upgrade", "db", CHART, "--reuse-values", "--set", values, "--wait",
+                               "--timeout=20m"]) as helm:
+            eventually(lambda: condition(self.shares()), "slots to move")
+            helm.send_signal(signal.SIGINT)
+
+    def test_a_scale_out_is_taken_back(self):
+        self.install()
+        with self.writing("a scale-out that is taken back") as writer:
+            writer.refreshes_from = f"db-0-0.db-nodes.{self.space}:6379"
+            self.interrupt("shards=4", lambda shares: len(shares) == 4 and shares[0] > 300)
+            self.assertLess(self.shares()[0], 4000)
+            self.upgrade("shards=3")
+        self.assertEqual(self.shares(), [5461, 5461, 5462])
+
+    def test_a_scale_in_is_taken_back(self):
+        self.install("shards=4")
+        for name, undo in (("an upgrade", lambda: self.upgrade("shards=4")), ("a rollback", lambda: self.helm("rollback", "db", "3"))):
+            with self.writing(f"a scale-in that {name} takes back", pods=8):
+                self.interrupt("shards=3", lambda shares: shares[0] < 3800)
+                self.assertEqual(len(self.shares()), 4)
+                undo()
+            self.assertEqual(self.shares(), [4096] * 4)
+
+    def test_a_wrong_image_is_rolled_back(self):
+        self.install()
+        for values in ("image.tag=wrong", f"image.tag=wrong,rollout.image={IMAGE}:test"):
+            with self.writing(f"the rollback of {values}"):
+                self.assertIn("has been rolled back", self.failed_upgrade(values, "--atomic", "--timeout=60s"))
+            self.assertEqual({pod["spec"]["containers"][0]["image"] for pod in self.pods().values()}, {f"{IMAGE}:test"})
+
+    def test_the_password_changes(self):
+        self.install()
+        old = self.password
+        with self.writing("a new password"):
+            self.kubectl("patch", "secret", "db", "--patch", json.dumps({"stringData": {"password": "new", "previous-password": old}}))
+            self.upgrade("shards=3")
+            self.password = "new"
+            self.delete_pods("pods", "--selector=statefulset.kubernetes.io/pod-name=db-1-1")
+            self.kubectl("patch", "secret", "db", "--patch", json.dumps({"data": {"previous-password": None}}))
+            eventually(lambda: all(len(self.ask(pod, "ACL", "GETUSER", "default")[3]) == 1 for pod in self.pods().values()),
+                       "the old password to go")
+        self.assertEqual(self.kubectl("exec", "db-0-0", "-c", "server", "--", "/scripts/cli.sh", "ping"), "PONG\n")
+
+    def test_a_frozen_server_and_a_damaged_file(self):
+        self.install("persistence.mode=aof")
+        with self.writing("the first writes"):
+            pass
+        with self.writing("a frozen replica with a damaged append-only file is replaced"):
+            process = self.process_of(self.roles(0)[1], "gossamer-server")
+            os.kill(int(process.name), signal.SIGSTOP)
+            for path in process.glob("root/data/appendonlydir/*.incr.aof"):
+                path.write_bytes(b"damaged\r\n" + path.read_bytes())
+            with self.stage("the restart"):
+                eventually(lambda: not process.exists(), "the liveness probe")
+
+
 class Releases(Case):
+    def test_an_installation_of_0_5_0_upgrades_in_place(self):
+        if "0.5.0" not in run("ctr", "-n", "k8s.io", "images", "list", "--quiet"):
+            self.skipTest("needs GOSSAMER_0_5_0")
+        self.install("image.tag=0.5.0,dnsCacheSeconds=30", chart=self.released_chart("ea31334"))
+        with self.writing("the upgrade"):
+            self.upgrade("image.tag=test")
+        self.assertEqual({one["image"] for pod in self.pods().values() for one in pod["spec"]["initContainers"]}, {f"{IMAGE}:test"})
+
+    def test_pods_without_an_agent(self):
+        """The image of Valkey is Gossamer's here, since the scripts take any server."""
+        values = "image.repository=valkey/valkey,rollout.order=ordinal"
+        self.install(values, chart=self.released_chart("f7496e9"))
+        with self.writing("the upgrade and a fourth shard", planned=False, pods=8):
+            self.upgrade("shards=4")
+        self.assertEqual([pod["spec"].get("initContainers") for pod in self.pods().values()], [None] * 8)
+
     def test_a_damaged_installation_of_0_4_0_upgrades_in_place(self):
-        archive = subprocess.run(["git", "-C", ROOT, "archive", "f7496e9:tools/kubernetes/chart"], capture_output=True, check=False)
-        if archive.returncode != 0:
-            self.skipTest("needs the repository's history")
-        subprocess.run(["tar", "-x", "-C", self.folder], input=archive.stdout, check=True)
-        self.install("image.tag=0.4.0", chart=self.folder)
+        self.install("image.tag=0.4.0", chart=self.released_chart("f7496e9"))
         with self.writing("the upgrade") as writer:
             self.lose("db-1-1", writer, with_volume=True)
             eventually(lambda: self.ask(self.pods()["db-1-1"], "PING"), "the empty pod")
@@ -284,7 +386,8 @@ class Releases(Case):
                 text = run("helm", "template", "db", CHART, "--namespace", self.space, "--set", f"{values},replicas={replicas}")
                 self.kubectl("apply", "--filename=-", given=text)
                 self.kubectl("wait", "jobs", "--all", "--for=condition=complete", "--timeout=10m")
-        self.assertEqual(self.kubectl("exec", "db-1-1", "-c", "server", "--", "/scripts/cli.sh", "acl", "users"), "default\nshop\n")
+        self.assertEqual(self.kubectl("exec", "db-1-1", "-c", "server", "--", "/scripts/cli.sh", "acl", "users").split()[::2],
+                         ["default", "shop"])
         self.assertEqual(self.ask(self.pods()["db-1-1"], "CONFIG", "GET", "availability-zone")[1], "east")
         with self.writing("the first writes"):
             pass
@@ -317,10 +420,11 @@ def run_on_a_node(build, arguments):
     os.makedirs(place, exist_ok=True)
     fetch_programs(place)
     make_image(build, place)
-    released = "image"
-    if package := os.environ.get("GOSSAMER_0_4_0"):
-        released = "released-image"
-        run(f"{ROOT}/tools/kubernetes/image", "--out", f"{place}/{released}", "--tag", "test", package)
+    images = {f"{IMAGE}:test": "image", f"{IMAGE}:0.4.0": "image", "docker.io/valkey/valkey:test": "image"}
+    for version in ("0.4.0", "0.5.0"):
+        if package := os.environ.get(f"GOSSAMER_{version.replace('.', '_')}"):
+            images[f"{IMAGE}:{version}"] = f"image-{version}"
+            run(f"{ROOT}/tools/kubernetes/image", "--out", f"{place}/image-{version}", "--tag", "test", package)
     signal.signal(signal.SIGTERM, lambda *_: sys.exit(1))
     with tempfile.TemporaryDirectory() as folder:
         state = os.path.join(folder, "node")
@@ -329,8 +433,8 @@ def run_on_a_node(build, arguments):
             if up.returncode == 77:
                 case.skip(up.stderr.splitlines()[-1])
             assert up.returncode == 0, up.stderr
-            run(NODE, "load", state, f"{place}/image:test", f"{IMAGE}:test")
-            run(NODE, "load", state, f"{place}/{released}:test", f"{IMAGE}:0.4.0")
+            for name, layout in images.items():
+                run(NODE, "load", state, f"{place}/{layout}:test", name)
             return subprocess.run([NODE, "run", state, sys.executable, __file__, "--inside", *arguments], check=False).returncode
         finally:
             run(NODE, "down", state)

@@ -58,6 +58,7 @@ class Pods:
                             "FAILOVER_S": "0", "PATIENCE_S": str(PATIENCE), "REDISCLI_AUTH": 'a "secret" \\ word', **environment}
         self.environment["MEMBERS"] = os.path.join(directory, "members")
         self.pods = []
+        self._jobs = []
 
     def use_tls(self):
         self.environment["TLS"] = os.path.join(self.directory, "tls")
@@ -95,7 +96,18 @@ class Pods:
         assert done.returncode == expected, f"{script} {words}: {done.returncode}\n{done.stdout}"
         return done.stdout
 
+    def begin(self, *words, **environment):
+        """Starts a command of gossamer-reconcile, and returns its process and a function that reads its log."""
+        log = pathlib.Path(tempfile.mkdtemp(dir=self.directory), "log")
+        with open(log, "wb") as output:
+            self._jobs.append(subprocess.Popen(["gossamer-reconcile", *words], env={**self.environment, **environment}, stdout=output,
+                                               stderr=output))
+        return self._jobs[-1], lambda: log.read_text(encoding="utf-8")
+
     def close(self):
+        for job in self._jobs:
+            job.kill()
+            job.wait()
         for pod in self.pods:
             pod.kill()
 
@@ -119,6 +131,7 @@ class Pod:
         self._config = {"cluster-enabled": "yes", "cluster-node-timeout": 15000, "cluster-allow-replica-migration": "no",
                         "repl-diskless-sync-delay": 0, **config}
         self.process = self.agent = None
+        self._environment = {}
         (self._probe_port,) = free_ports(1)
 
     def configure(self, **config):
@@ -136,10 +149,21 @@ class Pod:
         os.symlink(self._pods.program, os.path.join(image, os.path.basename(self._pods.program)))
         own = {"PATH": f"{image}:{self._pods.environment['PATH']}", "SERVER_IP": self.address, "PROBE_PORT": str(self._probe_port),
                "CONFIG": config, "DATA": self.data, "RUN": self.data, "NODE": self.node, "ANNOUNCE": self.address, **environment}
+        self._environment = {**self._pods.environment, **own}
+        self.start_agent()
+        self.process = self._spawn([*wrapper, os.path.join(SCRIPTS, "start.sh")])
+
+    def _spawn(self, command):
         with open(os.path.join(self.data, "output"), "ab") as output:
-            self.agent, self.process = (
-                subprocess.Popen(command, env={**self._pods.environment, **own}, stdin=subprocess.DEVNULL, stdout=output, stderr=output)
-                for command in (["gossamer-reconcile", "agent"], [*wrapper, os.path.join(SCRIPTS, "start.sh")]))
+            return subprocess.Popen(command, env=self._environment, stdin=subprocess.DEVNULL, stdout=output, stderr=output)
+
+    def start_agent(self):
+        self.agent = self._spawn(["gossamer-reconcile", "agent"])
+
+    def restart_if_ended(self):
+        """As the kubelet restarts the server's container, but without a back-off."""
+        if self.process.poll() is not None:
+            self.process = self._spawn([os.path.join(SCRIPTS, "start.sh")])
 
     def __call__(self, *words):
         client = self._pods.entry()[0](f"{self.address}:{self.port}")

@@ -136,7 +136,20 @@ class Rendered(unittest.TestCase):
         current = images("image.repository=ours")[0]
         self.assertEqual(images("image.repository=ours,image.tag=0.3.0"), ("ours:0.3.0", current))
         self.assertEqual(images("image.repository=valkey/valkey,image.tag=9.1,rollout.image=ours:0.2.0"), ("valkey/valkey:9.1", current))
+        self.assertEqual(images("image.repository=ours,image.tag=1a2b3c"), ("ours:1a2b3c", "ours:1a2b3c"))
         self.assertRaisesRegex(AssertionError, "set rollout.image", images, "image.repository=valkey/valkey")
+
+    def test_valkey_alone_runs_the_scripts_that_need_no_agent(self):
+        options = ("--set-string", "image.repository=valkey/valkey,image.tag=9.1,rollout.order=ordinal")
+        text = run("helm", "template", "db", CHART, *options)
+        self.assertNotIn("gossamer-reconcile", text)
+        (scripts,) = (one["data"] for one in render("ConfigMap", *options) if one["metadata"]["name"] == "db-scripts")
+        self.assertLessEqual(set(re.findall(r"(?:/scripts|\$\{0%/\*\})/(\w+\.sh)", text)), set(scripts))
+
+    def test_only_the_server_and_its_agent_can_read_the_password(self):
+        spec = render("StatefulSet", "--set", "metrics.enabled=true,tls.secret=tls")[0]["spec"]["template"]["spec"]
+        self.assertEqual([one["name"] for one in spec["initContainers"] + spec["containers"] if "'auth'" in str(one["volumeMounts"])],
+                         ["agent", "server"])
 
     def test_no_hook_takes_the_place_of_a_shard(self):
         self.assertEqual([one["spec"]["replicas"] for one in render("StatefulSet", "--set", "shards=4")], [2] * 4)
@@ -240,6 +253,82 @@ class Releases(unittest.TestCase):
     def test_a_new_port_is_refused(self):
         self.helm("install", "db", CHART)
         self.assertIn("uninstall and install again", self.upgrade("port=7000", fails=True))
+
+    def unfinished(self):
+        """The jobs and the gates."""
+        return {*self.objects("jobs", "apis/batch/v1"), *self.objects("deployments", "apis/apps/v1")}
+
+    def test_only_the_job_of_the_latest_revision_is_left(self):
+        self.helm("install", "db", CHART, "--set", "shards=4")
+        self.upgrade("shards=3", "--timeout", "3s", fails=True)
+        self.assertEqual(self.unfinished(), {"db-retire"})
+        self.upgrade("shards=5", "--wait", "--timeout", "3s", fails=True)
+        self.assertEqual(self.unfinished(), {"db-form-3", "db-wait-3"})
+        self.upgrade("shards=5")
+        self.assertEqual(self.unfinished(), {"db-form-4", "db-wait-4"})
+        self.upgrade("shards=3", "--timeout", "3s", fails=True)
+        self.helm("rollback", "db", "4")
+        self.assertEqual(self.unfinished(), {"db-form-4", "db-wait-4"})
+        self.assertEqual(self.objects("configmaps")["db-config"]["data"]["job"], "db-form-4")
+
+    def test_an_interrupted_helm_leaves_nothing_in_the_way(self):
+        self.helm("install", "db", CHART, "--set", "shards=4")
+        for undo in (lambda: self.helm("rollback", "db", "1"), lambda: self.upgrade("shards=4")):
+            with subprocess.Popen(["helm", "--namespace", self.space, "upgrade", "db", CHART, "--set", "shards=3"]) as helm:
+                until(lambda: "db-retire" in self.unfinished(), "the hook")
+                helm.terminate()
+            undo()
+        self.assertEqual(self.unfinished(), {"db-form-5", "db-wait-5"})
+
+    def test_stopped_servers_are_not_taken_away(self):
+        self.helm("install", "db", CHART, "--set", "shards=4")
+        four = self.shards()
+        run("kubectl", "--namespace", self.space, "scale", "statefulsets", "--all", "--replicas=0")
+        for values in ("shards=3", "replicas=0"):
+            self.assertIn("the servers are stopped", self.upgrade(values, fails=True))
+        self.upgrade("shards=4")
+        run("kubectl", "--namespace", self.space, "scale", "statefulset", "db-3", "--replicas=0")
+        self.upgrade("shards=3")
+        self.assertEqual(self.retired, [(["db-3-0", "db-3-1"], four)])
+
+    def test_what_old_and_new_pods_could_not_share_is_refused(self):
+        self.helm("install", "db", CHART)
+        for values, reason in (("auth.enabled=false", "no password"), ("tls.secret=tls", "ask for TLS"), ("clusterDomain=other", "domain")):
+            self.assertIn(reason, self.upgrade(values, fails=True))
+        self.assertEqual(self.helm("history", "db").count("\n"), 2)
+
+    def test_a_password_stays_while_servers_use_it(self):
+        self.helm("install", "db", CHART)
+        until(lambda: len(self.servers()) == 6, "the pods")
+        old = self.objects("secrets")["db"]["data"]["password"]
+        path = f"/api/v1/namespaces/{self.space}/secrets"
+        self.plane.call("POST", path, {"metadata": {"name": "mine"}, "stringData": {"password": "new"}})
+        self.assertIn("previous-password", self.upgrade("auth.existingSecret=mine", fails=True))
+        self.plane.call("PATCH", f"{path}/mine", {"data": {"previous-password": old}})
+        self.upgrade("auth.existingSecret=mine")
+        self.assertEqual(self.objects("secrets")["db"]["data"]["password"], old)
+        run("kubectl", "--namespace", self.space, "delete", "pods", "--selector=app.kubernetes.io/component=server")
+        self.upgrade("shards=3")
+        self.assertNotIn("db", self.objects("secrets"))
+        self.upgrade("auth.existingSecret=")
+        self.assertEqual(*(self.objects("secrets")[name]["data"]["password"] for name in ("db", "mine")))
+
+    def test_the_longest_name_and_a_version_with_build_metadata(self):
+        name = "n" * 53
+        self.helm("package", CHART, "--version=1.0.0+1a2b3c", "--destination", self.directory.name)
+        chart = f"{self.directory.name}/gossamer-1.0.0+1a2b3c.tgz"
+        self.helm("install", name, chart, "--set", "shards=4,endpoint=ip")
+        until(lambda: sum("gossamer/shard" in pod["metadata"]["labels"] for pod in self.objects("pods").values()) == 8, "the pods")
+        self.helm("uninstall", name)
+        self.assertEqual((self.shards(), self.objects("services")), ({}, {}))
+
+    def test_the_image_of_an_earlier_chart_is_not_taken_for_the_tools(self):
+        self.helm("install", "db", self.released_chart(), "--set", "image.repository=ours,image.tag=stable")
+        for _ in range(2):
+            self.upgrade("shards=3")
+            spec = self.objects("statefulsets", "apis/apps/v1")["db-0"]["spec"]["template"]["spec"]
+            self.assertEqual(spec["containers"][0]["image"], "ours:stable")
+            self.assertRegex(spec["initContainers"][0]["image"], r"^ours:\d")
 
     def test_a_job_knows_whether_an_earlier_one_has_succeeded(self):
         def formed(values="shards=3"):
@@ -377,7 +466,7 @@ class Releases(unittest.TestCase):
         for values in ("persistence.size=16Gi", "persistence.storageClass=other"):
             self.assertIn("Expand volumes", self.upgrade(values, fails=True))
 
-        with open(os.path.join(CHART, "../../manual/server/kubernetes.md"), encoding="utf-8") as manual:
+        with open(os.path.join(CHART, "../../manual/server/kubernetes_operations.md"), encoding="utf-8") as manual:
             commands = re.search(r"## Expand volumes\n.*?```\n(.*?)```", manual.read(), re.DOTALL)[1]
         run("kubectl", "config", "set-context", "--current", "--namespace", self.space)
         self.addCleanup(run, "kubectl", "config", "set-context", "--current", "--namespace", "default")

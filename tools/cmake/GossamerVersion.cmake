@@ -3,7 +3,7 @@
 #   five commits after it         1.2.3 and 1.2.3+git5.<hash>
 #   no tag yet, or no repository  the version below and ~git<commits>.<hash>, or the version alone
 
-set(GOSSAMER_VERSION 0.5.0)
+set(GOSSAMER_VERSION 0.6.0)
 set(GOSSAMER_PACKAGE_VERSION "${GOSSAMER_VERSION}")
 
 find_program(GOSSAMER_GIT_PROGRAM git)

@@ -1,11 +1,10 @@
-// The agent runs beside each server. It heals that node, answers the readiness probe, and tells the
-// scripts of the server's container when they may go on.
+// The agent hosts a Pod beside each server, and answers the readiness probe.
 //
-// That container may have another image, so they communicate through files in `run_directory`: a
-// script creates `starting` or `stopping` and waits until the agent has removed it, and the agent
-// keeps `unresponsive` while the server hangs. `sync-settings` has Wanted::sync_settings, and
-// `snapshot` is a link to the RDB file. In `data_directory`, `crash-offset` has
-// Wanted::crash_offset until the server allows full syncs. Thread safety: call it once per process.
+// The server's container may have another image, so they communicate through files in
+// `run_directory`. A script creates `starting` or `stopping` and waits until the agent has removed
+// it. Before a start, it writes the name of the server to `program` and its configuration to
+// `config`, and the agent answers with `directives`. The agent keeps `unresponsive` while the
+// server hangs, and its `passwords` for its own restart. Thread safety: call it once per process.
 #ifndef GOSSAMER_TOOLS_GOSSAMER_RECONCILE_AGENT_H_
 #define GOSSAMER_TOOLS_GOSSAMER_RECONCILE_AGENT_H_
 

@@ -8,6 +8,7 @@
 #include <utility>
 
 #include "core/cluster/text/ip_literal.h"
+#include "core/reconcile/passwords.h"
 #include "core/reconcile/step_run.h"
 #include "tools/gossamer_reconcile/system.h"
 #include "tools/gossamer_server/os/server_clock.h"
@@ -63,11 +64,10 @@ struct Connections::Link {
   std::optional<net::Error::Kind> failure;  // why there is no connection
   std::string ip;
   bool reusable = false;
-  bool timed_out = false;
 };
 
 Connections::Connections(std::map<std::string, std::string> fixed_ips)
-    : fixed_ips_(std::move(fixed_ips)), password_(Variable("REDISCLI_AUTH")) {}
+    : fixed_ips_(std::move(fixed_ips)) {}
 
 Connections::~Connections() = default;
 
@@ -118,18 +118,20 @@ absl::Status Connections::Connect(const Address& address, Link* link) const {
   link->connection = *std::move(opened);
   link->ip = *ip;
   // The queries show whether it was needed and accepted.
-  if (!password_.empty()) link->Exchange({{"AUTH", password_}}, kQueryTimeout);
+  for (const std::string& password : passwords_) {
+    const auto replies = link->Exchange({{"AUTH", password}}, kQueryTimeout);
+    if (replies.empty() || replies[0].kind != resp::Reply::Kind::kError) break;
+  }
   return absl::OkStatus();
 }
 
-absl::StatusOr<Node> Connections::Query(const Address& address, bool with_migrations,
-                                        Link* link) const {
+absl::StatusOr<Node> Connections::Query(const Address& address, bool for_job, Link* link) const {
   const absl::Status connected = Connect(address, link);
   absl::StatusOr<Node> node =
-      connected.ok()
-          ? ParseNode(address, link->ip, link->Exchange(Queries(with_migrations), kQueryTimeout))
-          : connected;
-  link->timed_out = link->failure == net::Error::Kind::kTimedOut;
+      connected.ok() ? ParseNode(address, link->ip, link->Exchange(Queries(for_job), kQueryTimeout))
+                     : connected;
+  if (!node.ok() && link->failure == net::Error::Kind::kTimedOut)
+    node = absl::DeadlineExceededError(node.status().message());
   // A name that has led to another node must be looked up again.
   link->reusable = node.ok() && (node->self.hostname == address.host || link->ip == address.host);
   return node;
@@ -159,17 +161,16 @@ Observation Connections::Observe(const Wanted& wanted, const Memory& memory) {
       }
     });
   }
+  // The seed may have any name, and the claim of a job needs a connection that lasts.
+  if (wanted.seed && links_.contains(*wanted.seed) && observed.nodes.contains(*wanted.seed))
+    links_.at(*wanted.seed)->reusable = observed.nodes.at(*wanted.seed).ok();
   std::erase_if(links_, [&](const auto& link) { return !observed.nodes.contains(link.first); });
   return observed;
 }
 
-bool Connections::TimedOut(const Address& address) const {
-  return links_.contains(address) && links_.at(address)->timed_out;
-}
-
-std::string Connections::Run(const std::vector<Command>& commands,
+std::string Connections::Run(const std::vector<Command>& commands, const Observation& observed,
                              std::optional<Instant> deadline) {
-  StepRun run(commands, password_);
+  StepRun run(commands, CommonPassword(passwords_, observed));
   while (const std::optional<Request> request = run.Next()) {
     if (deadline && server::MonotonicNow() > *deadline) return "the step has run out of time";
     Sleep(request->delay);

@@ -5,43 +5,46 @@
 #include <csignal>
 #include <span>
 #include <string>
-#include <utility>
+#include <string_view>
 #include <vector>
 
 #include "core/base/ids.h"
 #include "core/base/integer_text.h"
+#include "core/base/strings.h"
 #include "core/base/words.h"
-#include "core/reconcile/step_run.h"
 #include "tools/gossamer_reconcile/agent.h"
-#include "tools/gossamer_reconcile/connections.h"
-#include "tools/gossamer_reconcile/pod_api.h"
+#include "tools/gossamer_reconcile/job_host.h"
 #include "tools/gossamer_reconcile/system.h"
 #include "tools/gossamer_server/os/atomic_file.h"
-#include "tools/gossamer_server/os/server_clock.h"
 
 namespace gossamer::reconcile {
 namespace {
 
-constexpr char kUsage[] = R"(Usage: gossamer-reconcile COMMAND
+constexpr std::string_view kNeedsVersion = "--needs-version=";
+constexpr char kUsage[] = R"(Usage: gossamer-reconcile COMMAND [--needs-version=VERSION]
 Manages a cluster of the Gossamer Helm chart. A command that was interrupted can be repeated.
 
   apply 'NODE...'...   forms, repairs and rebalances a cluster; each argument is one shard
   retire NODE NODE...  removes the other nodes (also by ID) from the cluster of the first
   recover              ACCEPTS DATA LOSS: puts shards that have lost every copy back in service
-  agent                keeps one pod in its shard, and answers its readiness probe
+  agent                starts, heals and stops one pod, and answers its readiness probe
+  --version            prints the version
 
-A NODE is HOST:PORT. The chart sets these variables:
+An apply or retire stops any earlier one of the same cluster. A NODE is HOST:PORT. The chart sets
+these variables:
 
-  all      REDISCLI_AUTH, TLS (a folder with tls.crt, tls.key and ca.crt), DNS_CACHE_S, LINGER_S,
-           MIGRATION=atomic, PATIENCE_S (for how long there may be no progress; 300)
+  all      REDISCLI_AUTH or AUTH (a folder with password and previous-password), TLS (a folder with
+           tls.crt, tls.key and ca.crt), DNS_CACHE_S, LINGER_S, MIGRATION=atomic, PATIENCE_S (for
+           how long there may be no progress; 300)
   apply    JOIN=NODE, REBALANCE=no, SPREAD=yes, SYNC=yes|no, FORMED=yes (empty pods are no new
            cluster); to restart outdated pods, API, ACCOUNT (a folder with token and ca.crt) and
-           NAMESPACE
+           NAMESPACE; GATE (a Deployment to scale to zero at the end)
   retire   SKIP_UNKNOWN=yes (a name that the cluster does not know is no error)
+  both     JOB (it acts only while the key `job` of CONFIG_MAP, or that file in RELEASE, says this)
   recover  MEMBERS (a file with one shard per line)
   agent    MEMBERS, NODE, SERVER_IP, PROBE_PORT, DATA, RUN, FAILOVER_S, HANDOVER_S
 
-The exit code is 1 if the command has failed, and 2 if it is invalid.)";
+The exit code is 1 if the command has failed, 2 if it is invalid, and 3 if a later one took over.)";
 
 // Reads arguments and variables, and keeps the first error.
 class Settings {
@@ -120,26 +123,13 @@ class Settings {
   absl::Status status_;
 };
 
-absl::Status RunJob(const Wanted& wanted, Duration patience) {
-  using enum Step::Kind;
-  Connections connections;
-  PodApi api;
-  Progress progress(patience);
-  std::string last_error;
-  while (true) {
-    Observation observed = connections.Observe(wanted, progress.memory());
-    if (wanted.restarts_pods) api.Observe(wanted, &observed);
-    const Step step =
-        progress.Admit(NextStep(wanted, observed, progress.memory()), server::MonotonicNow());
-    if (step.kind == kFail) return absl::AbortedError(step.text);
-    if (progress.is_new() || step.kind == kDone) Log(step.text);
-    if (step.kind == kDone) return absl::OkStatus();
-    std::string error = connections.Run(step.commands);
-    if (step.kind == kEvictPod || step.kind == kDeletePod)
-      error = std::string(api.End(step.pod, step.kind == kEvictPod).message());
-    if (std::exchange(last_error, error) != error) Log(error);
-    Sleep(step.kind == kLinger ? wanted.linger : progress.pause());
-  }
+// Returns the three numbers of a version.
+std::vector<int64_t> NumbersOf(std::string_view version) {
+  std::vector<int64_t> numbers;
+  for (const std::string_view word : SplitWords(version, ".-+"))
+    numbers.push_back(ParseInteger(word).value_or(0));
+  numbers.resize(3);
+  return numbers;
 }
 
 int Main(std::span<const std::string> arguments) {
@@ -147,7 +137,19 @@ int Main(std::span<const std::string> arguments) {
     Log(kUsage);
     return arguments.empty() ? 2 : 0;
   }
+  if (arguments.back() == "--version") {
+    Log("gossamer-reconcile " GOSSAMER_VERSION);
+    return 0;
+  }
   Settings settings;
+  // Releases up to 0.5.0 reject the option, so their job restarts no pod either.
+  if (arguments.size() > 1 && arguments.back().starts_with(kNeedsVersion)) {
+    const std::string needed = arguments.back().substr(kNeedsVersion.size());
+    settings.Require(NumbersOf(GOSSAMER_VERSION) >= NumbersOf(needed),
+                     "this is version " GOSSAMER_VERSION ", but the chart needs " + needed +
+                         "; set rollout.image to an image of that version");
+    arguments = arguments.first(arguments.size() - 1);
+  }
   const Wanted wanted = settings.WantedBy(arguments[0], arguments.subspan(1));
   const Duration patience = settings.Time("PATIENCE_S", "300");
   const AgentOptions options = wanted.is_job() ? AgentOptions() : settings.ForAgent();
@@ -161,7 +163,7 @@ int Main(std::span<const std::string> arguments) {
   if (status.ok()) status = wanted.is_job() ? RunJob(wanted, patience) : RunAgent(wanted, options);
   if (status.ok()) return 0;
   server::WriteWhole(STDERR_FILENO, "gossamer-reconcile: " + std::string(status.message()) + "\n");
-  return settings.status().ok() ? 1 : 2;
+  return !settings.status().ok() ? 2 : absl::IsCancelled(status) ? 3 : 1;
 }
 
 }  // namespace

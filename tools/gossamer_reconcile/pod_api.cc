@@ -4,7 +4,6 @@
 #include <utility>
 #include <vector>
 
-#include "nlohmann/json.hpp"
 #include "tools/gossamer_reconcile/system.h"
 #include "tools/gossamer_server/os/server_clock.h"
 
@@ -33,8 +32,12 @@ std::string TextOf(const Json& object, std::initializer_list<const char*> path) 
   return value.is_string() ? value.get<std::string>() : "";
 }
 
-absl::StatusOr<Json> CallApi(const std::string& method, const std::string& group,
-                             const std::string& object, const Json& body = {}) {
+std::string NameOf(const Address& pod) { return pod.host.substr(0, pod.host.find('.')); }
+
+}  // namespace
+
+absl::StatusOr<Json> PodApi::CallApi(const std::string& method, const std::string& group,
+                                     const std::string& object, const Json& body) {
   const std::string account = Variable("ACCOUNT");
   const std::string url =
       Variable("API") + group + "/namespaces/" + Variable("NAMESPACE") + "/" + object;
@@ -42,20 +45,21 @@ absl::StatusOr<Json> CallApi(const std::string& method, const std::string& group
   curl.insert(curl.end(), {"--request", method, "--cacert", account + "/ca.crt", "--header", "@-"});
   if (!body.is_null()) curl.insert(curl.end(), {"--data", body.dump()});
   // The token stays off the command line.
-  const std::string headers =
-      "Content-Type: application/json\nAuthorization: Bearer " + FileText(account + "/token");
+  const std::string type = method == "PATCH" ? "merge-patch+json" : "json";
+  const std::string headers = "Content-Type: application/" + type + "\nAuthorization: Bearer " +
+                              FileText(account + "/token");
   const absl::StatusOr<std::string> text = RunProgram(std::move(curl), headers, kApiTimeout);
   if (!text.ok()) return text.status();
   Json reply = Json::parse(*text, nullptr, /*allow_exceptions=*/false);
   if (!reply.is_object()) return absl::UnavailableError(url + " has returned no JSON object");
-  if (TextOf(reply, {"status"}) == "Failure")
-    return absl::UnavailableError(TextOf(reply, {"message"}));
-  return reply;
+  if (TextOf(reply, {"status"}) != "Failure") return reply;
+  const std::string reason = TextOf(reply, {"reason"});
+  const std::string message = TextOf(reply, {"message"});
+  if (reason == "NotFound") return absl::NotFoundError(message);
+  if (reason != "Forbidden" && reason != "Unauthorized") return absl::UnavailableError(message);
+  denial_.Update(absl::PermissionDeniedError(message));
+  return absl::PermissionDeniedError(message);
 }
-
-std::string NameOf(const Address& pod) { return pod.host.substr(0, pod.host.find('.')); }
-
-}  // namespace
 
 absl::StatusOr<std::string> PodApi::RevisionOf(const std::string& stateful_set) {
   if (revisions_.contains(stateful_set)) return revisions_[stateful_set];
@@ -85,6 +89,7 @@ absl::StatusOr<PodStatus> PodApi::Fetch(const Address& pod) {
       status.ready = TextOf(condition, {"status"}) == "True";
   }
   pods_[pod] = {status, TextOf(*object, {"metadata", "uid"}),
+                TextOf(*object, {"metadata", "resourceVersion"}),
                 server::MonotonicNow() + (status.ready ? kReadyLifetime : kUnreadyLifetime)};
   return status;
 }
@@ -105,12 +110,28 @@ void PodApi::Observe(const Wanted& wanted, Observation* observed) {
 absl::Status PodApi::End(const Address& pod, bool evict) {
   Json options;
   options["preconditions"]["uid"] = pods_[pod].uid;
+  options["preconditions"]["resourceVersion"] = pods_[pod].resource_version;
   pods_.erase(pod);
   const std::string object = "pods/" + NameOf(pod);
   if (!evict) return CallApi("DELETE", "/api/v1", object, options).status();
   Json eviction = {{"apiVersion", "policy/v1"}, {"kind", "Eviction"}, {"deleteOptions", options}};
   eviction["metadata"]["name"] = NameOf(pod);
   return CallApi("POST", "/api/v1", object + "/eviction", eviction).status();
+}
+
+absl::StatusOr<std::string> PodApi::ReadConfigMap(const std::string& name, const char* key) {
+  const absl::StatusOr<Json> object = CallApi("GET", "/api/v1", "configmaps/" + name);
+  if (absl::IsNotFound(object.status())) return "";
+  if (!object.ok()) return object.status();
+  return TextOf(*object, {"data", key});
+}
+
+absl::Status PodApi::ScaleToZero(const std::string& deployment) {
+  Json patch;
+  patch["spec"]["replicas"] = 0;
+  const absl::Status patched =
+      CallApi("PATCH", "/apis/apps/v1", "deployments/" + deployment + "/scale", patch).status();
+  return absl::IsNotFound(patched) ? absl::OkStatus() : patched;
 }
 
 }  // namespace gossamer::reconcile

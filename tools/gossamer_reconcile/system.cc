@@ -8,8 +8,11 @@
 
 #include <array>
 #include <cerrno>
+#include <chrono>
 #include <csignal>
 #include <cstdlib>
+#include <filesystem>
+#include <system_error>
 
 #include "tools/gossamer_server/os/atomic_file.h"
 #include "tools/gossamer_server/os/server_clock.h"
@@ -47,6 +50,25 @@ std::string FileText(const std::string& path) {
   if (!server::ReadWhole(file, &text)) text.clear();
   ::close(file);
   return text;
+}
+
+const std::vector<std::string>& Secret::Read() {
+  const std::string directory = Variable("AUTH");
+  std::error_code missing;
+  // The kubelet replaces this link, so both files are of one version.
+  const std::string version = std::filesystem::canonical(directory + "/..data", missing);
+  const std::string source = missing ? directory : version;
+  const std::string previous = directory.empty() ? "" : FileText(source + "/previous-password");
+  std::string current = directory.empty() ? "" : FileText(source + "/password");
+  if (current.empty() && passwords_.empty()) current = Variable("REDISCLI_AUTH");
+  if (current.empty()) return passwords_;
+  passwords_ = {current};
+  if (!previous.empty() && previous != current) passwords_.push_back(previous);
+  return passwords_;
+}
+
+Duration SinceEpoch() {
+  return Micros(std::chrono::system_clock::now().time_since_epoch() / std::chrono::microseconds(1));
 }
 
 void Sleep(Duration time) { server::SystemClock().Sleep(time); }

@@ -42,6 +42,7 @@ struct Progress {
   uint32_t moved_slots = 0;
   std::optional<Duration> took;  // none while it runs
   bool gave_up = false;
+  bool awaits_operator = false;  // it has given up because only an operator may accept a loss
 };
 
 // An Incident is a fault or an action that was carried out.

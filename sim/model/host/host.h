@@ -121,6 +121,8 @@ struct Host : NodeClock {
   FileChanges file_changes = {};                              // that the next process finds
   bool tears_next_write = false;      // the process is killed during its next write to a file
   Instant saving_until = {kLongAgo};  // its one thread waits for an fsync of nodes.conf
+  bool has_agent = false;  // of the Helm chart, which decides when its process starts and stops
+  std::map<std::string, std::string> agent_directives = {};  // they override the others
 };
 
 // Returns how long a save of nodes.conf with an fsync blocks the node. Valkey and Redis save in

@@ -89,7 +89,9 @@ class RealData final : public DataPlane, private BusAccess, private NodeObserver
     return hosts_[node].link_down_for.has_value();
   }
   std::map<std::string, std::string> edited_directives(uint32_t node) const override {
-    return hosts_[node].edited_directives;
+    std::map<std::string, std::string> all = hosts_[node].agent_directives;
+    all.insert(hosts_[node].edited_directives.begin(), hosts_[node].edited_directives.end());
+    return all;
   }
   bool tears_next_write(uint32_t node) const override { return hosts_[node].tears_next_write; }
   CommandReply Command(uint32_t node, const ClusterCommand& command,

@@ -11,7 +11,6 @@
 #include "core/base/strings.h"
 #include "core/cluster/settings/config_options.h"
 #include "core/cluster/text/nodes_conf.h"
-#include "core/reconcile/reconcile.h"
 #include "sim/clients/key_values.h"
 #include "sim/judge/in_sync_copies.h"
 #include "sim/model/common/known_crashes.h"
@@ -294,11 +293,8 @@ void RunLogger::OnProgress(Instant at, const Incident& incident) {
   if (incident.progress->gave_up) {
     step.failure = (incident.refusals.empty() ? "" : incident.refusals.front() + "; ") + item.text;
     // A fault may have destroyed a last copy, and only `recover` goes on after that.
-    const auto awaits_operator = [](const std::string& text) {
-      return text.ends_with(reconcile::kAwaitsOperator);
-    };
     step.outlasts_faults = item.Is(ActionKind::kReconcile) && !has_damaged_state_ &&
-                           std::ranges::none_of(incident.refusals, awaits_operator);
+                           !incident.progress->awaits_operator;
   } else if (item.until == Condition::kSeatsMoved) {
     log_.Add(EntryKind::kSeatsMoved, at, step.node);
   }
@@ -442,7 +438,9 @@ void RunLogger::OnRestart(Instant at, NodeIndex node, bool /*with_disk*/) {
   const State& s = StateOf(node.value);
   if (s.i_am_replica()) UpdateRole(at, node.value);
   log_.settings().EditFile(node.value, ClusterDirectivesOf(hosts_.host(node.value)));
-  log_.Add(EntryKind::kStart, at, node.value, s.rules.name == "gossamer" ? 1 : 0);
+  const uint32_t traits = (s.rules.name == "gossamer" ? judge::kStartsGossamer : 0U) |
+                          (hosts_.host(node.value).has_agent ? judge::kStartedByAgent : 0U);
+  log_.Add(EntryKind::kStart, at, node.value, traits);
   ReadPasswords(node.value);
   UpdateLocks(at);
   if (side_.loaded) log_.AddLoaded(side_.loaded(node.value));

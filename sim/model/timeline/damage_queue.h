@@ -20,6 +20,8 @@ class DamageQueue {
   // `hosts` outlives it.
   DamageQueue(Hosts* hosts, uint64_t seed) : hosts_(*hosts), rng_(seed, "file-damage") {}
 
+  // Returns the files that the next process of the node would find, before any pending damage.
+  FileSet FilesOf(uint32_t node, bool with_disk = true) const;
   // Keeps the node's files as they are now, in place of an earlier copy.
   void CopyDisk(uint32_t node);
   bool HasCopy(uint32_t node) const { return copies_.contains(node); }
@@ -37,8 +39,6 @@ class DamageQueue {
     std::shared_ptr<const FileSet> copy;
     std::vector<std::string>* refusals = nullptr;
   };
-
-  FileSet FilesOf(uint32_t node, bool with_disk = true) const;
 
   Hosts& hosts_;
   Rng rng_;

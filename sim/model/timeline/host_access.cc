@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "core/base/check.h"
 #include "core/cluster/settings/config_options.h"
 #include "core/node/sync/sync_host.h"
 #include "core/sync/command_checks.h"
@@ -211,6 +212,13 @@ std::string HostAccess::StopPod(NodeIndex node, const PodSpec& pod) {
     return {};
   }
   PrepareToLeave(node, pod);
+  if (!HostOf(node).has_agent) return Terminate(node, pod);
+  if (hosts_->running(node.value) && work_[node.value].kind == Work::kNone)
+    AwaitAgent(node, Work::kAwaitingStop, pod, /*with_disk=*/true);
+  return {};
+}
+
+std::string HostAccess::Terminate(NodeIndex node, const PodSpec& pod) {
   if (!Answers(node) || work_[node.value].kind == Work::kHandingOver) return {};
   Announce(node, Intervention::kTerminate);
   const Rules& rules = HostOf(node).rules;
@@ -252,14 +260,23 @@ std::string HostAccess::StartPod(NodeIndex node, bool with_disk, const PodSpec& 
     return "has no copy to restore";
   ended_by_[node.value] = kNoFault;
   KillNow(node, pod);
-  if (!network_->topology().has_address(node.value)) {
-    Move(node, /*reuse=*/pod.address == PodSpec::Address::kReused);
-  }
+  const bool moves = !network_->topology().has_address(node.value);
+  if (moves) Move(node, /*reuse=*/pod.address == PodSpec::Address::kReused);
   Host& host = hosts_->host(node.value);
   if (pod.rules) host.rules = RulesOf(*pod.rules, pod.bugs, bugs_);
   host.named_rules = pod.rules.value_or(host.named_rules);
   with_disk = PrepareFiles(node, with_disk, pod);
   host.saves_no_data = !pod.with_data;
+  if (!host.has_agent) return Launch(node, with_disk, pod);
+  const bool is_new_pod = std::exchange(host.lost, false) || moves || !with_disk;
+  network_->SetHostUp(node.value);
+  AwaitAgent(node, Work::kAwaitingStart, pod, with_disk);
+  pod_hooks_->OnStart(node, with_disk, is_new_pod);
+  return {};
+}
+
+std::string HostAccess::Launch(NodeIndex node, bool with_disk, const PodSpec& pod) {
+  Host& host = hosts_->host(node.value);
   const bool has_files =
       with_disk && HasData(node, pod) && host.remains != nullptr && !host.disk.corrupt();
   const Duration loading =
@@ -270,6 +287,48 @@ std::string HostAccess::StartPod(NodeIndex node, bool with_disk, const PodSpec& 
   BeginWork(node, Work::kLoading, loading);
   return {};
 }
+
+// ---- Pods ----
+
+void HostAccess::Supervise(NodeIndex node, PodHooks* hooks) {
+  pod_hooks_ = hooks;
+  hosts_->host(node.value).has_agent = true;
+}
+
+void HostAccess::AwaitAgent(NodeIndex node, Work::Kind what, const PodSpec& pod, bool with_disk) {
+  Work& work = work_[node.value];
+  work = {what, work.number + 1, {}, {}, pod, with_disk};
+}
+
+void HostAccess::Proceed(NodeIndex node, std::map<std::string, std::string> directives) {
+  GOSSAMER_CHECK(AwaitsStart(node) || AwaitsStop(node));
+  const Work work = work_[node.value];
+  work_[node.value].kind = Work::kNone;
+  // What fails here is no refusal, since the pod is restarted.
+  if (work.kind == Work::kAwaitingStop) {
+    Terminate(node, work.pod);
+  } else {
+    hosts_->host(node.value).agent_directives = std::move(directives);
+    Launch(node, work.with_disk, work.pod);
+  }
+}
+
+FileSet HostAccess::FilesOf(NodeIndex node) const {
+  return damage_.FilesOf(node.value, !AwaitsStart(node) || work_[node.value].with_disk);
+}
+
+// The checkers hear of no deleted data, so they notice a write that only these files had.
+void HostAccess::ChangeFile(NodeIndex node, const std::string& path,
+                            std::optional<std::string> bytes) {
+  GOSSAMER_CHECK(AwaitsStart(node));
+  FileChanges& changes = hosts_->host(node.value).file_changes;
+  if (path == kNodesConfName && !bytes) Announce(node, Intervention::kDeleteNodesConf);
+  if (!path.starts_with(kNodesConfName) && !path.starts_with(kSyncConfName))
+    changes.has_data = true;
+  changes.files[path] = std::move(bytes);
+}
+
+// ---- Files ----
 
 void HostAccess::EditConfig(NodeIndex node, const std::map<std::string, std::string>& directives) {
   for (const auto& [name, value] : directives)

@@ -14,6 +14,15 @@
 
 namespace gossamer::sim {
 
+// Puts nodes into pods, which start and stop only after HostAccess::Proceed.
+class PodHooks {
+ public:
+  virtual ~PodHooks() = default;
+
+  // The node has its files and its address, and waits to start.
+  virtual void OnStart(NodeIndex node, bool with_disk, bool is_new_pod) = 0;
+};
+
 class HostAccess : public ClusterAccess {
  public:
   // The pointers must outlive it. `bugs` are planted in all rules with which nodes return.
@@ -81,24 +90,52 @@ class HostAccess : public ClusterAccess {
   // The fault that killed a process restarts it, unless something else has done so meanwhile.
   void SetEndedBy(NodeIndex node, uint32_t fault) { ended_by_[node.value] = fault; }
   bool IsEndedBy(NodeIndex node, uint32_t fault) const { return ended_by_[node.value] == fault; }
+  bool IsKeptDown(NodeIndex node) const { return ended_by_[node.value] != kNoFault; }
+
+  // `hooks` outlive the run. The functions below are for them.
+  void Supervise(NodeIndex node, PodHooks* hooks);
+  bool AwaitsStart(NodeIndex node) const { return work_[node.value].kind == Work::kAwaitingStart; }
+  bool AwaitsStop(NodeIndex node) const { return work_[node.value].kind == Work::kAwaitingStop; }
+  // Lets the node start, with these directives besides its own, or stop. REQUIRES: it awaits that.
+  void Proceed(NodeIndex node, std::map<std::string, std::string> directives);
+  FileSet FilesOf(NodeIndex node) const;
+  // Without `bytes`, it deletes the file. REQUIRES: the node awaits its start.
+  void ChangeFile(NodeIndex node, const std::string& path, std::optional<std::string> bytes);
 
  private:
   static constexpr uint32_t kNoFault = UINT32_MAX;
 
   // A phase of a shutdown or a start. While a process loads, its member does not exist yet.
   struct Work {
-    enum Kind : uint8_t { kNone, kSignalled, kSaving, kLoading, kHandingOver, kAwaitingWrite };
+    enum Kind : uint8_t {
+      kNone,
+      kSignalled,
+      kSaving,
+      kLoading,
+      kHandingOver,
+      kAwaitingWrite,
+      kAwaitingStart,
+      kAwaitingStop,
+    };
     Kind kind = kNone;
     uint32_t number = 0;    // tells the event of this work from those of earlier ones
     Duration saving;        // follows kSignalled
     Instant deadline = {};  // of kHandingOver
+    // These two are of kAwaitingStart and kAwaitingStop.
+    PodSpec pod = {};
+    bool with_disk = true;
   };
 
   void KillNow(NodeIndex node, const PodSpec& pod);
   // Applies the pending damage and that of `pod`. Returns whether the node keeps its disk.
   bool PrepareFiles(NodeIndex node, bool with_disk, const PodSpec& pod);
   void AnnounceDamage(NodeIndex node, const DamagedFiles& files) const;
-  bool loads(uint32_t node) const { return work_[node].kind == Work::kLoading; }
+  bool loads(uint32_t node) const {
+    return work_[node].kind == Work::kLoading || work_[node].kind == Work::kAwaitingStart;
+  }
+  void AwaitAgent(NodeIndex node, Work::Kind what, const PodSpec& pod, bool with_disk);
+  std::string Terminate(NodeIndex node, const PodSpec& pod);
+  std::string Launch(NodeIndex node, bool with_disk, const PodSpec& pod);
   // Says whether there is a data set to save or to load.
   bool HasData(NodeIndex node, const PodSpec& pod) const {
     return pod.with_data && !hosts_->replication().emptied(node.value);
@@ -123,6 +160,7 @@ class HostAccess : public ClusterAccess {
   std::vector<uint32_t> ended_by_;  // by node
   std::vector<Work> work_;          // by node
   DamageQueue damage_;
+  PodHooks* pod_hooks_ = nullptr;
 };
 
 }  // namespace gossamer::sim

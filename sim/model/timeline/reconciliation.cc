@@ -5,29 +5,25 @@
 #include <string>
 #include <utility>
 
-#include "core/reconcile/step_run.h"
-#include "sim/clients/operators.h"
-#include "sim/model/timeline/node_actions.h"
+#include "core/reconcile/job.h"
+#include "sim/model/timeline/pods.h"
 
 namespace gossamer::sim {
 namespace {
 
-constexpr Duration kReconcilePoll = Millis(10);
-constexpr Duration kQueryTimeout = Seconds(3);
 // The agents have finished when all of them have been idle through a whole round.
-constexpr Duration kAgentsIdleTime = Millis(1500);
-
-reconcile::Address PodAddress(const HostAccess& cluster, NodeIndex node) {
-  return {cluster.HostOf(node).options.announce_hostname, (*cluster.view().nodes)[node.value].port};
-}
+constexpr Duration kHealingIdleTime = Millis(1500);
+constexpr Duration kSupervisingIdleTime = Millis(3500);
 
 reconcile::Wanted WantedBy(const Incident& incident, const HostAccess& cluster) {
   const std::string& mode = incident.item->mode;
   reconcile::Wanted wanted;
   wanted.accepts_loss = mode == "recover";
-  wanted.goal = mode == "retire"                         ? reconcile::Goal::kRetire
-                : mode == "apply" || wanted.accepts_loss ? reconcile::Goal::kApply
-                                                         : reconcile::Goal::kHeal;
+  wanted.restarts_pods = mode == "upgrade";
+  const bool applies = mode == "apply" || wanted.accepts_loss || wanted.restarts_pods;
+  wanted.goal = mode == "retire" ? reconcile::Goal::kRetire
+                : applies        ? reconcile::Goal::kApply
+                                 : reconcile::Goal::kHeal;
   // A node that has lost its volume meanwhile is unknown to the cluster.
   wanted.skips_unknown_nodes = true;
   wanted.rebalances = wanted.atomic_migration = true;
@@ -52,180 +48,70 @@ reconcile::Wanted WantedBy(const Incident& incident, const HostAccess& cluster) 
 
 }  // namespace
 
-// An agent, which shares the network and the fate of its node's machine, or a job outside.
-class Reconciliation::Process {
+// Hosts a reconcile::Job outside the nodes' machines. It cannot read the release, so only its
+// claims on the servers keep it apart from other jobs.
+class Reconciliation::JobProcess {
  public:
-  Process(reconcile::Wanted wanted, uint32_t machine, const RunContext& run, HostAccess* cluster)
-      : wanted_(std::move(wanted)),
-        machine_(machine),
-        run_(run),
-        cluster_(*cluster),
-        streams_(cluster->operators()->streams()) {}
+  JobProcess(reconcile::Wanted wanted, const RunContext& run, HostAccess* cluster, Pods* pods)
+      : cluster_(*cluster),
+        pods_(*pods),
+        number_(wanted.accepts_loss ? 0 : pods->BeginJob()),
+        began_(cluster->now()),
+        client_(kNoServer, run, cluster),
+        job_(NewJob(std::move(wanted))) {}
 
   // Returns what is left to do, or an empty string.
   const std::string& missing() const { return missing_; }
-  bool failed() const { return failed_; }
+  const reconcile::Step& step() const { return step_; }
 
   void Continue() {
-    if (machine_ != kNoServer && !streams_.servers().host_up(machine_)) {
-      missing_ = wanted_.self.Text() + " is down";
-      return EndRound({});
-    }
     if (cluster_.now() < resume_at_) return;
-    for (auto& [address, link] : links_) {
-      if (!link.is_open() || link.client->unanswered() == 0) continue;
-      if (cluster_.now() < deadline_) return;
-      link.client->Close();
+    if (!is_acting_) {
+      if (!client_.Observe(job_->wanted(), job_->progress().memory())) return;
+      Decide();
     }
-    step_ ? ContinueStep(&*step_) : ContinueObservation();
+    const std::optional<std::string> error = client_.ContinueStep(job_->wanted());
+    is_acting_ = !error;
+    if (is_acting_) return;
+    if (!error->empty()) missing_ += " (" + *error + ")";
+    const bool lingers = step_.kind == reconcile::Step::Kind::kLinger;
+    resume_at_ = cluster_.now() + (lingers ? job_->wanted().linger : job_->progress().pause());
   }
 
  private:
-  struct Link {
-    NodeIndex node;
-    std::unique_ptr<RespClient> client;
-    std::vector<resp::Reply> replies;
-
-    bool is_open() const { return client != nullptr && !client->closed(); }
-    void Send(const reconcile::Arguments& arguments) {
-      if (!is_open()) return;
-      const std::vector<std::string_view> views(arguments.begin(), arguments.end());
-      client->Send(views, [this](const resp::Reply* reply) {
-        if (reply != nullptr) replies.push_back(*reply);
-      });
-    }
-  };
-
-  void Connect(const reconcile::Address& address, Link* link) {
-    for (const NodeInfo& info : *cluster_.view().nodes) {
-      const bool has_ip = address == reconcile::Address{info.ip, info.port};
-      if (!info.present || (!has_ip && address != PodAddress(cluster_, info.index))) continue;
-      link->node = info.index;
-      if (SocketPtr socket = streams_.ConnectAtOnce(machine_, info.index.value))
-        link->client = std::make_unique<RespClient>(std::move(socket), &streams_);
-    }
-  }
-
-  void ContinueObservation() {
-    const std::vector<reconcile::Arguments> queries = reconcile::Queries(wanted_.assigns_slots());
-    for (auto& [address, link] : links_) {
-      if (observed_.nodes.contains(address)) continue;
-      if (link.replies.size() < queries.size()) link.replies.clear();
-      const std::string ip = link.replies.empty() ? "" : cluster_.ContactOf(link.node).ip;
-      observed_.nodes.emplace(address, ParseNode(address, ip, std::exchange(link.replies, {})));
-    }
-    const auto addresses = AddressesToObserve(wanted_, observed_, progress_.memory());
-    for (const reconcile::Address& address : addresses) {
-      Link& link = links_[address];
-      Connect(address, &link);
-      for (const reconcile::Arguments& query : queries) link.Send(query);
-    }
-    deadline_ = cluster_.now() + kQueryTimeout;
-    if (addresses.empty()) Decide();
+  // The item's timeout comes before the job's patience.
+  std::unique_ptr<reconcile::Job> NewJob(reconcile::Wanted wanted) const {
+    constexpr uint64_t kJobsPerMs = 1000;
+    const uint64_t order = static_cast<uint64_t>(cluster_.now().us / 1000) * kJobsPerMs + number_;
+    return std::make_unique<reconcile::Job>(
+        std::move(wanted), reconcile::JobOptions{Seconds(86'400), order, "sim", "secret"});
   }
 
   void Decide() {
     using enum reconcile::Step::Kind;
-    reconcile::Step step =
-        progress_.Admit(NextStep(wanted_, observed_, progress_.memory()), cluster_.now());
-    failed_ = step.kind == kFail;
-    missing_ = step.kind == kDone ? WhyNotHealed() : step.text.substr(0, step.text.find('\n'));
-    if (step.kind != kSend)
-      return EndRound(step.kind == kLinger ? wanted_.linger : progress_.pause());
-    if (step.migration) Announce(*step.migration);
-    const auto passwords = streams_.servers().passwords();
-    step_.emplace(std::move(step.commands), passwords.empty() ? "" : passwords.back());
-  }
-
-  std::string WhyNotHealed() const {
-    if (machine_ == kNoServer) return "";
-    std::string why = WhyNotReady(wanted_, observed_, /*name_is_current=*/true);
-    if (why.empty()) {
-      for (const auto& [id, entry] : observed_.nodes.at(wanted_.self)->table) {
-        if (entry.down || (entry.hostname == wanted_.self.host && entry.silent))
-          why = "it knows a node that is down";
-      }
+    if (job_->wanted().restarts_pods) pods_.Describe(began_, &client_.observed());
+    step_ = job_->Next(client_.observed(), cluster_.now());
+    // Kubernetes starts the job again, and it goes on if the release still names it.
+    if (job_->has_lost_claim()) {
+      step_.kind = pods_.latest_job() == number_ ? kWait : kSuperseded;
+      job_ = NewJob(job_->wanted());
     }
-    return why.empty() ? why : wanted_.self.Text() + ": " + why;
+    const bool has_ended = step_.kind == kDone || step_.kind == kSuperseded;
+    missing_ = has_ended ? "" : step_.text.substr(0, step_.text.find('\n'));
+    if (step_.kind == kEvictPod || step_.kind == kDeletePod) pods_.Evict(step_.pod);
+    client_.BeginStep(step_);
   }
 
-  void Announce(const reconcile::Migration& migration) {
-    const NodeIndex from = links_.at(migration.from).node;
-    const NodeIndex to = links_.at(migration.to).node;
-    const std::vector<int64_t> slots(migration.slots.begin(), migration.slots.end());
-    for (Observer* o : *run_.observers)
-      o->OnMigration(cluster_.now(), {from, to, slots, migration.atomic});
-    if (!migration.atomic) cluster_.operators()->listener().on_migration(from.value, to.value);
-  }
-
-  // Says whether each node of the shard has lost its first disk, or has shown that it has no keys.
-  bool HasNoCopy(int64_t shard) const {
-    return std::ranges::all_of(*cluster_.view().nodes, [&](const NodeInfo& info) {
-      if (!info.present || info.shard != shard) return true;
-      const auto seen = observed_.nodes.find(PodAddress(cluster_, info.index));
-      if (seen != observed_.nodes.end() && seen->second.ok()) return !seen->second->has_keys;
-      return cluster_.ContactOf(info.index).id != info.name.str();
-    });
-  }
-
-  // The checkers excuse what an operator's commands lose. So they hear only of those that accept a
-  // loss, and only if the operator has asked for that or the shard of a cache is indeed empty.
-  void Announce(NodeIndex node, const reconcile::Arguments& arguments) {
-    const std::string& last = arguments.back();
-    if (arguments[0] != "CLUSTER") return;
-    if (last == "HARD") return cluster_.Announce(node, Intervention::kRemove);
-    const bool recreates =
-        last == "ACCEPT-LOSS" || last == "BUMPEPOCH" || arguments[1].ends_with("SLOTSRANGE");
-    const bool is_empty_cache =
-        wanted_.recreates_lost_shards && HasNoCopy((*cluster_.view().nodes)[node.value].shard);
-    if (!recreates || !(wanted_.accepts_loss || is_empty_cache)) return;
-    for (Observer* o : *run_.observers) o->OnCommand(cluster_.now(), node, arguments);
-  }
-
-  void ContinueStep(reconcile::StepRun* step) {
-    if (Link* link = std::exchange(asked_, nullptr)) {
-      step->OnReply(link->replies.empty() ? nullptr : &link->replies.front());
-      link->replies.clear();
-    }
-    const std::optional<reconcile::Request> request = step->Next();
-    if (!request) {
-      if (!step->error().empty()) missing_ += " (" + step->error() + ")";
-      return EndRound(progress_.pause());
-    }
-    delayed_ = request->delay.us > 0 && !delayed_;
-    if (delayed_) {
-      resume_at_ = cluster_.now() + request->delay;
-      return;
-    }
-    asked_ = &links_.at(request->node);
-    if (asked_->is_open()) Announce(asked_->node, request->arguments);
-    asked_->Send(request->arguments);
-    deadline_ = cluster_.now() + request->timeout;
-  }
-
-  void EndRound(Duration pause) {
-    asked_ = nullptr;
-    step_.reset();
-    links_.clear();
-    observed_ = {};
-    resume_at_ = cluster_.now() + pause;
-  }
-
-  const reconcile::Wanted wanted_;
-  const uint32_t machine_;
-  const RunContext run_;
   HostAccess& cluster_;
-  ByteStreams& streams_;
-  reconcile::Progress progress_{Seconds(86'400)};  // the item's timeout comes first
-  reconcile::Observation observed_;
-  std::map<reconcile::Address, Link> links_;
-  std::optional<reconcile::StepRun> step_;
-  Link* asked_ = nullptr;
-  bool delayed_ = false;
+  Pods& pods_;
+  const uint64_t number_;
+  const Instant began_;
+  ReconcileClient client_;
+  std::unique_ptr<reconcile::Job> job_;
+  reconcile::Step step_;
+  bool is_acting_ = false;
   Instant resume_at_;
-  Instant deadline_;
   std::string missing_ = "nothing has been observed";
-  bool failed_ = false;
 };
 
 void Reconciliation::NameNodes(HostAccess* cluster) {
@@ -236,36 +122,56 @@ void Reconciliation::NameNodes(HostAccess* cluster) {
   }
 }
 
-Reconciliation::Reconciliation(const RunContext& run, HostAccess* cluster, Incident* incident)
+Reconciliation::Reconciliation(const RunContext& run, HostAccess* cluster, Pods* pods,
+                               Incident* incident)
     : cluster_(*cluster), incident_(*incident), busy_at_(incident->at) {
   incident->progress.emplace();
-  reconcile::Wanted wanted = WantedBy(*incident, *cluster);
-  const bool is_job = wanted.goal != reconcile::Goal::kHeal;
+  const reconcile::Wanted wanted = WantedBy(*incident, *cluster);
+  const bool supervises = incident->item->mode == "pods" || wanted.restarts_pods;
+  if (wanted.is_job() && !incident->victims.empty())
+    job_ = std::make_unique<JobProcess>(wanted, run, cluster, pods);
+  reconcile::Wanted members;
+  members.shards = wanted.shards;
+  members.linger = wanted.linger;
   for (const NodeIndex node : incident->victims) {
-    if (!is_job) wanted.self = PodAddress(*cluster, node);
-    processes_.push_back(
-        std::make_unique<Process>(wanted, is_job ? kNoServer : node.value, run, cluster));
-    if (is_job) break;
+    const PodAgent* agent = nullptr;
+    if (supervises) {
+      agent = pods->Supervise(node, members);
+    } else if (!wanted.is_job()) {
+      agent = own_agents_.emplace_back(pods->NewHealingAgent(node, wanted)).get();
+    }
+    if (!wanted.is_job()) awaited_agents_.push_back(agent);
   }
+  if (awaited_agents_.size() > 1) idle_time_ = supervises ? kSupervisingIdleTime : kHealingIdleTime;
 }
 
 Reconciliation::~Reconciliation() = default;
 
 std::optional<Duration> Reconciliation::Continue() {
+  using enum reconcile::Step::Kind;
+  for (const auto& agent : own_agents_) agent->Continue();
+  if (job_ != nullptr) job_->Continue();
+  const reconcile::Step::Kind last = job_ != nullptr ? job_->step().kind : kDone;
   std::vector<std::string> missing;
-  for (const auto& process : processes_) {
-    process->Continue();
-    if (!process->missing().empty()) missing.push_back("the cluster: " + process->missing());
+  if (job_ != nullptr && !job_->missing().empty())
+    missing.push_back("the cluster: " + job_->missing());
+  for (const PodAgent* agent : awaited_agents_) {
+    if (!agent->missing().empty()) missing.push_back("the cluster: " + agent->missing());
   }
   const Instant now = cluster_.now();
   if (!missing.empty()) busy_at_ = now;
-  const bool done = missing.empty() && (processes_.size() <= 1 || now - busy_at_ > kAgentsIdleTime);
-  const bool failed = std::ranges::any_of(processes_, &Process::failed);
-  if (!done && !failed && now - incident_.at < incident_.item->timeout) return kReconcilePoll;
-  processes_.clear();
+  const bool done = missing.empty() && now - busy_at_ >= idle_time_;
+  if (!done && last != kFail && now - incident_.at < incident_.item->timeout) return kReconcilePoll;
   incident_.refusals.insert(incident_.refusals.end(), missing.begin(), missing.end());
-  incident_.progress = {.took = now - incident_.at, .gave_up = !missing.empty()};
-  if (!done || incident_.item->mode != "retire") return std::nullopt;
+  incident_.progress = {
+      .took = now - incident_.at,
+      .gave_up = !missing.empty(),
+      .awaits_operator = (job_ != nullptr && job_->step().awaits_operator) ||
+                         std::ranges::any_of(awaited_agents_, &PodAgent::awaits_operator)};
+  job_ = nullptr;
+  awaited_agents_.clear();
+  own_agents_.clear();
+  if (!done || incident_.item->mode != "retire" || last == kSuperseded) return std::nullopt;
   for (const NodeIndex node : incident_.victims) {
     cluster_.Announce(node, Intervention::kRemove);
     cluster_.Remove(node);

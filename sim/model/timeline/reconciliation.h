@@ -1,8 +1,8 @@
 // A Reconciliation is the action `reconcile`: the Helm chart's agents, or one of its jobs, run
 // core/reconcile against the client ports of the simulated nodes.
 //
-// A name always leads to its node, and no pod is restarted. Thread safety: none. Errors: it gives
-// up after the item's timeout, and records the last steps among the incident's refusals.
+// Thread safety: none. Errors: it gives up after the item's timeout, and records the last steps
+// among the incident's refusals.
 #ifndef GOSSAMER_SIM_MODEL_TIMELINE_RECONCILIATION_H_
 #define GOSSAMER_SIM_MODEL_TIMELINE_RECONCILIATION_H_
 
@@ -14,13 +14,16 @@
 
 namespace gossamer::sim {
 
+class PodAgent;
+class Pods;
+
 class Reconciliation {
  public:
   // Gives every node a host name that has none, since pods are known by their names.
   static void NameNodes(HostAccess* cluster);
 
   // The pointers, and this object, outlive the run. REQUIRES: the scenario has a workload.
-  Reconciliation(const RunContext& run, HostAccess* cluster, Incident* incident);
+  Reconciliation(const RunContext& run, HostAccess* cluster, Pods* pods, Incident* incident);
   ~Reconciliation();
   Reconciliation(const Reconciliation&) = delete;
   Reconciliation& operator=(const Reconciliation&) = delete;
@@ -29,11 +32,14 @@ class Reconciliation {
   std::optional<Duration> Continue();
 
  private:
-  class Process;
+  class JobProcess;
 
   HostAccess& cluster_;
   Incident& incident_;
-  std::vector<std::unique_ptr<Process>> processes_;
+  std::unique_ptr<JobProcess> job_;
+  std::vector<std::unique_ptr<PodAgent>> own_agents_;  // they end with the action
+  std::vector<const PodAgent*> awaited_agents_;
+  Duration idle_time_;  // after which the agents count as finished
   Instant busy_at_;
 };
 

@@ -11,6 +11,7 @@
 #include "sim/model/common/kinds.h"
 #include "sim/model/host/guests.h"
 #include "sim/model/timeline/moments.h"
+#include "sim/model/timeline/pods.h"
 #include "sim/model/timeline/polling.h"
 #include "sim/model/timeline/reconciliation.h"
 #include "sim/model/timeline/trigger_watch.h"
@@ -233,7 +234,12 @@ void Timeline::ApplyAction(const TimelineItem& item, Rng* rng, Incident* inciden
     rolling_.emplace_back(incident->number, RestartSequence(item, std::move(plan.nodes), access_));
     Roll(static_cast<uint32_t>(rolling_.size() - 1));
   } else if (item.Is(ActionKind::kReconcile)) {
-    auto tool = std::make_shared<Reconciliation>(run_, &access_, incident);
+    if (pods_ == nullptr) {
+      auto pods = std::make_shared<Pods>(*scenario_.workload, run_, &access_);
+      pods_ = pods.get();
+      access_.operators()->Own(std::move(pods));
+    }
+    auto tool = std::make_shared<Reconciliation>(run_, &access_, pods_, incident);
     advance = std::bind_front(&Reconciliation::Continue, tool.get());
     access_.operators()->Own(std::move(tool));
   } else if (item.until) {

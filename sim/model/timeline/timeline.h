@@ -23,6 +23,7 @@
 
 namespace gossamer::sim {
 
+class Pods;
 class TriggerWatch;
 
 class Timeline {
@@ -96,6 +97,7 @@ class Timeline {
   std::vector<Entry> entries_;  // by item; those to come have no incident's item yet
   std::vector<std::pair<uint32_t, RestartSequence>> rolling_;  // with their items
   std::shared_ptr<TriggerWatch> trigger_watch_;
+  Pods* pods_ = nullptr;  // from the first `reconcile` on; the operators own it
 };
 
 }  // namespace gossamer::sim

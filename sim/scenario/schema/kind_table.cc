@@ -83,7 +83,7 @@ constexpr KindInfo kActions[] = {
      .about = "the Helm chart's logic runs until it has nothing left to do; needs a workload",
      .required = "target",
      .optional = "mode timeout",
-     .modes = "heal recreate apply retire recover"},
+     .modes = "heal recreate apply retire recover pods upgrade"},
 };
 static_assert(std::size(kActions) == static_cast<size_t>(ActionKind::kReconcile) + 1);
 

@@ -45,9 +45,9 @@ inline Words ConditionWords() {
           "link-up",  "sync-ready", "sync-off", "seats-moved"};
 }
 inline Words ModeWords() {
-  return {"default", "force", "takeover", "soft",      "hard",   "atomic",
-          "data",    "bus",   "reply",    "monotonic", "read",   "write",
-          "fsync",   "heal",  "recreate", "apply",     "retire", "recover"};
+  return {"default",  "force", "takeover",  "soft",    "hard",  "atomic", "data",
+          "bus",      "reply", "monotonic", "read",    "write", "fsync",  "heal",
+          "recreate", "apply", "retire",    "recover", "pods",  "upgrade"};
 }
 inline Words EventWords() {
   Words words;

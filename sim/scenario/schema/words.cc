@@ -219,6 +219,8 @@ constexpr WordRow kWords[] = {
     {"mode", "apply", "a job forms, repairs and rebalances the cluster"},
     {"mode", "retire", "a job drains and removes the target"},
     {"mode", "recover", "like apply, and it accepts the loss of a shard or of its committee"},
+    {"mode", "pods", "like heal, and from then on the agents also start and stop their nodes"},
+    {"mode", "upgrade", "like pods and apply, and the job replaces every pod"},
     {"commands", "strings", "SET, GET, APPEND, INCRBY, MSET and others"},
     {"commands", "lists", "RPUSH, LPOP, LMOVE, LRANGE and others"},
     {"commands", "hashes", "HSET, HDEL, HINCRBYFLOAT, HGETALL and others"},

@@ -1,3 +1,3 @@
 gossamer_test(reconcile_test
-  SOURCES reconcile_test.cc
+  SOURCES job_test.cc pod_test.cc reconcile_test.cc three_shards.h
   DEPS gossamer::reconcile)

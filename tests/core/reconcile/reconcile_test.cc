@@ -4,12 +4,10 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
-#include <array>
-#include <set>
 #include <string>
 
-#include "core/base/words.h"
 #include "core/reconcile/step_run.h"
+#include "tests/core/reconcile/three_shards.h"
 
 namespace gossamer::reconcile {
 namespace {
@@ -17,79 +15,6 @@ namespace {
 using ::testing::EndsWith;
 using ::testing::HasSubstr;
 using ::testing::StartsWith;
-
-Address Pod(size_t i) { return {"pod" + std::to_string(i) + ".db", 6379}; }
-std::string Id(size_t i) { return "id" + std::to_string(i); }
-
-// Three shards, whose primaries have the even numbers.
-class ReconcileTest : public ::testing::Test {
- protected:
-  ReconcileTest() {
-    constexpr SlotRange kShares[] = {{0, 5460}, {5461, 10921}, {10922, 16383}};
-    for (size_t i = 0; i < nodes_.size(); ++i) {
-      Entry& entry = table_[Id(i)];
-      entry.id = Id(i);
-      entry.hostname = Pod(i).host;
-      entry.address = {"10.0.0." + std::to_string(i), 6379};
-      entry.is_replica = i % 2 == 1;
-      if (entry.is_replica) {
-        entry.primary = Id(i - 1);
-        wanted_.shards.push_back({Pod(i - 1), Pod(i)});
-      } else {
-        entry.slots = {kShares[i / 2]};
-      }
-      nodes_[i].address = Pod(i);
-      nodes_[i].self = entry;
-      nodes_[i].has_keys = true;
-      nodes_[i].fields = {{"cluster_state", "ok"},      {"cluster_slots_assigned", "16384"},
-                          {"master_link_status", "up"}, {"uptime_in_seconds", "100"},
-                          {"connected_slaves", "1"},    {"cluster-node-timeout", "15000"}};
-    }
-  }
-
-  void Cut(size_t i) {
-    table_[Id(i)].down = table_[Id(i)].silent = true;
-    unreachable_.insert(i);
-  }
-  void LoseVolume(size_t i) {
-    Cut(i);
-    unreachable_.erase(i);
-    Entry& self = nodes_[i].self;
-    self.id = "new" + std::to_string(i);
-    self.is_replica = nodes_[i].has_keys = false;
-    self.primary.clear();
-    self.slots.clear();
-    nodes_[i].fields["cluster_slots_assigned"] = "0";
-  }
-
-  Observation Observe() const {
-    Observation observed;
-    for (std::vector<Address> batch;
-         !(batch = AddressesToObserve(wanted_, observed, {})).empty();) {
-      for (const Address& address : batch) observed.nodes[address] = absl::UnavailableError("cut");
-      for (size_t i = 0; i < nodes_.size(); ++i) {
-        if (unreachable_.contains(i) || !observed.nodes.contains(Pod(i))) continue;
-        Node node = nodes_[i];
-        if (table_.contains(node.self.id)) node.table = table_;
-        node.table[node.self.id] = node.self;
-        observed.nodes[Pod(i)] = node;
-      }
-    }
-    return observed;
-  }
-  // Returns the commands of that pod's agent.
-  std::string Commands(size_t i, Goal goal = Goal::kHeal) {
-    wanted_.goal = goal;
-    wanted_.self = Pod(i);
-    return JoinedOf(NextStep(wanted_, Observe(), {}).commands,
-                    [](const Command& command) { return Joined(command.arguments, " "); });
-  }
-
-  Wanted wanted_;
-  std::array<Node, 6> nodes_;
-  std::map<std::string, Entry> table_;  // of all members
-  std::set<size_t> unreachable_;
-};
 
 TEST_F(ReconcileTest, AHealthyAgentAsksOnlyItsNodeAndItsPrimary) {
   for (const size_t i : {0U, 1U}) {
@@ -111,6 +36,7 @@ TEST_F(ReconcileTest, OnlyAnEmptyFormerMemberRejoins) {
 
 TEST_F(ReconcileTest, ANameThatLeadsToAStrangerIsNoPod) {
   LoseVolume(1);
+  ASSERT_THAT(Commands(1), HasSubstr("MEET"));
   nodes_[0].self.hostname = "pod0.other";
   EXPECT_EQ(Commands(1), "");
 }
@@ -124,6 +50,8 @@ TEST_F(ReconcileTest, AnIdIsForgottenOnlyAfterItsPodHasAnotherCopy) {
   nodes_[1].self.primary = Id(0);
   table_["new1"] = nodes_[1].self;
   EXPECT_EQ(Commands(2), "CLUSTER CANREMOVE id1, CLUSTER FORGET id1");
+  nodes_[2].checks_removal = false;
+  EXPECT_EQ(Commands(2), "CLUSTER FORGET id1");
   nodes_[1].fields["master_link_status"] = "down";
   EXPECT_EQ(Commands(2), "");
   nodes_[1].fields["master_link_status"] = "up";
@@ -334,7 +262,7 @@ TEST_F(RestartedPrimaryTest, AnUpgradeSparesTheReplicaThatWaits) {
   nodes_[1].fields["master_link_status"] = "down";
   const auto deletes = [this] {
     Observation observed = Observe();
-    observed.pods[Pod(1)] = PodStatus{.outdated = true};
+    observed.pods[PodAt(1)] = PodStatus{.outdated = true};
     return NextStep(wanted_, observed, {}).kind == Step::Kind::kDeletePod;
   };
   EXPECT_FALSE(deletes());
@@ -387,7 +315,7 @@ TEST(ParseNodeTest, OnlyAnAnnouncedAddressOverridesThatOfTheConnection) {
         bulk(""),
         bulk(""),
         {resp::Reply::Kind::kArray, "", 0, {bulk("cluster-announce-ip"), bulk(announced)}}};
-    return ParseNode(Pod(0), "10.0.0.2", replies).value().self.address.host;
+    return ParseNode(PodAt(0), "10.0.0.2", replies).value().self.address.host;
   };
   EXPECT_EQ(ip_with("10.0.0.1"), "10.0.0.1");
   EXPECT_EQ(ip_with(""), "10.0.0.2");
@@ -395,17 +323,29 @@ TEST(ParseNodeTest, OnlyAnAnnouncedAddressOverridesThatOfTheConnection) {
 
 TEST(StepRunTest, ARefusedCheckSkipsTheRemoval) {
   const auto forgets = [](const std::string& error) {
-    StepRun run({{Pod(0), {"CLUSTER", "CANREMOVE", "x"}, false, Command::Kind::kCheckRemoval},
-                 {Pod(0), {"CLUSTER", "FORGET", "x"}, true}},
+    StepRun run({{PodAt(0), {"CLUSTER", "CANREMOVE", "x"}, false, Command::Kind::kCheckRemoval},
+                 {PodAt(0), {"CLUSTER", "FORGET", "x"}, true}},
                 "");
     const resp::Reply reply{resp::Reply::Kind::kError, error, 0, {}};
     run.OnReply(&reply);
     return run.Next().has_value();
   };
-  EXPECT_TRUE(forgets("ERR unknown subcommand 'CANREMOVE'"));
+  EXPECT_TRUE(forgets("ERR in any wording [single-copy]; or this one [few-nodes]"));
+  EXPECT_FALSE(forgets("ERR in any wording [single-copy]; or this one [committee]"));
+  EXPECT_FALSE(forgets("ERR its primary would have the only copy [another-code]"));
+  EXPECT_FALSE(forgets("LOADING"));
+  // Release 0.5.0.
   EXPECT_TRUE(forgets("ERR its primary would have the only copy"));
   EXPECT_FALSE(forgets("ERR its primary would have the only copy; it has a seat"));
-  EXPECT_FALSE(forgets("LOADING"));
+}
+
+TEST(StepRunTest, OnlyTheTableShowsThatANodeIsForgotten) {
+  for (const std::string table : {"id0 myself\nid2 slave id1\n", "id0 myself\nid1 master\n"}) {
+    StepRun run({{PodAt(0), {"id1"}, false, Command::Kind::kCheckForgotten}}, "");
+    const resp::Reply reply{resp::Reply::Kind::kBulk, table, 0, {}};
+    run.OnReply(&reply);
+    EXPECT_EQ(run.error().empty(), table.contains("slave"));
+  }
 }
 
 TEST(ProgressTest, ALongMigrationIsProgressButARepeatedOneIsNot) {

@@ -2,7 +2,7 @@ apiVersion: v2
 name: gossamer
 description: Valkey-compatible clusters of gossamer-server
 type: application
-version: 0.5.0
+version: 0.6.0
 # The default tag of the image, made by tools/kubernetes/image.
-appVersion: 0.5.0
+appVersion: 0.6.0
 kubeVersion: ">=1.31.0-0"

@@ -1,13 +1,15 @@
 #!/bin/sh
-# Starts the server of a pod with the chart's configuration and what only the pod knows.
+# Starts the server of a pod with the chart's configuration and what only the pod knows. When it starts and which files it loads is
+# decided by the agent; see core/reconcile/README.md.
 #
 #   CONFIG         the chart's configuration
 #   DATA           where the server keeps its files; the last word on `dir`
-#   RUN            a folder in memory, for the configuration with the password
+#   RUN            a folder in memory that the agent shares, for the configuration with the password
 #   NODE           this node's host name and port, as clients and other nodes find it
 #   ANNOUNCE       a name or an address that leads the others here
 #   FAILOVER_S     so long the cluster may take to replace a primary
-#   REDISCLI_AUTH  the password, if there is one
+#   AUTH           a folder with the files password and previous-password, if there is a password
+#   REDISCLI_AUTH  the password, if that folder lacks it
 #   TLS            a folder with tls.crt, tls.key and ca.crt, if the nodes speak TLS
 #   USERS          a file with lines `user <name> <rule>...`, if there is one
 #   ZONE           the pod's zone, if Kubernetes has labeled the pod with it
@@ -16,7 +18,7 @@
 #   METRICS_PASSWORD  of the user gossamer-metrics, if there is an exporter
 set -eu
 # A container's first process gets only the signals that it handles.
-trap 'exit 143' TERM INT
+trap 'rm -f "$RUN/agent/starting"; exit 143' TERM INT
 
 say() { printf '%s\n' "$*"; }
 
@@ -25,8 +27,12 @@ fail() {
   exit 1
 }
 
-# Escapes every byte, since a password from a file may end with a newline.
-quoted() { printf '"%s"' "$(printf %s "$1" | od -An -v -tx1 | tr -d ' \n' | sed 's/../\\x&/g')"; }
+# These escape every byte, since a password from a file may end with a newline.
+escaped() { od -An -v -tx1 | tr -d ' \n' | sed 's/../\\x&/g'; }
+quoted() { printf '"%s"' "$(printf %s "$1" | escaped)"; }
+
+# secret <key>: its escaped value, if the Secret has it.
+secret() { if [ -n "${AUTH:-}" ] && [ -e "$AUTH/$1" ]; then escaped <"$AUTH/$1"; fi; }
 
 # Only names are looked up: getent rewrites or rejects an address of a family that the pod has only on its loopback interface.
 address_of() {
@@ -58,93 +64,40 @@ zone_directive() {
   if [ -n "$zone" ]; then say "availability-zone $(quoted "$zone")"; fi
 }
 
-# setting <directive> <default>: its last value in the configuration, without quotes.
-setting() {
-  awk -v name="$1" -v value="$2" 'tolower($1) == name { value = $2 } END { gsub(/["\047]/, "", value); print value }' "$CONFIG"
+password_directives() {
+  password=$(secret password) previous=$(secret previous-password)
+  if [ -z "$password" ]; then password=$(printf %s "${REDISCLI_AUTH:-}" | escaped); fi
+  if [ -z "$password" ]; then return; fi
+  printf '%s\n' "requirepass \"$password\"" "masterauth \"$password\""
+  if [ -n "$previous" ] && ! has_acl_file; then say "user default on \">$password\" \">$previous\" ~* &* +@all"; fi
 }
 
-# set_aside <file or folder> <suffix> <reference>: renames it, unless it has changed later than the reference file, which may be "".
-set_aside() {
-  [ -e "$DATA/$1" ] || return 0
-  for file in "$DATA/$1" "$DATA/$1"/*; do
-    # shellcheck disable=SC3013  # dash and BusyBox have -nt
-    if [ -n "$3" ] && [ -f "$file" ] && [ "$file" -nt "$DATA/$3" ]; then return; fi
-  done
-  mv "$DATA/$1" "$DATA/$1.$2"
-  say "$1 is outdated and is not loaded; its new name is $1.$2"
-}
-
-# The file `persistence` has the mode and the time of the last start, and `running` stays after a crash.
-choose_mode() {
-  snapshot=$(setting dbfilename dump.rdb)
-  folder=$(setting appenddirname appendonlydir)
-  last=$(cat "$DATA/persistence" 2>/dev/null || true)
-  mode=rdb
-  if [ -z "$(setting save 1)" ]; then mode=none; fi
-  if [ "$(setting appendonly no)" = yes ]; then mode=aof; fi
-  if [ ! -e "$DATA/running" ]; then return; fi
-  if [ "$last $mode" = "aof rdb" ]; then
-    say "only the append-only file has the last writes, so it stays on until the next restart"
-    mode=aof
-  elif [ $mode = none ] && [ -n "$last" ]; then
-    last=none
-  fi
-}
-
-# Files from an earlier persistence.mode must not win over later writes.
-adapt_files() {
-  if [ "$last" = none ]; then
-    set_aside "$snapshot" outdated ""
-    # An operator may have turned the append-only file on, in order to keep the data.
-    if [ $mode = aof ]; then reference=persistence; else reference=; fi
-    set_aside "$folder" "outdated-$(date +%s)" "$reference"
-  fi
-  if [ $mode = aof ] && [ "$last" != aof ] && [ -e "$DATA/$snapshot" ]; then
-    # The last server may have been Valkey, which does not mark an append-only file that misses writes.
-    if [ -n "$last" ]; then set_aside "$folder" "outdated-$(date +%s)" "$snapshot"; fi
-    # Valkey would ignore the snapshot, but accepts it as an append-only file in the format of Redis 6.
-    if [ ! -e "$DATA/$folder" ] && ! is_gossamer; then ln -f "$DATA/$snapshot" "$DATA/$(setting appendfilename appendonly.aof)"; fi
-  fi
-  # A full volume must not keep the server from starting. The file is then empty.
-  say $mode >"$DATA/persistence" || true
-  sync "$DATA/persistence" "$DATA" || true
-}
-
-# Valkey's replicas copy whatever answers at their primary's address. So a node that has never had a peer, or whose crash the agent has
-# recorded, delays full syncs until the agent restores the settings in this file.
-sync_directives() {
-  rm -f "$RUN/agent/sync-settings"
-  if is_gossamer; then return; fi
-  if [ ! -e "$DATA/crash-offset" ] && [ "$(grep -cs @ "$DATA/nodes.conf")" -gt 1 ] 2>/dev/null; then return; fi
-  mkdir -p "$RUN/agent"
-  say "repl-diskless-sync $(setting repl-diskless-sync yes) repl-diskless-sync-delay $(setting repl-diskless-sync-delay 5)" \
-    "repl-diskless-sync-max-replicas $(setting repl-diskless-sync-max-replicas 0)" >"$RUN/agent/sync-settings"
-  printf '%s\n' "repl-diskless-sync yes" "repl-diskless-sync-delay 2147483647" "repl-diskless-sync-max-replicas 0"
-}
-
-is_gossamer() { [ "${server##*/}" = gossamer-server ]; }
+# A server refuses `user` beside `aclfile`.
+has_acl_file() { grep -qi '^aclfile ' "$CONFIG"; }
 
 server=$(command -v gossamer-server || command -v valkey-server || command -v redis-server) || fail "the image has no server"
 
-rm -f "$RUN/agent/unresponsive"
-choose_mode
-# An append-only file has what a crashed primary has acknowledged; a snapshot does not.
-if [ "$FAILOVER_S" -gt 0 ] && [ -e "$DATA/running" ] && [ "$last $mode" != "aof aof" ]; then
-  (umask 077 && mkdir -p "$RUN/agent")
-  rm -f "$RUN/agent/snapshot"
-  if [ "$last" != none ]; then ln -s "$DATA/$snapshot" "$RUN/agent/snapshot"; fi
-  # In the background, because a trap waits for a command in the foreground.
-  "${0%/*}/ask.sh" starting $((FAILOVER_S + 30)) &
-  wait $!
-fi
+# The directory has passwords, and CONFIG REWRITE needs a file that it may write.
+umask 077
+mkdir -p "$RUN/agent"
+# The hook of an earlier container may have been killed while it waited.
+(cd "$RUN/agent" && rm -f starting stopping unresponsive directives)
+# The kubelet may replace the file, and the agent has to see the same one.
+printf '%s\n' "$(cat "$CONFIG")" >"$RUN/agent/config"
+CONFIG=$RUN/agent/config
+printf %s "${server##*/}" >"$RUN/agent/program"
 
 until address=$(address_of "$ANNOUNCE") && [ -n "$address" ]; do
   say "$ANNOUNCE has no address yet"
   sleep 1
 done
 
-# CONFIG REWRITE needs a file that it may write, and the password is for nobody else's eyes.
-umask 077
+# In the background, because a trap waits for a command in the foreground.
+"${0%/*}/ask.sh" starting $((FAILOVER_S + 60)) &
+wait $!
+[ -e "$RUN/agent/directives" ] ||
+  fail "the agent has not prepared the start; see its log, and check that rollout.image has the version of the chart"
+
 {
   cat "$CONFIG"
   say "dir $(quoted "$DATA")"
@@ -156,16 +109,12 @@ umask 077
   fi
   say "cluster-announce-ip $address"
   say "cluster-announce-hostname ${NODE%:*}"
-  if [ $mode = aof ]; then say "appendonly yes"; fi
   zone_directive
-  sync_directives
-  if [ -n "${REDISCLI_AUTH:-}" ]; then
-    say "requirepass $(quoted "$REDISCLI_AUTH")"
-    say "masterauth $(quoted "$REDISCLI_AUTH")"
-  fi
+  cat "$RUN/agent/directives"
+  password_directives
   exporter=
-  # A server refuses `user` beside `aclfile`; then that file has to define the user.
-  if [ -n "${METRICS_PASSWORD:-}" ] && ! grep -qi '^aclfile ' "$CONFIG"; then
+  # With `aclfile`, that file has to define the user.
+  if [ -n "${METRICS_PASSWORD:-}" ] && ! has_acl_file; then
     exporter=gossamer-metrics
     # What redis_exporter asks for, without CONFIG GET, which shows passwords, and SLOWLOG GET, which shows keys and values.
     say "user $exporter on $(quoted ">$METRICS_PASSWORD") resetchannels -@all +ping +info +client|setname +cluster|info" \
@@ -177,6 +126,4 @@ umask 077
   fi
 } >"$RUN/server.conf"
 
-adapt_files
-: >"$DATA/running"
 exec "${server##*/}" "$RUN/server.conf"

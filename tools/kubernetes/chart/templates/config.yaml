@@ -15,44 +15,47 @@ data:
     {{- if and .Values.recreateLostShards (not .Values.join) }}
     recreate-lost-shards
     {{- end }}
+  # Any other job stops.
+  job: {{ include "gossamer.formJob" . }}
 ---
+{{- $scripts := include "gossamer.scripts" . }}
 apiVersion: v1
 kind: ConfigMap
 metadata:
-  name: {{ .Release.Name }}-launch
+  name: {{ $scripts }}
   labels:
     {{- include "gossamer.labels" . | nindent 4 }}
 data:
-  {{- (.Files.Glob "scripts/*").AsConfig | nindent 2 }}
-{{- $old := lookup "v1" "ConfigMap" .Release.Namespace (print .Release.Name "-scripts") }}
-{{- $mounted := false }}
-{{- if eq (dig "metadata" "annotations" "meta.helm.sh/release-name" "" $old) .Release.Name }}
-{{- range (lookup "v1" "Pod" .Release.Namespace "").items }}
-{{- range .spec.volumes }}
-{{- $mounted = or $mounted (eq (dig "configMap" "name" "" .) $old.metadata.name) }}
-{{- end }}
-{{- end }}
-{{- end }}
-{{- if $mounted }}
+  {{- (include "gossamer.toolImage" . | empty | ternary "without-agent/*" "scripts/*" | .Files.Glob).AsConfig | nindent 2 }}
+{{- $mounted := list }}
+{{- range include "gossamer.runningServers" . | fromJsonArray }}{{ $mounted = concat $mounted .configMaps }}{{ end }}
+{{- range $name := without (list (print .Release.Name "-scripts") (print .Release.Name "-launch")) $scripts }}
+{{- $old := lookup "v1" "ConfigMap" $.Release.Namespace $name }}
+{{- if and (has $name $mounted) (eq (dig "metadata" "annotations" "meta.helm.sh/release-name" "" $old) $.Release.Name) }}
 ---
-# Pods of releases up to 0.4.0 have no agent, and run these probes and hooks until they are replaced.
+# Pods of earlier releases run these scripts until they are replaced.
 apiVersion: v1
 kind: ConfigMap
 metadata:
-  name: {{ $old.metadata.name }}
+  name: {{ $name }}
   labels:
-    {{- include "gossamer.labels" . | nindent 4 }}
+    {{- include "gossamer.labels" $ | nindent 4 }}
 data: {{ toJson $old.data }}
 {{- end }}
-{{- $secrets := list }}
-{{- if and .Values.auth.enabled (not .Values.auth.existingSecret) }}
-{{- $secrets = append $secrets .Release.Name }}
+{{- end }}
+{{- /* The name of each Secret, and the password that it gets if it does not exist. */}}
+{{- $secrets := dict }}
+{{- $used := include "gossamer.runningSecrets" . | fromJsonArray }}
+{{- $own := lookup "v1" "Secret" .Release.Namespace .Release.Name }}
+{{- $isOwn := eq (dig "metadata" "annotations" "meta.helm.sh/release-name" "" $own) .Release.Name }}
+{{- if or (and .Values.auth.enabled (not .Values.auth.existingSecret)) (and $isOwn (has .Release.Name $used)) }}
+{{- $_ := set $secrets .Release.Name "" }}
+{{- range $used }}{{ $_ := set $secrets $.Release.Name (lookup "v1" "Secret" $.Release.Namespace . | dig "data" "password" "") }}{{ end }}
 {{- end }}
 {{- if and .Values.metrics.enabled (not .Values.metrics.existingSecret) }}
-{{- $secrets = append $secrets (printf "%s-metrics" .Release.Name) }}
+{{- $_ := set $secrets (printf "%s-metrics" .Release.Name) "" }}
 {{- end }}
-{{- range $name := $secrets }}
-{{- $secret := lookup "v1" "Secret" $.Release.Namespace $name }}
+{{- range $name, $password := $secrets }}
 ---
 apiVersion: v1
 kind: Secret
@@ -61,8 +64,8 @@ metadata:
   labels:
     {{- include "gossamer.labels" $ | nindent 4 }}
 data:
-  # An upgrade keeps the password.
-  password: {{ dig "data" "password" (randAlphaNum 32 | b64enc) $secret }}
+  # An upgrade keeps the password, and the Secret for as long as a server uses it.
+  password: {{ lookup "v1" "Secret" $.Release.Namespace $name | dig "data" "password" ($password | default (randAlphaNum 32 | b64enc)) }}
 {{- end }}
 {{- define "gossamer.config" -}}
 cluster-enabled yes

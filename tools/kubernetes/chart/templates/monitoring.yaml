@@ -9,17 +9,20 @@ Fills in a file of ../monitoring: (dict "root" $ "file" name). PromQL strings ge
 {{- define "gossamer.monitoring" -}}
 {{- $release := .root.Release }}
 {{- $shards := list }}
+{{- $prefixes := list }}
 {{- range $shard := until (int .root.Values.shards) }}
+{{- $set := include "gossamer.statefulSet" (list $.root $shard) }}
+{{- $prefixes = append $prefixes (trimSuffix (printf "-%d" $shard) $set) | uniq }}
 {{- $pods := list }}
 {{- range $ordinal := until (int (add1 $.root.Values.replicas)) }}
-{{- $pods = append $pods (printf "label_replace(vector(1), 'pod', 'RELEASE-%d-%d', '', '')" $shard $ordinal) }}
+{{- $pods = append $pods (printf "label_replace(vector(1), 'pod', '%s-%d', '', '')" $set $ordinal) }}
 {{- end }}
 {{- $shards = append $shards (printf "(%s)" (join " or " $pods)) }}
 {{- end }}
 {{- .root.Files.Get (printf "monitoring/%s" .file)
   | replace "EXPECTED" (printf "label_replace(%s, 'namespace', 'NAMESPACE', '', '')" (join " or " $shards))
   | replace "COPIES" (add1 .root.Values.replicas | toString)
-  | replace "PODS" "namespace='NAMESPACE', pod=~'RELEASE-[0-9]+-[0-9]+'"
+  | replace "PODS" (printf "namespace='NAMESPACE', pod=~'%s-[0-9]+-[0-9]+'" (join "-[0-9]+-[0-9]+|" $prefixes))
   | replace "NAMESPACE" $release.Namespace | replace "RELEASE" $release.Name }}
 {{- end }}
 {{- if and .Values.metrics.enabled .Values.metrics.podMonitor }}

@@ -1,21 +1,35 @@
 {{- /*
-A rollback runs only the hooks of its target revision, which may know nothing of a shard that was added later. So the objects of
-such shards carry Helm's resource policy `keep`, and a rollback leaves them running.
+Helm deletes whatever has the name of a hook before it creates the hook, and the hook afterwards. These empty hooks remove objects
+that way, and need no rights in the cluster.
 
-Helm then never deletes them by itself. But it deletes whatever has the name of a hook before it creates the hook, and the hook
-afterwards. These empty hooks remove the objects that way, and need no rights in the cluster: at an uninstall, and in an upgrade
-once the job `retire` has moved their slots away.
+- Unfinished jobs and the gates of other revisions go before anything else happens, since Helm removes neither a hook that has timed out
+  nor the objects of a failed revision. A rollback also removes those of its target, which Helm then creates again: the job has to finish
+  or undo what the failed upgrade has begun.
+- A rollback runs only the hooks of its target revision, which may know nothing of a shard that was added later. So the objects of
+  such shards carry Helm's resource policy `keep`, and a rollback leaves them running. They go at an uninstall, and in an upgrade once
+  the job `retire` has moved their slots away.
 
-Only a Helm that talks to the cluster gets them, since other tools would apply them in place of the real objects.
+Only a Helm that talks to the cluster gets the hooks, since other tools would apply them in place of the real objects.
 */}}
-{{- $sets := lookup "apps/v1" "StatefulSet" .Release.Namespace "" }}
-{{- if $sets }}
+{{- if include "gossamer.isLive" . }}
 {{- $hooks := dict }}
+{{- range $kind, $version := dict "Job" "batch/v1" "Deployment" "apps/v1" }}
+{{- range include "gossamer.objects" (list $ $version $kind) | fromJsonArray }}
+{{- $name := trimPrefix (print $.Release.Name "-") .metadata.name }}
+{{- if and (regexMatch "^(retire|(form|wait)-[0-9]+)$" $name) (not (dig "status" "succeeded" 0 .)) }}
+{{- $_ := set $hooks (printf "%s/%s" $kind .metadata.name) "pre-install,pre-upgrade" }}
+{{- end }}
+{{- end }}
+{{- end }}
+{{- $rerun := list (printf "Job/%s-retire" .Release.Name) (print "Job/" (include "gossamer.formJob" .)) }}
+{{- with include "gossamer.gate" . }}{{ $rerun = append $rerun (print "Deployment/" .) }}{{ end }}
+{{- range $rerun }}
+{{- $_ := set $hooks . (list (get $hooks .) "pre-rollback" | compact | join ",") }}
+{{- end }}
 {{- $least := include "gossamer.leastShards" . | int }}
-{{- $services := (lookup "v1" "Service" .Release.Namespace "").items }}
-{{- range $kind, $objects := dict "StatefulSet" $sets.items "Service" $services }}
-{{- range $objects }}
-{{- $numbers := trimPrefix (printf "%s-" $.Release.Name) .metadata.name }}
+{{- range $kind, $version := dict "StatefulSet" "apps/v1" "Service" "v1" }}
+{{- range include "gossamer.objects" (list $ $version $kind) | fromJsonArray }}
+{{- $numbers := .metadata.name | trimPrefix (print $.Release.Name "-") | trimPrefix (print (include "gossamer.shortName" $) "-") }}
 {{- if and (eq (dig "metadata" "annotations" "meta.helm.sh/release-name" "" .) $.Release.Name)
   (eq (dig "metadata" "annotations" "helm.sh/resource-policy" "" .) "keep")
   (regexMatch "^[0-9]+(-[0-9]+)?$" $numbers) (ge (splitList "-" $numbers | first | int) $least) }}
@@ -25,41 +39,43 @@ Only a Helm that talks to the cluster gets them, since other tools would apply t
 {{- end }}
 {{- /* What this revision has stays until the uninstall. */}}
 {{- range $shard := untilStep $least (int .Values.shards) 1 }}
-{{- $_ := set $hooks (printf "StatefulSet/%s-%d" $.Release.Name $shard) "pre-delete" }}
+{{- $name := include "gossamer.statefulSet" (list $ $shard) }}
+{{- $_ := set $hooks (print "StatefulSet/" $name) "pre-delete" }}
 {{- if eq $.Values.endpoint "ip" }}
 {{- range $ordinal := until (int (add1 $.Values.replicas)) }}
-{{- $_ := set $hooks (printf "Service/%s-%d-%d" $.Release.Name $shard $ordinal) "pre-delete" }}
+{{- $_ := set $hooks (printf "Service/%s-%d" $name $ordinal) "pre-delete" }}
 {{- end }}
 {{- end }}
 {{- end }}
 {{- range $object, $hook := $hooks }}
+{{- $kind := dir $object }}
 ---
-apiVersion: {{ eq (dir $object) "Service" | ternary "v1" "apps/v1" }}
-kind: {{ dir $object }}
+apiVersion: {{ get (dict "Service" "v1" "Job" "batch/v1") $kind | default "apps/v1" }}
+kind: {{ $kind }}
 metadata:
   name: {{ base $object }}
+  # If Helm is interrupted, the hook stays, and the next upgrade has to find it.
+  labels:
+    {{- include "gossamer.release" $ | nindent 4 }}
   annotations:
     helm.sh/hook: {{ $hook }}
-    # After the job `retire`, and not at all if that fails.
-    helm.sh/hook-weight: "1"
+    # The job `retire` has the weight 0. What follows it does not happen if it fails.
+    helm.sh/hook-weight: {{ has $kind (list "Job" "Deployment") | ternary "-1" "1" | quote }}
     helm.sh/hook-delete-policy: before-hook-creation,hook-succeeded
 spec:
-  {{- if eq (dir $object) "Service" }}
+  {{- $pod := include "gossamer.idlePod" (dict "root" $ "name" "removed") | fromYaml }}
+  {{- if eq $kind "Service" }}
   clusterIP: None
+  {{- else if eq $kind "Job" }}
+  completions: 0
+  {{- $_ := set $pod.template.spec "restartPolicy" "Never" }}
+  template: {{ toJson $pod.template }}
   {{- else }}
   replicas: 0
+  {{- if eq $kind "StatefulSet" }}
   serviceName: {{ $.Release.Name }}-nodes
-  selector: {matchLabels: {gossamer/removed: "true"}}
-  template:
-    metadata: {labels: {gossamer/removed: "true"}}
-    spec:
-      securityContext:
-        {{- include "gossamer.podSecurity" $ | nindent 8 }}
-      containers:
-        - name: unused
-          image: {{ include "gossamer.image" $ }}
-          securityContext:
-            {{- include "gossamer.containerSecurity" $ | nindent 12 }}
+  {{- end }}
+  {{- toYaml $pod | nindent 2 }}
   {{- end }}
 {{- end }}
 {{- end }}

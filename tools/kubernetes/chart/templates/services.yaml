@@ -33,7 +33,7 @@ spec:
 apiVersion: v1
 kind: Service
 metadata:
-  name: {{ $.Release.Name }}-{{ $shard }}-{{ $ordinal }}
+  name: {{ include "gossamer.statefulSet" (list $ $shard) }}-{{ $ordinal }}
   labels:
     {{- include "gossamer.labels" $ | nindent 4 }}
   {{- include "gossamer.keep" $shard }}
@@ -43,7 +43,7 @@ spec:
   ipFamilies: [{{ first . }}]
   {{- end }}
   publishNotReadyAddresses: true
-  selector: {statefulset.kubernetes.io/pod-name: {{ $.Release.Name }}-{{ $shard }}-{{ $ordinal }}}
+  selector: {statefulset.kubernetes.io/pod-name: {{ include "gossamer.statefulSet" (list $ $shard) }}-{{ $ordinal }}}
   ports: [{name: client, port: {{ $.Values.port }}}, {name: bus, port: {{ add $.Values.port 10000 }}}]
 {{- end }}
 {{- end }}

@@ -7,22 +7,22 @@
 - {name: DATA, value: /data}
 # In memory, so that the password does not reach the disk; a volume of its own would keep `kubectl drain` from the pod.
 - {name: RUN, value: /dev/shm}
-- {name: FAILOVER_S, value: {{ mul 3 .Values.nodeTimeoutSeconds | quote }}}
 {{- end }}
 {{- $probePort := eq (int .Values.port) 9122 | ternary 9123 9122 }}
 {{- /* The rest of the grace period is for the last snapshot. */}}
 {{- $handover := min (add (include "gossamer.dnsCache" .) 60) (div .Values.terminationGracePeriodSeconds 2) }}
+{{- $failover := mul 3 .Values.nodeTimeoutSeconds }}
 {{- $ownUser := eq (include "gossamer.user" .) "999" }}
 {{- $users := .Values.auth.usersSecret }}
 {{- $usersVersion := and $users (lookup "v1" "Secret" .Release.Namespace $users | dig "metadata" "resourceVersion" "") }}
-{{- include "gossamer.checkPort" . }}
+{{- $tools := include "gossamer.toolImage" . }}
+{{- $scripts := include "gossamer.scripts" . }}
 {{- range $shard := until (int .Values.shards) }}
-{{- include "gossamer.checkVolume" (dict "root" $ "shard" $shard) }}
 ---
 apiVersion: apps/v1
 kind: StatefulSet
 metadata:
-  name: {{ $.Release.Name }}-{{ $shard }}
+  name: {{ include "gossamer.statefulSet" (list $ $shard) }}
   labels:
     {{- include "gossamer.labels" $ | nindent 4 }}
     gossamer/shard: {{ $shard | quote }}
@@ -83,16 +83,18 @@ spec:
         - name: config
           configMap: {name: {{ $.Release.Name }}-config}
         - name: scripts
-          configMap: {name: {{ $.Release.Name }}-launch, defaultMode: 0555}
+          configMap: {name: {{ $scripts }}, defaultMode: 0555}
+      {{- if $tools }}
       initContainers:
         # A sidecar, which starts before the server and ends after it.
         - name: agent
           restartPolicy: Always
-          image: {{ include "gossamer.toolImage" $ }}
+          image: {{ $tools }}
           imagePullPolicy: {{ $.Values.image.pullPolicy }}
           command: [gossamer-reconcile, agent]
           env:
             {{- include "gossamer.podEnvironment" $ | nindent 12 }}
+            - {name: FAILOVER_S, value: {{ quote $failover }}}
             - {name: MEMBERS, value: /config/members}
             - {name: PROBE_PORT, value: {{ quote $probePort }}}
             - {name: HANDOVER_S, value: {{ quote $handover }}}
@@ -103,6 +105,7 @@ spec:
             - {name: data, mountPath: /data}
             - {name: config, mountPath: /config}
             {{- include "gossamer.mounts" $ | nindent 12 }}
+      {{- end }}
       containers:
         - name: server
           image: {{ include "gossamer.image" $ }}
@@ -110,6 +113,8 @@ spec:
           command: [/scripts/start.sh]
           env:
             {{- include "gossamer.podEnvironment" $ | nindent 12 }}
+            # Without an agent, the script waits that long whatever the files are.
+            - {name: FAILOVER_S, value: {{ or $tools (ne $.Values.persistence.mode "aof") | empty | ternary 0 $failover | quote }}}
             {{- if $users }}
             - {name: USERS, value: /users/users.acl}
             {{- end }}
@@ -134,12 +139,15 @@ spec:
           ports:
             - {name: client, containerPort: {{ $.Values.port }}}
             - {name: bus, containerPort: {{ add $.Values.port 10000 }}}
+          {{- if $tools }}
           # The agent asks the server. A broken agent must not end it, so the agent reports only a failure.
           livenessProbe:
             exec: {command: [test, "!", -e, /dev/shm/agent/unresponsive]}
-            periodSeconds: 30
+            periodSeconds: 10
             timeoutSeconds: 10
-            failureThreshold: 3
+            failureThreshold: 4
+            # A server that hangs can neither hand over nor save.
+            terminationGracePeriodSeconds: 10
           readinessProbe:
             httpGet: {port: {{ $probePort }}}
             periodSeconds: 3
@@ -147,6 +155,27 @@ spec:
             failureThreshold: 2
           lifecycle:
             preStop: {exec: {command: [/scripts/ask.sh, stopping, {{ add $handover $.Values.lingerSeconds 5 | quote }}]}}
+          {{- else }}
+          {{- $self := printf "127.0.0.1:%v" $.Values.port | quote }}
+          startupProbe:
+            exec: {command: [/scripts/alive.sh, {{ $self }}]}
+            periodSeconds: 5
+            timeoutSeconds: 10
+            failureThreshold: {{ add 60 $.Values.nodeTimeoutSeconds }}
+          livenessProbe:
+            exec: {command: [/scripts/alive.sh, {{ $self }}]}
+            periodSeconds: 10
+            timeoutSeconds: 10
+            failureThreshold: 4
+            terminationGracePeriodSeconds: 10
+          readinessProbe:
+            exec: {command: [/scripts/ready.sh, {{ $self }}]}
+            periodSeconds: 5
+            timeoutSeconds: 20
+            failureThreshold: 2
+          lifecycle:
+            preStop: {exec: {command: [/scripts/stop.sh, {{ $self }}]}}
+          {{- end }}
           resources:
             requests: {cpu: {{ $.Values.cpu }}, memory: {{ $.Values.memory }}}
             limits: {memory: {{ $.Values.memory }}{{ with $.Values.cpuLimit }}, cpu: {{ . }}{{ end }}}
@@ -181,7 +210,7 @@ spec:
             - {name: REDIS_EXPORTER_SKIP_TLS_VERIFICATION, value: "true"}
           {{- end }}
           volumeMounts:
-            {{- include "gossamer.mounts" $ | nindent 12 }}
+            {{- include "gossamer.tlsMount" $ | nindent 12 }}
             {{- if not $ownUser }}
             # It has the server's user, so this hides the configuration with the password.
             - {name: scripts, mountPath: /dev/shm}
