@@ -4,6 +4,7 @@
 #include <gtest/gtest.h>
 #include <sys/wait.h>
 
+#include <algorithm>
 #include <cstdlib>
 #include <fstream>
 #include <set>
@@ -18,8 +19,10 @@
 namespace gossamer {
 namespace {
 
+using ::testing::Contains;
 using ::testing::HasSubstr;
 using ::testing::IsEmpty;
+using ::testing::Not;
 using ::testing::StartsWith;
 
 constexpr const char* kQuickstart = "scenarios/quickstart.yaml";
@@ -35,27 +38,60 @@ TEST_F(CliTest, EveryOptionNamesItsValue) {
   for (const std::string_view line : SplitWords(manual, "\n")) {
     EXPECT_FALSE(line.ends_with("\\fIVALUE\\fR")) << line;
   }
-  const std::string help = Run("audit --help").out;
+  const std::string help = Run("audit --help-all").out;
   for (const char* option : {"--user USER", "--data-size SIZE", "--cacert FILE"}) {
     EXPECT_THAT(help, HasSubstr(option));
   }
 }
 
-TEST_F(CliTest, HelpOfEveryCommand) {
-  for (const std::string command :
-       {"", "run ", "check ", "list ", "schema ", "completion ", "man ", "digests ", "fidelity ",
-        "replay ", "replay-node ", "diff ", "explain "}) {
-    SCOPED_TRACE(command);
-    const Result result = Run(command + "--help");
-    EXPECT_EQ(result.code, 0);
-    for (const char* part : {"\nUsage: gossamer-sim ", "\nExamples:\n", "\nExit codes:\n",
-                             "\nEverywhere:\n", "--color auto|always|never", "man -l"}) {
-      EXPECT_THAT(result.out, HasSubstr(part));
-    }
-    EXPECT_THAT(result.out, HasSubstr(command));
-    for (const std::string_view line : SplitWords(result.out, "\n")) EXPECT_LE(line.size(), 100u);
+// Returns the commands, as the manual page lists them.
+std::vector<std::string> CommandsIn(std::string manual) {
+  std::erase(manual, '\\');
+  std::vector<std::string> commands;
+  for (const std::string_view line : SplitWords(manual, "\n")) {
+    if (line.starts_with(".SS ")) commands.emplace_back(line.substr(4));
   }
-  EXPECT_THAT(Run("run --help").out, HasSubstr("--transport typed|wire|shadow"));
+  return commands;
+}
+
+TEST_F(CliTest, TheFirstHelpFitsAScreenAndTheCompleteOneHasEveryCommand) {
+  const std::string first = Run("--help").out;
+  EXPECT_LE(std::ranges::count(first, '\n'), 24);
+  for (const char* part : {"\nSimulate an outage:\n  new ", "\n  audit ", "--help-all"}) {
+    EXPECT_THAT(first, HasSubstr(part));
+  }
+  EXPECT_THAT(first, Not(HasSubstr("digests")));
+  const std::string all = Run("--help-all").out;
+  const std::vector<std::string> commands = CommandsIn(Run("man").out);
+  EXPECT_THAT(commands, Contains("digests"));
+  for (const std::string& command : commands) EXPECT_THAT(all, HasSubstr("\n  " + command + " "));
+}
+
+TEST_F(CliTest, HelpOfEveryCommand) {
+  for (const std::string& command : CommandsIn(Run("man").out)) {
+    SCOPED_TRACE(command);
+    const Result first = Run(command + " --help");
+    const Result all = Run(command + " --help-all");
+    EXPECT_EQ(first.code, 0);
+    EXPECT_EQ(all.code, 0);
+    EXPECT_LE(std::ranges::count(first.out, '\n'), 30);
+    EXPECT_THAT(first.out, HasSubstr("\nUsage: gossamer-sim " + command));
+    EXPECT_THAT(first.out, HasSubstr("\nExamples:\n  "));
+    for (const char* part : {"\nExamples:\n", "\nExit codes:\n", "\nEverywhere:\n",
+                             "--color auto|always|never", "man -l"}) {
+      EXPECT_THAT(all.out, HasSubstr(part));
+    }
+    const std::vector<std::string_view> named = SplitWords(first.out, " ,\n");
+    const std::string both = first.out + all.out;
+    for (const std::string_view line : SplitWords(both, "\n")) {
+      EXPECT_LE(line.size(), 100u);
+      if (!line.starts_with("  -")) continue;
+      EXPECT_THAT(named, Contains(SplitWords(line, " ,").front()));
+    }
+  }
+  EXPECT_THAT(Run("run --help").out, HasSubstr("--html FILE"));
+  EXPECT_THAT(Run("run --help").out, Not(HasSubstr("typed|wire|shadow")));
+  EXPECT_THAT(Run("run --help-all").out, HasSubstr("--transport typed|wire|shadow"));
 }
 
 // FILE is the default name of a value. The manual page has the options of all commands.
@@ -73,7 +109,7 @@ TEST_F(CliTest, OnlyFilesAreCalledFile) {
     found.insert(line.substr(dashes + 2, end - dashes - 2));
   }
   EXPECT_THAT(found, ::testing::UnorderedElementsAreArray(files));
-  EXPECT_THAT(Run("audit --help").out, HasSubstr("--pass PASSWORD"));
+  EXPECT_THAT(Run("audit --help-all").out, HasSubstr("--pass PASSWORD"));
 }
 
 TEST_F(CliTest, ColoursAreAskedForOrOnATerminal) {

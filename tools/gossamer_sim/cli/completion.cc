@@ -137,7 +137,8 @@ std::string Zsh(const CLI::App& app) {
 _gossamer_sim() {
   local state
   local -a commands
-  _arguments -C '--help[Print help]' '--version[Print the version]' '1: :->command' '*:: :->rest'
+  _arguments -C '--help[Print help]' '--help-all[Print the complete help]' \
+    '--version[Print the version]' '1: :->command' '*:: :->rest'
   case $state in
     command)
       commands=(
@@ -186,7 +187,7 @@ std::string FishCommand(const CLI::App& command) {
 std::string Fish(const CLI::App& app) {
   std::string out =
       "# fish completion for gossamer-sim\n"
-      "complete -c gossamer-sim -n __fish_use_subcommand -f -l help -l version\n";
+      "complete -c gossamer-sim -n __fish_use_subcommand -f -l help -l help-all -l version\n";
   for (const CLI::App* command : app.get_subcommands({})) out += FishCommand(*command);
   return out;
 }

@@ -4,8 +4,10 @@
 
 #include <algorithm>
 #include <memory>
+#include <span>
 #include <utility>
 
+#include "core/base/words.h"
 #include "sim/text/paint.h"
 #include "sim/text/text_format.h"
 #include "tools/gossamer_sim/cli/completion.h"
@@ -16,27 +18,59 @@ namespace {
 
 constexpr size_t kNameColumns = 28;
 constexpr size_t kMostWordsShown = 4;
+constexpr size_t kFirstExamples = 3;
+constexpr const char* kEverywhere = "Everywhere";
 
+struct CommandGroup {
+  std::string_view title;
+  std::string_view commands;
+};
+// A test requires every command to be in one of the two tables.
+constexpr CommandGroup kFirstCommands[] = {{"Simulate an outage", "new run explain"},
+                                           {"Improve a cluster", "audit compare sweep"},
+                                           {"Find bugs in a server or a client", "fuzz"}};
+constexpr CommandGroup kFurtherCommands[] = {
+    {"Write scenarios", "check list schema"},
+    {"Work with results", "plot merge shrink replay diff replay-node"},
+    {"Set up a shell", "completion man"},
+    {"Develop Gossamer", "digests fidelity"}};
+
+// The options that --help describes. A command that is not listed has few, and all are described.
+constexpr std::pair<std::string_view, std::string_view> kCommonOptions[] = {
+    {"audit", "--server-version --zones --user --askpass --tls --html"},
+    {"compare", "--rules --config --seeds --jobs --html"},
+    {"explain", "--node --at --seed --rules"},
+    {"fuzz", "--budget --rules --binary --app --fail-fast --findings"},
+    {"new", "--lose --out --server-version --zones --shards --askpass --tls"},
+    {"plot", "--out --x --y --as --series"},
+    {"run", "--html --seeds --rules --app --binary --json"},
+    {"shrink", "--seed --rules --binary --out"},
+    {"sweep", "--seeds --cell --figure --out --html"}};
+
+// --help shows the first kFirstExamples lines of each.
 struct Examples {
   std::string_view command;
   std::string_view lines;
 };
 constexpr Examples kExamples[] = {
-    {"gossamer-sim", R"(  gossamer-sim audit 10.0.0.1:6379 --html audit.html
-  gossamer-sim run scenarios/quickstart.yaml
-  gossamer-sim run scenarios/quickstart.yaml --seeds 1..20 --html report.html
-  gossamer-sim new nodes.txt --server-version valkey-8.1 --lose shard=0 --out first.yaml
-  gossamer-sim check scenarios/*/*.yaml
-  gossamer-sim explain scenarios/quickstart.yaml --seed 7 --node 1
+    {"gossamer-sim", R"(  gossamer-sim new 10.0.0.1:6379 --out outage.yaml
+  gossamer-sim run outage.yaml --html report.html
+  gossamer-sim audit 10.0.0.1:6379
+  gossamer-sim run outage.yaml --seeds 1..20
+  gossamer-sim explain outage.yaml --seed 7 --node 1
+  gossamer-sim check outage.yaml
   gossamer-sim list faults
 )"},
-    {"audit", R"(  gossamer-sim audit 10.0.0.1:6379 --user ops --askpass --tls --html audit.html
+    {"audit", R"(  gossamer-sim audit 10.0.0.1:6379 --html audit.html
+  gossamer-sim audit 10.0.0.1:6379 --user ops --askpass --tls
   gossamer-sim audit nodes.txt --server-version valkey-8.1 --zones a=10.1.*,b=10.2.*,c=10.3.*
   kubectl get pods,nodes -o json > pods.json
   gossamer-sim audit nodes.txt --kubernetes pods.json --library jedis-5 --tolerate-pause 3s
   gossamer-sim audit 10.0.0.1:6379 --quiet --max-outage 30s --skip restarts --json > audit.json
 )"},
-    {"run", R"(  gossamer-sim run scenarios/quickstart.yaml
+    {"run", R"(  gossamer-sim run scenarios/quickstart.yaml --html report.html
+  gossamer-sim run scenarios/quickstart.yaml --seeds 1..20 --rules valkey-9.1
+  gossamer-sim run scenarios/apps/host_loss.yaml --app '/usr/bin/python3 scenarios/apps/worker.py'
   gossamer-sim run scenarios/storm/ten_percent_2000.yaml --seeds 1..20 --jobs 2 --json > storm.json
   gossamer-sim run scenarios/quickstart.yaml --seed 0x2a --events - --quiet | grep fail-set
   gossamer-sim run scenarios/quickstart.yaml --rules valkey-8.0 --cpu redis-7
@@ -47,11 +81,12 @@ constexpr Examples kExamples[] = {
   gossamer-sim run scenarios/quickstart.yaml --seeds 1..50 --save-baseline base.jsonl
   gossamer-sim run scenarios/quickstart.yaml --seeds 1..50 --baseline base.jsonl
 )"},
-    {"new", R"(  gossamer-sim new 10.0.0.7:6379 --kubernetes pods.json --lose host=worker-2
-  redis-cli cluster nodes > nodes.txt
+    {"new", R"(  gossamer-sim new 10.0.0.7:6379 --out primary.yaml
   gossamer-sim new nodes.txt --server-version redis-7.0.15 --lose host=10.0.0.7 --out host.yaml
-  gossamer-sim new nodes.txt --lose zone=a --zones a=10.1.0.0/16,b=10.2.0.0/16 --out zone_a.yaml
   gossamer-sim new --shards 30 --replicas 1 --lose 10% --out storm.yaml
+  redis-cli cluster nodes > nodes.txt
+  gossamer-sim new nodes.txt --lose zone=a --zones a=10.1.0.0/16,b=10.2.0.0/16 --out zone_a.yaml
+  gossamer-sim new 10.0.0.7:6379 --kubernetes pods.json --lose host=worker-2
   gossamer-sim new --from-inputs node.log --out incident.yaml
 )"},
     {"check", R"(  gossamer-sim check my-scenario.yaml
@@ -97,8 +132,10 @@ constexpr Examples kExamples[] = {
      R"(  gossamer-sim plot results.jsonl --out plot.svg --x bytes_per_s_node --y covered --panel size
   gossamer-sim plot results.jsonl --out curve.svg --as lines --x victims --y pfail_to_covered
 )"},
-    {"fuzz", R"(  gossamer-sim fuzz --bugs vote-twice --fail-fast
+    {"fuzz", R"(  gossamer-sim fuzz --binary valkey-server --budget 10m
+  gossamer-sim fuzz --app '/usr/bin/python3 worker.py' --fail-fast
   gossamer-sim fuzz --budget 8h --rules valkey-9.1 --out night.jsonl
+  gossamer-sim fuzz --bugs vote-twice --fail-fast
   gossamer-sim fuzz --budget 8h --shard 3/100    # on the third of 100 machines
 )"},
     {"shrink", R"(  gossamer-sim shrink findings/vote_once_102.yaml
@@ -199,12 +236,16 @@ constexpr std::string_view kFileOptions[] = {
     "--kubernetes", "--markdown",    "--out",     "--pcap",         "--perfetto",    "--points",
     "--prometheus", "--record",      "--samples", "--save-baseline"};
 
+std::vector<std::string> Spellings(const CLI::Option& option) {
+  std::vector<std::string> out;
+  for (const std::string& name : option.get_snames()) out.push_back("-" + name);
+  for (const std::string& name : option.get_lnames()) out.push_back("--" + name);
+  return out;
+}
+
 std::string Names(const CLI::App& command, const CLI::Option& option) {
   if (option.get_positional()) return option.get_name(true);
-  std::string out;
-  for (const std::string& name : option.get_snames()) out += "-" + name + ", ";
-  for (const std::string& name : option.get_lnames()) out += "--" + name + ", ";
-  out.resize(out.size() - 2);
+  const std::string out = Joined(Spellings(option));
   const std::string value = ValueName(command, option);
   return value.empty() ? out : out + " " + value;
 }
@@ -217,26 +258,84 @@ std::string Row(const std::string& name, const std::string& text) {
   return lines.replace(0, left.size(), left);
 }
 
+std::string OptionRow(const CLI::App& command, const CLI::Option& option) {
+  const bool must = option.get_required() && !option.get_positional();
+  return Row(Names(command, option), option.get_description() + (must ? " (required)" : ""));
+}
+
+// Returns the positionals of a command, and then the options that most of its users need.
+std::vector<const CLI::Option*> CommonOptions(const CLI::App& command) {
+  const auto* listed = std::ranges::find_if(
+      kCommonOptions, [&](const auto& entry) { return entry.first == command.get_name(); });
+  const bool all = listed == std::end(kCommonOptions);
+  std::vector<const CLI::Option*> out = command.get_options([&](const CLI::Option* option) {
+    return option->get_positional() || (all && option->get_group() != kEverywhere);
+  });
+  if (all) return out;
+  for (const std::string_view name : SplitWords(listed->second)) {
+    out.push_back(command.get_option(std::string(name)));
+  }
+  return out;
+}
+
+std::string FirstExamples(std::string_view command) {
+  std::vector<std::string_view> lines = SplitWords(ExamplesOf(command), "\n");
+  lines.resize(std::min(lines.size(), kFirstExamples));
+  return Joined(lines, "\n") + "\n";
+}
+
 class HelpFormatter : public CLI::FormatterBase {
  public:
   explicit HelpFormatter(bool color) : paint_(color) {}
 
   std::string make_help(const CLI::App* app, std::string /*name*/,
-                        CLI::AppFormatMode /*mode*/) const override {
-    std::string out = app->get_description() + ".\n\n" + Usage(*app);
-    if (app->get_parent() == nullptr) out += Commands(*app);
-    out += Options(*app);
-    out += "\n" + Title("Examples:") + "\n" +
-           std::string(ExamplesOf(app->get_parent() == nullptr ? "gossamer-sim" : app->get_name()));
-    out += "\n" + Title("Exit codes:") + "\n";
-    for (const ExitCodeInfo& code : ExitCodes()) {
-      out += Row(std::string(code.code), std::string(code.about));
-    }
-    return out + "\n" + Title("More:") + " gossamer-sim man | man -l -\n";
+                        CLI::AppFormatMode mode) const override {
+    const std::string head = app->get_description() + ".\n\n" + Usage(*app);
+    if (mode == CLI::AppFormatMode::All) return head + Everything(*app);
+    return head + (app->get_parent() == nullptr ? FirstOfProgram(*app) : FirstOfCommand(*app));
   }
 
  private:
   std::string Title(std::string_view text) const { return paint_(sim::Tone::kTitle, text); }
+
+  std::string Section(std::string_view title, std::string_view lines) const {
+    return lines.empty() ? "" : "\n" + Title(std::string(title) + ":") + "\n" + std::string(lines);
+  }
+
+  std::string FirstOfProgram(const CLI::App& app) const {
+    return Commands(app, kFirstCommands) + Section("Examples", FirstExamples(app.get_name())) +
+           "\n" + Title("More:") +
+           " gossamer-sim COMMAND --help, --version, or --help-all for the other commands\n";
+  }
+
+  // Every option is at least named, because scripts search this text to learn what is supported.
+  std::string FirstOfCommand(const CLI::App& command) const {
+    const std::vector<const CLI::Option*> common = CommonOptions(command);
+    std::string rows;
+    for (const CLI::Option* option : common) rows += OptionRow(command, *option);
+    std::vector<std::string> others;
+    for (const CLI::Option* option : OptionsOf(command)) {
+      if (!std::ranges::contains(common, option)) others.push_back(Joined(Spellings(*option), " "));
+    }
+    return Section("Examples", FirstExamples(command.get_name())) +
+           Section("Common options", rows) +
+           Section("Other options, which --help-all describes",
+                   sim::Wrap(Joined(others, " "), 2, 0));
+  }
+
+  std::string Everything(const CLI::App& app) const {
+    std::string out;
+    if (app.get_parent() == nullptr) {
+      out = Commands(app, kFirstCommands) + Commands(app, kFurtherCommands);
+    }
+    out += Section("Examples", ExamplesOf(app.get_name())) + Options(app);
+    std::string codes;
+    for (const ExitCodeInfo& code : ExitCodes()) {
+      codes += Row(std::string(code.code), std::string(code.about));
+    }
+    return out + Section("Exit codes", codes) + "\n" + Title("More:") +
+           " gossamer-sim man | man -l -\n";
+  }
 
   std::string Usage(const CLI::App& app) const {
     std::string out = Title("Usage:") + " gossamer-sim";
@@ -253,12 +352,17 @@ class HelpFormatter : public CLI::FormatterBase {
     return out + "\n";
   }
 
-  std::string Commands(const CLI::App& app) const {
-    std::string out = "\n" + Title("Commands:") + "\n";
-    for (const CLI::App* command : app.get_subcommands({})) {
-      out += Row(command->get_name(), command->get_description());
+  std::string Commands(const CLI::App& app, std::span<const CommandGroup> groups) const {
+    std::string out;
+    for (const CommandGroup& group : groups) {
+      std::string rows;
+      for (const std::string_view word : SplitWords(group.commands)) {
+        const std::string name(word);
+        rows += Row(name, app.get_subcommand(name)->get_description());
+      }
+      out += Section(group.title, rows);
     }
-    return out + "  gossamer-sim COMMAND --help describes a command.\n";
+    return out;
   }
 
   std::string Options(const CLI::App& app) const {
@@ -269,12 +373,11 @@ class HelpFormatter : public CLI::FormatterBase {
     }
     std::string out;
     for (const std::string& group : groups) {
-      out += "\n" + Title(group + ":") + "\n";
+      std::string rows;
       for (const CLI::Option* option : OptionsOf(app)) {
-        if (GroupOf(*option) != group) continue;
-        const bool must = option->get_required() && !option->get_positional();
-        out += Row(Names(app, *option), option->get_description() + (must ? " (required)" : ""));
+        if (GroupOf(*option) == group) rows += OptionRow(app, *option);
       }
+      out += Section(group, rows);
     }
     return out;
   }
@@ -303,11 +406,12 @@ bool HelpInColor(int argc, const char* const* argv) {
 
 void SetHelp(CLI::App* app, bool color) {
   const auto formatter = std::make_shared<HelpFormatter>(color);
-  app->formatter(formatter);
-  app->get_help_ptr()->group("Everywhere")->description("Print this help");
-  for (CLI::App* command : app->get_subcommands({})) {
-    command->formatter(formatter);
-    command->get_help_ptr()->group("Everywhere")->description("Print this help");
+  std::vector<CLI::App*> all = app->get_subcommands({});
+  all.push_back(app);
+  for (CLI::App* each : all) {
+    each->formatter(formatter);
+    each->get_help_ptr()->group(kEverywhere)->description("Print what is needed most often");
+    each->set_help_all_flag("--help-all", "Print the complete help")->group(kEverywhere);
   }
 }
 
@@ -318,16 +422,13 @@ std::vector<const CLI::Option*> OptionsOf(const CLI::App& command) {
       if (wanted(*option)) out.push_back(option);
     }
   };
-  const auto is = [](const CLI::Option& option, std::string_view name) {
-    return option.get_name() == name;
-  };
+  const auto is_help = [](const CLI::Option& o) { return o.get_name().starts_with("--help"); };
   add(command, [](const CLI::Option& o) { return o.get_positional(); });
-  add(command,
-      [&](const CLI::Option& o) { return !o.get_positional() && o.get_name() != "--help"; });
-  add(command, [&](const CLI::Option& o) { return is(o, "--help"); });
+  add(command, [&](const CLI::Option& o) { return !o.get_positional() && !is_help(o); });
+  add(command, is_help);
   if (command.get_parent() == nullptr) return out;
   add(*command.get_parent(),
-      [&](const CLI::Option& o) { return !is(o, "--help") && !is(o, "--version"); });
+      [&](const CLI::Option& o) { return !is_help(o) && o.get_name() != "--version"; });
   return out;
 }
 

@@ -1,6 +1,6 @@
-// These functions write what --help prints for the program and for each command: purpose, usage,
-// options in groups, examples, exit codes, where more stands. The manual is made from the same
-// parts.
+// These functions write the help of the program and of each command. --help fits a screen: it has
+// the common commands or options, and the first examples. --help-all has every command or option in
+// groups, all examples and the exit codes. The manual page is made from the same parts.
 //
 // Lines have at most 100 columns. Thread safety: pure functions.
 #ifndef GOSSAMER_TOOLS_GOSSAMER_SIM_CLI_HELP_H_

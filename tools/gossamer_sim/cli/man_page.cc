@@ -98,7 +98,9 @@ std::string ManPage(const CLI::App& app) {
                     "error.\n";
   out += ".SH OPTIONS\n" + Options(app);
   return out + Commands(app) + ExitStatus() + ".SH EXAMPLES\n" +
-         Literal(ExamplesOf("gossamer-sim"));
+         Literal(ExamplesOf("gossamer-sim")) +
+         ".SH SEE ALSO\n.BR gossamer\\-server (1)\n.PP\nThe manual is in "
+         "share/doc/gossamer/site/index.html, or in site/index.html of the archive.\n";
 }
 
 }  // namespace gossamer::tool
