@@ -1,5 +1,6 @@
 #include "tools/guest_app/output_recorder.h"
 
+#include <algorithm>
 #include <utility>
 
 namespace gossamer::guest {
@@ -7,6 +8,22 @@ namespace {
 
 constexpr size_t kShownLineBytes = 500;
 constexpr size_t kSearchedLineBytes = size_t{1} << 20;
+constexpr Duration kLongestTrace = Millis(100);
+
+bool NamesError(const sim::OutputLine& line) {
+  const std::string& text = line.text;
+  return !text.starts_with(' ') && !text.starts_with('\t') &&
+         (text.contains("Error") || text.contains("Exception") || text.starts_with("panic:"));
+}
+
+// Node, Java and Go print an error before its stack trace, which would displace it.
+void DropOldLine(Instant now, std::deque<sim::OutputLine>* lines) {
+  const bool heads_trace = NamesError(lines->front()) && now - lines->front().at <= kLongestTrace &&
+                           std::none_of(lines->begin() + 1, lines->end(), NamesError);
+  if (!heads_trace) return lines->pop_front();
+  lines->erase(lines->begin() + 1);
+  (*lines)[1] = {(*lines)[1].at, "..."};
+}
 
 void KeepLine(std::string text, Instant now, std::deque<sim::OutputLine>* lines) {
   if (!lines->empty() && lines->back().text == text) {
@@ -15,7 +32,7 @@ void KeepLine(std::string text, Instant now, std::deque<sim::OutputLine>* lines)
     return;
   }
   lines->push_back({now, std::move(text)});
-  if (lines->size() > sim::app::CopyLog::kOutputLines) lines->pop_front();
+  if (lines->size() > sim::app::CopyLog::kOutputLines) DropOldLine(now, lines);
 }
 
 }  // namespace

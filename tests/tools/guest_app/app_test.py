@@ -98,6 +98,11 @@ class Verdicts(Case):
         self.assertIn("Error", app["last_output"][-1]["text"])
         self.assertIn("SIGABRT", self.application(script("os.abort()"), code=1)["text"])
 
+    def test_a_long_stack_trace_does_not_displace_its_error(self) -> None:
+        lines = ["throw err;", "Error: Cannot find module 'ioredis'", *(f"    at frame {i}" for i in range(20)), "Node.js"]
+        app = self.application(script(f"print(*{lines}, sep='\\n'); sys.exit(1)"), "--stop-at", "2s", code=1)
+        self.assertEqual([line["text"] for line in app["last_output"]], [lines[1], "...", *lines[-8:]])
+
     def test_too_little_traffic_is_inconclusive(self):
         self.assertIn("too little traffic", self.application(script("time.sleep(99)"), code=3)["text"])
 
