@@ -3,8 +3,10 @@
 #include <algorithm>
 #include <cstdio>
 #include <cstdlib>
+#include <filesystem>
 #include <functional>
 #include <string>
+#include <system_error>
 #include <thread>
 #include <utility>
 
@@ -289,7 +291,23 @@ void CheckSweep(const Raw& raw, Arguments* out) {
   if (out->sweep.min_seeds == 0) throw UsageError("--min-seeds: expected at least 1");
 }
 
+// Returns the directory of the measurements: below the working directory, or else where a package,
+// the archive or a clone has it, seen from this program.
+std::string MeasurementsDirectory() {
+  constexpr const char* kInSources = "tests/fidelity";
+  std::error_code ignored;
+  const std::filesystem::path prefix =
+      std::filesystem::read_symlink("/proc/self/exe", ignored).parent_path().parent_path();
+  for (const std::filesystem::path& directory :
+       {std::filesystem::path(kInSources), prefix / "share/gossamer/fidelity", prefix / kInSources,
+        prefix.parent_path().parent_path() / kInSources}) {
+    if (std::filesystem::exists(directory / "runs.csv", ignored)) return directory;
+  }
+  return kInSources;
+}
+
 void CheckFidelity(const Raw& raw, Arguments* out) {
+  if (out->files.empty()) out->files = {MeasurementsDirectory()};
   out->fidelity.runs = Number("--runs", raw.runs);
   if (out->fidelity.runs == 0 || out->fidelity.runs > 100000) {
     throw UsageError("--runs: expected 1 to 100000");
@@ -454,7 +472,7 @@ std::vector<std::string_view> TypeWords() {
 std::optional<Arguments> ReadArguments(int argc, const char* const* argv, ExitCode* exit_code) {
   Arguments out;
   Raw raw;
-  CLI::App app("Simulates Valkey clusters: the real bus and failover rules on a virtual clock",
+  CLI::App app("Simulates outages of Valkey and Redis clusters, and reports what they cost",
                "gossamer-sim");
   AddCommands(&app, &raw, &out);
   AddBinaryOptions(&app, &out.binary);

@@ -61,8 +61,6 @@ std::vector<std::string> InputsOf(const Arguments& arguments) {
     inputs.push_back(file + "/runs.csv");
     inputs.push_back(file + "/rates.csv");
   }
-  const bool fidelity = arguments.command == Command::kFidelity;
-  if (fidelity && inputs.empty()) inputs = {"tests/fidelity/runs.csv", "tests/fidelity/rates.csv"};
   for (const std::string& file :
        {arguments.study.points, arguments.baseline.file, arguments.new_scenario.inputs}) {
     if (!file.empty()) inputs.push_back(file);

@@ -177,7 +177,7 @@ void AddFidelity(CLI::App* app, Raw* raw, Arguments* out) {
       app->add_subcommand("fidelity", "Compare simulated times with those of real clusters");
   fidelity
       ->add_option("DIR", out->files,
-                   "Directory with runs.csv and rates.csv; default: tests/fidelity")
+                   "Directory with runs.csv and rates.csv; default: the shipped measurements")
       ->expected(0, 1);
   fidelity->add_option("--runs", raw->runs, "Simulated runs per row; default: 1000");
   fidelity->add_option("--rows", out->fidelity.only_rows,

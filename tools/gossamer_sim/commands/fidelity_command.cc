@@ -269,7 +269,7 @@ ExitCode CompareTimes(const Arguments& arguments, const std::string& path,
 }  // namespace
 
 ExitCode FidelityCommand(const Arguments& arguments) {
-  const std::string directory = arguments.files.empty() ? "tests/fidelity" : arguments.files[0];
+  const std::string& directory = arguments.files[0];
   const std::string path = directory + "/runs.csv";
   auto rows = ReadRows(path, arguments.fidelity.only_rows);
   if (!rows.ok()) return Fail(ExitCode::kUsage, std::string(rows.status().message()));
