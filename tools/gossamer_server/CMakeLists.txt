@@ -56,6 +56,7 @@ add_library(gossamer_server_tool STATIC
   os/process_title.cc os/process_title.h
   os/random_id.h
   os/resources.cc os/resources.h
+  os/runbook.cc os/runbook.h
   os/supervision.cc os/supervision.h
   command_line.cc command_line.h
   config_applier.cc config_applier.h

@@ -34,6 +34,7 @@
 #include "tools/gossamer_server/os/process_files.h"
 #include "tools/gossamer_server/os/process_title.h"
 #include "tools/gossamer_server/os/resources.h"
+#include "tools/gossamer_server/os/runbook.h"
 #include "tools/gossamer_server/os/supervision.h"
 
 namespace gossamer::server {
@@ -58,6 +59,7 @@ constexpr char kHelp[] =
     "  --defaults valkey   use Valkey's defaults: no cluster, protected mode, IPv4 and IPv6.\n"
     "    A link named valkey-server or redis-server does the same\n"
     "  --list-directives   print all directives with their values, defaults and support\n"
+    "  --version           print the version\n"
     "\n"
     "Additional directives:\n"
     "  --gossamer-rules RULES   the cluster rule set: gossamer (the default), redis-7, redis-8,\n"
@@ -255,7 +257,8 @@ int Main(int argc, char** argv) {
   PrepareTitle(argc, argv);
   for (const std::string& word : words) {
     if (word == "--help" || word == "-h") {
-      std::fputs(kHelp, stdout);
+      std::printf("%s\nThe runbook says what to do about a warning:\n  %s\n", kHelp,
+                  RunbookPath().c_str());
       return 0;
     }
     if (word == "--version" || word == "-v") {

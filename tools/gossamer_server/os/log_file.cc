@@ -9,6 +9,8 @@
 #include <chrono>
 #include <ctime>
 
+#include "tools/gossamer_server/os/runbook.h"
+
 namespace gossamer::server {
 namespace {
 
@@ -91,6 +93,7 @@ bool LogFile::Reopen() {
 
 void LogFile::Write(LogLevel level, std::string_view text) {
   if (level < level_) return;
+  const std::string message = WithRunbookPath(text);
   const auto rank = static_cast<size_t>(level);
   const std::string pid = std::to_string(::getpid());
   const std::string stamp = StampOfNow(stamp_);
@@ -99,22 +102,22 @@ void LogFile::Write(LogLevel level, std::string_view text) {
   std::string line;
   switch (format_.load()) {
     case LogFormat::kLegacy:
-      line = pid + ":" + role_.load() + " " + stamp + " " + ".-*#"[rank] + " " + std::string(text);
+      line = pid + ":" + role_.load() + " " + stamp + " " + ".-*#"[rank] + " " + message;
       break;
     case LogFormat::kLogfmt:
       line = "pid=" + pid + " role=" + role + " timestamp=" + LogField(stamp) + " level=" + name +
-             " message=" + LogField(text);
+             " message=" + LogField(message);
       break;
     case LogFormat::kJson:
       line = "{\"pid\":" + pid + ",\"role\":" + LogField(role) +
              ",\"timestamp\":" + LogField(stamp) + ",\"level\":" + LogField(name) +
-             ",\"message\":" + LogField(text) + "}";
+             ",\"message\":" + LogField(message) + "}";
       break;
   }
   line += '\n';
   if (syslog_ident_) {
     constexpr std::array kPriorities = {LOG_DEBUG, LOG_INFO, LOG_NOTICE, LOG_WARNING};
-    ::syslog(kPriorities[rank], "%s", std::string(text).c_str());
+    ::syslog(kPriorities[rank], "%s", message.c_str());
   }
   const std::scoped_lock lock(mutex_);
   // If that fails, as when descriptors run out, the line goes to the previous file.
