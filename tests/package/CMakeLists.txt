@@ -15,8 +15,10 @@ gossamer_package_test(install Install)
 gossamer_package_test(manual Manual)
 gossamer_package_test(deb DebianPackages)
 gossamer_package_test(archive Archive)
-set_tests_properties(package_archive PROPERTIES RUN_SERIAL ON)  # it runs the build
+set_tests_properties(package_archive package_deb PROPERTIES RUN_SERIAL ON)  # they run the build
 gossamer_package_test(subproject Subproject)
+gossamer_add_ctest(package_version
+  COMMAND "${Python3_EXECUTABLE}" "${CMAKE_CURRENT_SOURCE_DIR}/version_test.py" "${CMAKE_COMMAND}" LABELS tools)
 string(TOUPPER "${CMAKE_BUILD_TYPE}" type)
 string(REGEX MATCH "-O[1-3gs]" optimized "${CMAKE_CXX_FLAGS_${type}}")
 gossamer_add_ctest(package_hardening
