@@ -16,9 +16,12 @@ SOURCE = pathlib.Path(__file__).resolve().parents[2]
 RELEASED = SOURCE / "tests/released"
 CONSUMER = RELEASED / "358e2e1/consumer"
 QUICKSTART = "share/gossamer/scenarios/quickstart.yaml"
+RUNBOOK = "tools/manual/server/runbook.md"
+SITE_FILES = ("site/index.html", "site/server/runbook.html", "site/search/search_index.js")
+COMPLETIONS = ("share/bash-completion/completions/gossamer-sim", "share/zsh/vendor-completions/_gossamer-sim",
+               "share/fish/vendor_completions.d/gossamer-sim.fish")
 SIMULATOR_FILES = (
-    "bin/gossamer-sim", "share/man/man1/gossamer-sim.1", "share/bash-completion/completions/gossamer-sim",
-    "share/zsh/vendor-completions/_gossamer-sim", "share/fish/vendor_completions.d/gossamer-sim.fish",
+    "bin/gossamer-sim", "share/man/man1/gossamer-sim.1", *COMPLETIONS,
     "share/gossamer/schema/scenario.schema.json", "share/gossamer/wireshark/cluster_bus.lua", "share/gossamer/many_machines/slurm.sh",
     QUICKSTART, "share/doc/gossamer/copyright", "share/doc/gossamer/copyright.uplot", "share/doc/gossamer/copyright.lua")
 SERVER_FILES = ("bin/gossamer-server", "bin/gossamer-backup", "bin/gossamer-reconcile", "lib/systemd/system/gossamer-server.service",
@@ -56,6 +59,32 @@ class Case(unittest.TestCase):
         self.assertIn(f"Digest: {digest}\n", out)
         self.assertIn("quickstart", (self.work / "report.html").read_text())
 
+    def assert_programs_find_their_files(self, prefix: pathlib.Path, runbook: pathlib.Path, measurements: pathlib.Path) -> None:
+        self.assertTrue(runbook.is_file() and (measurements / "rates.csv").is_file())
+        server = prefix / "bin/gossamer-server"
+        self.assertIn(f"  {runbook}\n", self.run_program(server, "--help"))
+        (self.work / "dump.rdb").write_text("not a snapshot")
+        log = self.run_program(server, "--port", "0", "--unixsocket", "socket", "--cluster-enabled", "no", expected=5)
+        self.assertIn(f"(see {runbook}#a-server-does-not-start)", log)
+        self.assertIn(f"no row of {measurements}/runs.csv ",
+                      self.run_program(prefix / "bin/gossamer-sim", "fidelity", "--rows", "nosuch", expected=2))
+        # The server is found beside the script, so the error is about the snapshot.
+        self.assertIn("nosuch", self.run_program(prefix / "bin/gossamer-backup", "drill", "nosuch", expected=1))
+
+    def assert_programs_describe_themselves(self, prefix: pathlib.Path) -> None:
+        version = self.run_program(prefix / "bin/gossamer-sim", "--version").split()[1]
+        for name in ("gossamer-server", "gossamer-backup"):
+            self.assertEqual(self.run_program(prefix / "bin" / name, "--version"), f"{name} {version}\n")
+        # -S hides redis-py.
+        self.run_program(sys.executable, "-S", prefix / "bin/gossamer-backup", "--version")
+        self.assertIn("python3-redis", self.run_program(sys.executable, "-S", prefix / "bin/gossamer-backup", "drill", ".", expected=1))
+        for name, word in (("gossamer-sim", "transport"), ("gossamer-server", RUNBOOK), ("gossamer-backup", "RANGES"),
+                           ("gossamer-reconcile", "PATIENCE_S")):
+            page = prefix / f"share/man/man1/{name}.1"
+            self.assertIn(word, page.read_text())
+            self.assertNotIn(str(SOURCE), page.read_text().replace("\\", ""))
+            self.assertNotRegex(self.run_program("sh", "-c", 'mandoc -T lint -W warning "$0" | grep -v date; true', page), r"\S")
+
     def build_project(self, source, *options):
         """Builds with CMake's default generator, and returns the build directory."""
         directory = self.work / f"{source.name}-build"
@@ -81,8 +110,13 @@ class Install(Case):
         super().setUp()
         self.run_program("cmake", "--install", build, "--prefix", self.prefix)
 
-    def test_simulator(self):
+    def test_programs(self):
         self.assert_simulator_works(self.prefix, quickstart_digest(SOURCE))
+        self.assert_programs_describe_themselves(self.prefix)
+        self.assert_programs_find_their_files(self.prefix, self.prefix / "share/doc/gossamer-server" / RUNBOOK,
+                                              self.prefix / "share/gossamer/fidelity")
+        self.assertIn(f"Documentation=file:/usr/share/doc/gossamer-server/{RUNBOOK}\n",
+                      (self.prefix / "lib/systemd/system/gossamer-server.service").read_text())
 
     def test_programs_written_against_a_release(self):
         programs = self.build_project(CONSUMER, f"-DCMAKE_PREFIX_PATH={self.prefix}")
@@ -102,6 +136,7 @@ class Manual(Case):
 
 class DebianPackages(Case):
     def test_packages(self):
+        self.run_program("cmake", "--build", build, "--target", "site")
         self.run_program("cpack", "--config", build / "CPackConfig.cmake", "-B", self.work)
         packages = {file.name.split("_")[0]: file for file in self.work.glob("*.deb")}
         self.assertEqual(packages.keys(), {"gossamer", "gossamer-server", "libgossamer-dev"})
@@ -112,9 +147,11 @@ class DebianPackages(Case):
             self.run_program("dpkg-deb", "--extract", file, self.work / name)
         for name in ("gossamer", "gossamer-server"):
             self.assert_manual_is_complete(self.work / name / "usr/share/doc" / name)
+            self.assert_files(self.work / name / "usr/share/doc" / name, SITE_FILES)
 
         fields = self.run_program("dpkg-deb", "--field", packages["gossamer"], "Version", "Depends")
         self.assertRegex(fields, r"Version: \d+\.\d+\.\d+.*\nDepends: .*libc6")
+        self.assertEqual(self.run_program("dpkg-deb", "--field", packages["gossamer"], "Suggests"), "python3-redis\n")
         self.run_program("gunzip", "gossamer/usr/share/man/man1/gossamer-sim.1.gz")
         self.assert_simulator_works(self.work / "gossamer/usr", quickstart_digest(SOURCE))
 
@@ -129,6 +166,7 @@ class DebianPackages(Case):
         self.assert_files(self.work / "control", ("postinst", "prerm", "postrm"))
         server = self.work / "gossamer-server/usr"
         self.assert_files(server, SERVER_FILES)
+        self.assert_files(server, [f"share/man/man1/gossamer-{name}.1.gz" for name in ("server", "backup", "reconcile")])
         # The first error is the directive after the packaged file, so the file itself has none.
         self.assertIn("nosuch", self.run_program(server / "bin/gossamer-server", server / "share/gossamer-server/server.conf",
                                                  "--nosuch", "1", expected=2))
@@ -143,13 +181,16 @@ class Archive(Case):
         folder.mkdir()
         self.run_program("tar", "xf", max(build.glob("gossamer-*.tar.gz"), key=os.path.getmtime), "--strip-components=1", "-C", folder)
         simulator, server = folder / "bin/gossamer-sim", folder / "bin/gossamer-server"
-        for program in (simulator, server):
+        for program in (simulator, server, folder / "bin/gossamer-reconcile"):
             needed = set(re.findall(r"\(NEEDED\).*\[(lib.*)\]", self.run_program("readelf", "--dynamic", program)))
             self.assertEqual(needed - {"libm.so.6"}, {"libc.so.6", "libcrypto.so.3", "libssl.so.3"})
         self.assertIn(f"Digest: {quickstart_digest(SOURCE)}\n", self.run_program(simulator, "run", folder / "scenarios/quickstart.yaml"))
         # Scripts depend on C++ exceptions, and so on the statically linked runtime.
         self.run_program(sys.executable, SOURCE / "tests/interop/scripts_test.py", server, simulator)
         self.assert_manual_is_complete(folder)
+        self.assert_files(folder, (*SITE_FILES, *COMPLETIONS))
+        self.assert_programs_describe_themselves(folder)
+        self.assert_programs_find_their_files(folder, folder / RUNBOOK, folder / "tests/fidelity")
         self.assert_files(folder, ("LICENSE", "third_party/licenses/libabsl-dev", "tools/gossamer_server/package/server.conf"))
 
 

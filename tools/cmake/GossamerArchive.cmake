@@ -3,11 +3,16 @@
 
 set(into_archive COMPONENT archive EXCLUDE_FROM_ALL)
 
-install(TARGETS gossamer-sim gossamer-server RUNTIME DESTINATION bin ${into_archive})
-install(PROGRAMS tools/gossamer_server/backup.py RENAME gossamer-backup DESTINATION bin ${into_archive})
+install(TARGETS gossamer-sim gossamer-server gossamer-reconcile RUNTIME DESTINATION bin ${into_archive})
+install(PROGRAMS "${backup}" DESTINATION bin ${into_archive})
+
+# man looks in share/man beside each bin directory of the PATH.
+gossamer_install_shell_files(share share/man ${into_archive})
+install(FILES ${server_man_pages} DESTINATION share/man/man1 ${into_archive})
 
 gossamer_install_manual(. ${into_archive})
 install(DIRECTORY scenarios DESTINATION . ${into_archive})
+install(FILES ${measurements} DESTINATION tests/fidelity ${into_archive})
 install(DIRECTORY tools/schema tools/wireshark tools/many_machines tools/github_actions tools/kubernetes DESTINATION tools
   USE_SOURCE_PERMISSIONS ${into_archive})
 install(DIRECTORY third_party tools DESTINATION . ${into_archive}
@@ -24,4 +29,4 @@ add_custom_target(archive
   COMMAND find "portable/${name}" -type d -empty -delete
   COMMAND tar --create --gzip --owner=0 --group=0 --sort=name --file "${name}.tar.gz" --directory portable "${name}"
   COMMENT "Writing ${PROJECT_BINARY_DIR}/${name}.tar.gz" VERBATIM)
-add_dependencies(archive gossamer-sim gossamer-server)
+add_dependencies(archive gossamer-sim gossamer-server gossamer-reconcile man_pages site)

@@ -10,10 +10,20 @@ set(headers "${CMAKE_INSTALL_INCLUDEDIR}/gossamer")
 set(config "${CMAKE_INSTALL_LIBDIR}/cmake/gossamer")
 set(data "${CMAKE_INSTALL_DATADIR}/gossamer")
 
-# gossamer_install_manual(<destination> <option of install()>...)
+# gossamer_install_manual(<destination> <option of install()>...): the pages, and the site if its target has been built.
 function(gossamer_install_manual destination)
   install(SCRIPT "${CMAKE_CURRENT_FUNCTION_LIST_DIR}/install_manual.cmake"
     CODE "gossamer_install_linked_files([[${PROJECT_SOURCE_DIR}]] [[${destination}]])" ${ARGN})
+  install(DIRECTORY "${site}" DESTINATION "${destination}" OPTIONAL ${ARGN})
+endfunction()
+
+# gossamer_install_shell_files(<data directory> <directory of manual pages> <option of install()>...): those of gossamer-sim.
+function(gossamer_install_shell_files share man)
+  install(FILES "${PROJECT_BINARY_DIR}/share/man/man1/gossamer-sim.1" DESTINATION "${man}/man1" ${ARGN})
+  set(completions "${PROJECT_BINARY_DIR}/share/completions")
+  install(FILES "${completions}/gossamer-sim.bash" RENAME gossamer-sim DESTINATION "${share}/bash-completion/completions" ${ARGN})
+  install(FILES "${completions}/gossamer-sim.zsh" RENAME _gossamer-sim DESTINATION "${share}/zsh/vendor-completions" ${ARGN})
+  install(FILES "${completions}/gossamer-sim.fish" DESTINATION "${share}/fish/vendor_completions.d" ${ARGN})
 endfunction()
 
 # gossamer_install_licenses(<destination> <prefix of the names> <option of install()>...): those of the libraries that the programs
@@ -28,15 +38,9 @@ endfunction()
 # ---- runtime ----
 
 install(TARGETS gossamer-sim RUNTIME COMPONENT runtime)
-install(FILES "${PROJECT_BINARY_DIR}/share/man/man1/gossamer-sim.1"
-  DESTINATION "${CMAKE_INSTALL_MANDIR}/man1" COMPONENT runtime)
-set(completions "${PROJECT_BINARY_DIR}/share/completions")
-install(FILES "${completions}/gossamer-sim.bash" RENAME gossamer-sim
-  DESTINATION "${CMAKE_INSTALL_DATADIR}/bash-completion/completions" COMPONENT runtime)
-install(FILES "${completions}/gossamer-sim.zsh" RENAME _gossamer-sim
-  DESTINATION "${CMAKE_INSTALL_DATADIR}/zsh/vendor-completions" COMPONENT runtime)
-install(FILES "${completions}/gossamer-sim.fish"
-  DESTINATION "${CMAKE_INSTALL_DATADIR}/fish/vendor_completions.d" COMPONENT runtime)
+gossamer_install_shell_files("${CMAKE_INSTALL_DATADIR}" "${CMAKE_INSTALL_MANDIR}" COMPONENT runtime)
+set(measurements "${PROJECT_SOURCE_DIR}/tests/fidelity/runs.csv" "${PROJECT_SOURCE_DIR}/tests/fidelity/rates.csv")
+install(FILES ${measurements} DESTINATION "${data}/fidelity" COMPONENT runtime)
 install(DIRECTORY "${PROJECT_SOURCE_DIR}/tools/schema" DESTINATION "${data}" COMPONENT runtime
   FILES_MATCHING PATTERN "*.json")
 install(DIRECTORY "${PROJECT_SOURCE_DIR}/tools/wireshark" DESTINATION "${data}" COMPONENT runtime
@@ -59,7 +63,8 @@ gossamer_install_licenses("${CMAKE_INSTALL_DATADIR}/doc/gossamer" copyright. COM
 set(server_files "${PROJECT_SOURCE_DIR}/tools/gossamer_server/package")
 if(TARGET gossamer-server)
   install(TARGETS gossamer-server gossamer-reconcile RUNTIME COMPONENT server)
-  install(PROGRAMS "${PROJECT_SOURCE_DIR}/tools/gossamer_server/backup.py" RENAME gossamer-backup TYPE BIN COMPONENT server)
+  install(PROGRAMS "${backup}" TYPE BIN COMPONENT server)
+  install(FILES ${server_man_pages} DESTINATION "${CMAKE_INSTALL_MANDIR}/man1" COMPONENT server)
   install(FILES "${server_files}/gossamer-server.service" DESTINATION lib/systemd/system COMPONENT server)
   install(FILES "${server_files}/server.conf" DESTINATION "${CMAKE_INSTALL_DATADIR}/gossamer-server" COMPONENT server)
   gossamer_install_manual("${CMAKE_INSTALL_DATADIR}/doc/gossamer-server" COMPONENT server)

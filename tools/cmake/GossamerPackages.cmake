@@ -3,7 +3,7 @@
 # Builds what the packages hold, and no test or benchmark.
 list(TRANSFORM layers PREPEND gossamer_ OUTPUT_VARIABLE libraries)
 add_custom_target(installed)
-add_dependencies(installed gossamer-sim gossamer-server gossamer-reconcile ${libraries} ${generated})
+add_dependencies(installed gossamer-sim gossamer-server gossamer-reconcile man_pages site ${libraries} ${generated})
 
 set(CPACK_GENERATOR DEB)
 set(CPACK_VERBATIM_VARIABLES ON)
@@ -26,6 +26,8 @@ set(CPACK_DEBIAN_RUNTIME_PACKAGE_NAME gossamer)
 set(CPACK_DEBIAN_RUNTIME_DESCRIPTION "what an outage costs a Valkey or Redis cluster, by reproducible simulation
  gossamer-sim runs the cluster bus and failover code of a Valkey-compatible core on a virtual clock and a simulated
  network, and reports how long detection and failover took.")
+# For the example of --app.
+set(CPACK_DEBIAN_RUNTIME_PACKAGE_SUGGESTS python3-redis)
 set(CPACK_DEBIAN_DEVELOPMENT_PACKAGE_NAME libgossamer-dev)
 set(CPACK_DEBIAN_DEVELOPMENT_PACKAGE_SECTION libdevel)
 set(CPACK_DEBIAN_DEVELOPMENT_DESCRIPTION "Valkey-compatible cluster core and simulator, libraries and headers

@@ -35,8 +35,9 @@ from typing import Any, BinaryIO
 try:
     import redis  # type: ignore
 except ImportError:
-    sys.exit("gossamer-backup needs redis-py: apt-get install -y python3-redis")
+    pass  # main reports it, so that --help and --version work without it
 
+VERSION = "@PROJECT_VERSION@"  # CMake fills it in
 SLOTS = 16384
 MANIFEST = "manifest.json"
 MANIFEST_VERSION = 1
@@ -719,7 +720,8 @@ def slot_ranges(text: str) -> set[int]:
 
 
 def program(name: str) -> str:
-    found = shutil.which(name)
+    # The archive's programs need not be on the PATH.
+    found = shutil.which(name) or shutil.which(name, path=Path(__file__).resolve().parent)
     if not found:
         raise argparse.ArgumentTypeError(f"no program {name}")
     return os.path.abspath(found)
@@ -736,6 +738,7 @@ def parse_options() -> argparse.Namespace:
     reads.add_argument("--server", type=program, default="gossamer-server", help="the server program that loads the RDB files")
 
     parser = argparse.ArgumentParser("gossamer-backup", description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
+    parser.add_argument("--version", action="version", version=f"%(prog)s {'(not built)' if '@' in VERSION else VERSION}")
     commands = parser.add_subparsers(dest="command", required=True)
     command = commands.add_parser("snapshot", parents=[login], help="makes a snapshot and prints its path")
     command.add_argument("node", help="HOST:PORT of any node")
@@ -760,6 +763,8 @@ def parse_options() -> argparse.Namespace:
 
 def main() -> None:
     options = parse_options()
+    if "redis" not in globals():
+        sys.exit("gossamer-backup needs redis-py: apt-get install -y python3-redis")
     # Scratch servers and partial snapshots go when the program is told to end.
     for number in (signal.SIGTERM, signal.SIGINT, signal.SIGHUP):
         signal.signal(number, lambda *_: sys.exit("gossamer-backup: interrupted"))

@@ -150,15 +150,28 @@ def stage(root: pathlib.Path, pages: dict[str, Page], directory: pathlib.Path) -
             shutil.copyfile(root / image, file_for(image))
 
 
+def write_depfile(root: pathlib.Path, pages: dict[str, Page], site: pathlib.Path, depfile: pathlib.Path) -> None:
+    def escaped(path: pathlib.Path) -> str:
+        return str(path.resolve()).replace(" ", "\\ ")
+
+    inputs = [root / path for name, page in pages.items() for path in (name, *page.images)]
+    inputs += [*HERE.glob("*.py"), *HERE.glob("theme/*")]
+    depfile.parent.mkdir(parents=True, exist_ok=True)
+    depfile.write_text(f"{escaped(site / 'index.html')}: {' '.join(map(escaped, inputs))}\n", encoding="utf-8")
+
+
 def main() -> int:
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("site", type=pathlib.Path, help="the output directory; its contents are replaced")
     parser.add_argument("--root", type=pathlib.Path, default=HERE.parents[1], help="the repository")
+    parser.add_argument("--depfile", type=pathlib.Path, help="writes the files that were read, as a rule for make")
     arguments = parser.parse_args()
     for program, package in (("mkdocs", "mkdocs"), ("dot", "graphviz")):
         if not shutil.which(program):
             sys.exit(f"{program} is missing: install the package {package}")
     pages = render_all(arguments.root)
+    if arguments.depfile:
+        write_depfile(arguments.root, pages, arguments.site, arguments.depfile)
     with tempfile.TemporaryDirectory() as name:
         work = pathlib.Path(name)
         stage(arguments.root, pages, work / "docs")

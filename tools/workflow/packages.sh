@@ -15,7 +15,7 @@ packages_test=(clang-format-22 shellcheck flake8 mypy python3-jsonschema python3
   curl gdb git parallel rsync eslint node-css-tree lintian systemd)
 packages_slow=(debootstrap mmdebstrap umoci crun containernetworking-plugins iptables python3-celery python3-rq)
 packages_picture=(chromium fonts-inter)
-packages_package=(dpkg-dev file)
+packages_package=(dpkg-dev file "${packages_site[@]}")
 packages_arm64=(qemu-user mmdebstrap umoci)
 packages_clang=(clang-22 libclang-rt-22-dev)
 packages_lint=(clang-tidy-22 git)
