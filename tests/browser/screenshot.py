@@ -1,7 +1,7 @@
 #!/usr/bin/env python3
-"""Saves the first screen of a run's page as a picture, just after its first failover.
+"""Saves the first screen of a run's page as a picture, at the given second after the fault, or else just after its first failover.
 
-usage: screenshot.py PAGE.html PICTURE.png
+usage: screenshot.py PAGE.html PICTURE.png [SECOND]
 """
 
 import pathlib
@@ -14,6 +14,8 @@ WIDTH, HEIGHT = 1280, 812
 PREPARE = """
 document.documentElement.style.overflow = 'hidden';
 window.dispatchEvent(new Event('resize'));
+"""
+GO_TO_FAILOVER = """
 for (let event = 0; event < 100 && document.querySelector('.next'); ++event) {
   if (document.querySelector('.succession') && !document.querySelector('.status').innerText.includes('Refuses')) break;
   document.querySelector('.next').click();
@@ -21,16 +23,16 @@ for (let event = 0; event < 100 && document.querySelector('.next'); ++event) {
 """
 
 
-def main(page_path: str, picture_path: str) -> None:
+def main(page_path: str, picture_path: str, second: str = "") -> None:
     with chromium.Page(WIDTH, HEIGHT) as page:
         page.resize(WIDTH, HEIGHT, scale=1.5)
         page.emulate("screen", prefers_color_scheme="light")
-        page.open(pathlib.Path(page_path).resolve().as_uri())
-        page.evaluate(PREPARE)
+        page.open(pathlib.Path(page_path).resolve().as_uri() + (f"#t={second}" if second else ""))
+        page.evaluate(PREPARE if second else PREPARE + GO_TO_FAILOVER)
         pathlib.Path(picture_path).write_bytes(page.screenshot())
 
 
 if __name__ == "__main__":
-    if len(sys.argv) != 3:
+    if len(sys.argv) not in (3, 4):
         sys.exit(__doc__)
     main(*sys.argv[1:])

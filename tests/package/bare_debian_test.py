@@ -75,10 +75,10 @@ class BareDebian(unittest.TestCase):
         subprocess.run(["cp", "-a", *sources, system.home / "gossamer"], check=True)
         demo = system.run("cd gossamer && time tools/dev demo")
         self.assertIn(digest_line("quickstart"), demo)
-        self.assertRegex(demo, r"(?s)Lose zone .* 1,998 nodes.*Verdict: pass\n")
+        self.assertRegex(demo, r"(?s) 6 nodes.* 1,998 nodes.*Verdict: pass\n\nTry next:")
         # The storm's own seed has no stored digest.
         self.assertIn(digest_line("storm/ten_percent_2000"), system.run("cd gossamer && tools/dev demo --brief --seed 1"))
-        self.assertIn("<html", (system.home / "gossamer/build/audit.html").read_text())
+        self.assertIn("<html", (system.home / "gossamer/build/storm.html").read_text())
         tests = system.run("cd gossamer && time tools/dev test")
         self.assertRegex(tests, r"\nSkipped: none\n\d+ passed, 0 failed")
         self.assertNotIn("Building CXX object sim/", tests, "the demo's build should be reused")

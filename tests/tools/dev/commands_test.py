@@ -72,9 +72,15 @@ class Commands(Case):
     def assert_picture(self, name):
         self.assertIn("<circle", (self.root / "build" / name).read_text())
 
-    def test_demo_audits_answers_for_six_nodes_and_then_starts_the_storm(self):
-        self.assertRegex(self.dev("demo --stop-at 100ms", INCONCLUSIVE), r"(?s)Lose zone .* 6 nodes, .*Verdict: pass\n.* 1,998 nodes ")
-        self.assertIn("Lose zone", (self.root / "build/audit.html").read_text())
+    def test_demo_shows_a_failover_then_the_storm_and_then_what_to_try(self):
+        output = self.dev("demo --stop-at 100ms", INCONCLUSIVE)
+        self.assertRegex(output, r"(?s) 6 nodes, .*Verdict: pass\n.* 1,998 nodes .*\nTry next:\n  1\. .*build/storm\.html")
+        self.assertIn("ten_percent_2000", (self.root / "build/storm.html").read_text())
+        commands = re.findall(r"^ +(build/\S+ .*)", output.split("Try next:")[1], re.MULTILINE)
+        self.assertEqual([command.split()[1] for command in commands], ["new", "run", "audit"])
+        for command in commands[:2]:
+            subprocess.run(command.replace("HOST:PORT", "scenarios/example_nodes.txt").split(), cwd=self.root, capture_output=True,
+                           check=True)
 
     def test_study(self):
         self.dev("study --cell size=n100,loss=kill,knob=default --seeds 1..2")
