@@ -349,7 +349,7 @@ bool IsOption(const CLI::App& command, std::string_view word) {
 // Returns the option of `command` that `word` ("--seed", "--seed=3", "-q") names. Throws UsageError
 // when there is none.
 const CLI::Option& OptionNamed(const CLI::App& command, std::string_view word) {
-  const bool is_long = word.substr(0, 2) == "--";
+  const bool is_long = word.starts_with("--");
   const std::string_view name = is_long ? word.substr(2, word.find('=') - 2) : word.substr(1, 1);
   std::vector<std::string> names;
   for (const CLI::Option* option : OptionsOf(command)) {
