@@ -73,7 +73,7 @@ class Case(unittest.TestCase):
 
     def assert_programs_describe_themselves(self, prefix: pathlib.Path) -> None:
         version = self.run_program(prefix / "bin/gossamer-sim", "--version").split()[1]
-        for name in ("gossamer-server", "gossamer-backup"):
+        for name in ("gossamer-server", "gossamer-backup", "gossamer-reconcile"):
             self.assertEqual(self.run_program(prefix / "bin" / name, "--version"), f"{name} {version}\n")
         # -S hides redis-py.
         self.run_program(sys.executable, "-S", prefix / "bin/gossamer-backup", "--version")
