@@ -65,7 +65,7 @@ gossamer_layer(sim_model
     timeline/node_actions.cc
     timeline/polling.cc
     timeline/polling.h
-    timeline/pod_volume.cc
+    timeline/pod_files.cc
     timeline/pods.cc
     timeline/reconcile_client.cc
     timeline/reconciliation.cc
@@ -154,7 +154,7 @@ gossamer_layer(sim_model
     timeline/joining.h
     timeline/moments.h
     timeline/node_actions.h
-    timeline/pod_volume.h
+    timeline/pod_files.h
     timeline/pods.h
     timeline/reconcile_client.h
     timeline/reconciliation.h

@@ -14,7 +14,7 @@
 #include <vector>
 
 #include "core/reconcile/pod.h"
-#include "sim/model/timeline/pod_volume.h"
+#include "sim/model/timeline/pod_files.h"
 #include "sim/model/timeline/reconcile_client.h"
 
 namespace gossamer::sim {
@@ -55,7 +55,7 @@ class PodAgent {
   const WorkloadSpec& workload_;
   const RunContext run_;
   HostAccess& cluster_;
-  PodVolume volume_;
+  PodFiles volume_;
   std::unique_ptr<reconcile::Pod> pod_;
   std::unique_ptr<ReconcileClient> client_;
   Phase phase_ = Phase::kPausing;

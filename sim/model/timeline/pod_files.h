@@ -1,9 +1,9 @@
-// A PodVolume shows the files of a simulated node to its agent, and makes the agent's changes.
+// PodFiles shows the files of a simulated node to its agent, and makes the agent's changes.
 //
 // It keeps the markers and the files that were set aside itself, since no server reads them. A
 // change is durable at once. Thread safety: none.
-#ifndef GOSSAMER_SIM_MODEL_TIMELINE_POD_VOLUME_H_
-#define GOSSAMER_SIM_MODEL_TIMELINE_POD_VOLUME_H_
+#ifndef GOSSAMER_SIM_MODEL_TIMELINE_POD_FILES_H_
+#define GOSSAMER_SIM_MODEL_TIMELINE_POD_FILES_H_
 
 #include <map>
 #include <string>
@@ -13,10 +13,10 @@
 
 namespace gossamer::sim {
 
-class PodVolume {
+class PodFiles {
  public:
   // `cluster` outlives it.
-  PodVolume(NodeIndex node, HostAccess* cluster) : node_(node), cluster_(*cluster) {}
+  PodFiles(NodeIndex node, HostAccess* cluster) : node_(node), cluster_(*cluster) {}
 
   reconcile::Volume Read(const reconcile::ServerSetup& setup);
   // REQUIRES: no process runs, unless the file is a marker.
@@ -42,4 +42,4 @@ class PodVolume {
 
 }  // namespace gossamer::sim
 
-#endif  // GOSSAMER_SIM_MODEL_TIMELINE_POD_VOLUME_H_
+#endif  // GOSSAMER_SIM_MODEL_TIMELINE_POD_FILES_H_

@@ -1,4 +1,4 @@
-#include "sim/model/timeline/pod_volume.h"
+#include "sim/model/timeline/pod_files.h"
 
 #include <utility>
 
@@ -12,11 +12,11 @@ std::string TopLevelOf(const std::string& path) { return path.substr(0, path.fin
 
 }  // namespace
 
-Instant PodVolume::WallClock() const {
+Instant PodFiles::WallClock() const {
   return Instant{cluster_.HostOf(node_).ClocksAt(cluster_.now()).wall.us};
 }
 
-reconcile::Volume PodVolume::Read(const reconcile::ServerSetup& setup) {
+reconcile::Volume PodFiles::Read(const reconcile::ServerSetup& setup) {
   reconcile::Volume volume{own_files_, WallClock()};
   Files files;
   for (const auto& [path, bytes] : cluster_.FilesOf(node_)) {
@@ -42,7 +42,7 @@ reconcile::Volume PodVolume::Read(const reconcile::ServerSetup& setup) {
   return volume;
 }
 
-void PodVolume::Rename(const std::string& name, const std::string& new_name) {
+void PodFiles::Rename(const std::string& name, const std::string& new_name) {
   if (auto returning = set_aside_.extract(name)) {
     own_files_.erase(name);
     for (auto& [path, bytes] : returning.mapped())
@@ -55,7 +55,7 @@ void PodVolume::Rename(const std::string& name, const std::string& new_name) {
   for (const auto& [path, bytes] : kept) cluster_.ChangeFile(node_, path, std::nullopt);
 }
 
-void PodVolume::Apply(const reconcile::FileChange& change) {
+void PodFiles::Apply(const reconcile::FileChange& change) {
   using enum reconcile::FileChange::Kind;
   switch (change.kind) {
     case kWrite:
