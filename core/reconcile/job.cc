@@ -1,6 +1,7 @@
 #include "core/reconcile/job.h"
 
 #include <algorithm>
+#include <string_view>
 #include <utility>
 
 #include "core/base/check.h"
@@ -11,6 +12,8 @@ namespace {
 
 // A kubelet can show a new job the previous version of a ConfigMap for about a minute.
 constexpr Duration kReleaseDelay = Seconds(120);
+// The token of a revision's own job begins with this.
+constexpr std::string_view kRevisionMark = "rev";
 
 }  // namespace
 
@@ -38,8 +41,10 @@ std::optional<Step> Job::CheckRelease(const Observation& observed, Instant now) 
 std::optional<Step> Job::CheckLaterJobs(const Survey& survey) {
   // The clock orders jobs that cannot reach the same nodes at first. What the first round finds is
   // from an earlier job, whatever its clock has said.
+  const bool is_of_revision = options_.name && wanted_.goal == Goal::kApply;
   if (!generation_) {
-    generation_ = {options_.started_ms, options_.token};
+    generation_ = {options_.started_ms,
+                   std::string(is_of_revision ? kRevisionMark : "") + options_.token};
     for (const Node* node : survey.nodes()) {
       for (const Generation& claim : node->claims)
         generation_->number = std::max(generation_->number, claim.number + 1);
@@ -48,8 +53,13 @@ std::optional<Step> Job::CheckLaterJobs(const Survey& survey) {
   bool can_tell = false;
   bool is_kept = false;
   for (const Node* node : survey.nodes()) {
-    if (!node->claims.empty() && *node->claims.rbegin() > *generation_)
-      return Step{Step::Kind::kSuperseded, "a later job has taken over " + node->address.Text()};
+    if (!node->claims.empty() && *node->claims.rbegin() > *generation_) {
+      // Of two revisions' jobs, one has an outdated view of the release. A new pod finds out which.
+      const bool retries =
+          is_of_revision && node->claims.rbegin()->token.starts_with(kRevisionMark);
+      return Step{retries ? Step::Kind::kFail : Step::Kind::kSuperseded,
+                  "a later job has taken over " + node->address.Text()};
+    }
     can_tell = can_tell || !node->user.empty();
     is_kept = is_kept || node->claims.contains(*generation_);
   }
@@ -91,7 +101,7 @@ Step Job::Next(const Observation& observed, Instant now) {
   const Survey survey(wanted_, observed, progress_.memory());
   MaybeStep step = CheckRelease(observed, now);
   // Accepting a loss only repairs, as the agents do, and a job may be waiting for it.
-  if (!wanted_.accepts_loss) {
+  if (!wanted_.accepts_loss && !wanted_.only_checks) {
     if (!step) step = CheckLaterJobs(survey);
     if (!step) step = Claim(survey);
   }

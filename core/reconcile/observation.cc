@@ -89,6 +89,9 @@ void ReadMigrations(const resp::Reply& reply, Node* node) {
 }
 
 void ReadDefaultUser(const resp::Reply& reply, Node* node) {
+  // An operator may have disabled ACL.
+  if (reply.items.empty() && !node->Field("requirepass").empty())
+    node->login.hashes.insert(Sha256Text(node->Field("requirepass")));
   for (size_t i = 1; i < reply.items.size(); i += 2) {
     if (reply.items[i - 1].text != "passwords") continue;
     for (const resp::Reply& hash : reply.items[i].items) node->login.hashes.insert(hash.text);
@@ -175,7 +178,7 @@ std::vector<Arguments> Queries(bool for_job) {
       {"CONFIG", "GET", "availability-zone", "cluster-announce-ip", "cluster-databases",
        "cluster-node-timeout", "min-sync-replicas", "repl-diskless-sync-delay", "replica-priority",
        "save"},
-      {"CONFIG", "GET", "cluster-preferred-endpoint-type", "masterauth"},
+      {"CONFIG", "GET", "cluster-preferred-endpoint-type", "masterauth", "requirepass"},
       {"ACL", "GETUSER", "default"},
       {"COMMAND", "INFO", "cluster|canremove"}};
   if (for_job) {

@@ -14,6 +14,8 @@ constexpr Duration kIdlePause = Seconds(3);
 constexpr Duration kBusyPause = Seconds(1);
 constexpr Duration kUrgentPause = Millis(250);
 constexpr int64_t kStartsPerTrial = 6;
+// A single failed start may be a crash by chance.
+constexpr int64_t kFailuresBeforeFailover = 2;
 
 bool IsTransition(Pod::Phase from, Pod::Phase to) {
   using enum Pod::Phase;
@@ -86,70 +88,96 @@ void Pod::Begin(PodRequest request, Instant now) {
   }
   ++memory_.rounds;
   const bool waits = phase_ == Phase::kWaiting;
-  const bool suspects_files = suspicion_ == Suspicion::kFiles;
   const bool heals = phase_ == Phase::kServing || phase_ == Phase::kLoading;
   wanted_.goal = waits ? Goal::kStart : heals ? Goal::kHeal : Goal::kStop;
   wanted_.is_last_attempt = (waits || phase_ == Phase::kHandingOver) && now >= deadline_;
   wanted_.watched = passwords_.unsettled();
+  const bool is_clear = obstacle_ == Obstacle::kNone && suspicion_ != Suspicion::kFiles;
   observes_ =
-      waits ? (needs_successor_ ? has_recorded_crash_ : suspects_files) : phase_ != Phase::kStopped;
+      waits ? !is_clear && obstacle_ != Obstacle::kUnrecordedCrash : phase_ != Phase::kStopped;
 }
 
 // ---- Starting ----
 
 void Pod::BeginStart(Instant now) {
-  const Volume volume = read_volume_(setup_);
-  needs_successor_ = options_.failover_timeout.us > 0 &&
-                     LastRun(setup_, volume).may_lack_writes() &&
-                     FormerPrimary(volume.TextOf(setup_.nodes_conf)).second;
-  has_recorded_crash_ = false;
-  has_lost_identity_ = HasLostIdentity(setup_, volume);
   using enum Suspicion;
+  const Volume volume = read_volume_(setup_);
   const bool has_failed = phase_ == Phase::kLoading;
+  const bool has_lost_identity = HasLostIdentity(setup_, volume);
   failed_starts_ = has_failed ? failed_starts_ + 1 : 0;
   // The start without the files may have failed by chance.
   if (suspicion_ == kOther && failed_starts_ % kStartsPerTrial == 0) suspicion_ = kNone;
   if (has_failed && suspicion_ == kSetAside) suspicion_ = kRefuted;
-  if (suspicion_ == kNone && (has_failed || has_lost_identity_)) suspicion_ = kFiles;
+  if (suspicion_ == kNone && (has_failed || has_lost_identity)) suspicion_ = kFiles;
   if (suspicion_ == kFiles && !CanSetAside(setup_, volume)) suspicion_ = kNone;
+
+  const LastRun last(setup_, volume);
+  const bool has_mates = std::ranges::any_of(wanted_.shards, [this](const Shard& shard) {
+    return shard.size() > 1 && std::ranges::contains(shard, wanted_.self);
+  });
+  const bool has_replicas = FormerPrimary(volume.TextOf(setup_.nodes_conf)).second;
+  obstacle_ = Obstacle::kNone;
+  if (suspicion_ == kFiles && has_lost_identity && has_mates) {
+    obstacle_ = Obstacle::kLostIdentity;
+  } else if (suspicion_ == kFiles && has_replicas && failed_starts_ >= kFailuresBeforeFailover) {
+    obstacle_ = Obstacle::kUnloadableFiles;
+  } else if (has_replicas && last.may_lack_writes && options_.failover_timeout.us > 0) {
+    obstacle_ = last.lacks_writes ? Obstacle::kUnrecordedCrash : Obstacle::kEmptyLog;
+  }
   deadline_ = now + options_.failover_timeout;
   was_ready_ = false;
   Enter(Phase::kWaiting);
 }
 
+// Returns kWait for as long as the obstacle lasts. The start follows any other step.
+Step Pod::AwaitReplacement(const Survey& survey) const {
+  switch (obstacle_) {
+    case Obstacle::kLostIdentity:
+      return Wait("nodes.conf is lost, and no other pod serves the shard");
+    case Obstacle::kUnloadableFiles:
+      return (wanted_.is_last_attempt ? ReplaceUnloadablePrimary(survey) : std::nullopt)
+          .value_or(Wait("the server does not load its files, and no replica has taken over"));
+    case Obstacle::kEmptyLog:
+      if (Step step = AwaitSuccessor(survey); step.kind == Step::Kind::kDone) return step;
+      // No replica is known to be ahead of an append-only file.
+      return Wait("the append-only file has no commands, and no replica has taken over");
+    case Obstacle::kCrash:
+      return AwaitSuccessor(survey);
+    case Obstacle::kUnrecordedCrash:
+    case Obstacle::kNone:
+      break;
+  }
+  return {};
+}
+
 PodAction Pod::DecideStart(const Observation& observed) {
   const Volume volume = read_volume_(setup_);
   wanted_.snapshot = LastRun(setup_, volume).snapshot;
-  const Survey survey(wanted_, observed, memory_);
-  PodAction action{.why_not_ready = "its server has not started", .pause = kUrgentPause};
-  if (needs_successor_ && !std::exchange(has_recorded_crash_, true)) {
+  PodAction action{.why_not_ready = "its server has not started"};
+  if (obstacle_ == Obstacle::kUnrecordedCrash) {
+    obstacle_ = Obstacle::kCrash;
     // After a second crash, an absent replica still has to be compared with the first snapshot.
     if (!CrashOffsetOf(volume))
       action.changes = {WriteCrashOffset(wanted_.snapshot.value_or(SavedSnapshot()).offset)};
     action.step = Wait("the last run ended without saving: a replica has " +
                        std::to_string(options_.failover_timeout.ms() / 1000) + " s to take over");
-    action.pause = {};
     return action;
   }
-  const bool suspects_files = suspicion_ == Suspicion::kFiles;
-  const Node* const primary = suspects_files ? ServingPrimary(survey) : nullptr;
+  action.pause = kUrgentPause;
+  const Survey survey(wanted_, observed, memory_);
+  const Node* const primary = suspicion_ == Suspicion::kFiles ? ServingPrimary(survey) : nullptr;
   const std::optional<NodesConfNode> former = FormerPrimary(volume.TextOf(setup_.nodes_conf)).first;
   const bool sets_aside =
       primary != nullptr && (!former || former->config_epoch.value < primary->self.epoch);
-  // Without its ID, the server could neither serve nor follow. After a start that has failed,
-  // nothing shows that the files are at fault, so that is no reason to wait.
-  const Shard* const shard = survey.ShardOf(wanted_.self.host);
-  const bool has_mates = shard != nullptr && shard->size() > 1;
-  if (suspects_files && has_lost_identity_ && has_mates && !sets_aside) {
-    action.step = Wait("nodes.conf is lost, and no other pod serves the shard");
-  } else if (needs_successor_) {
-    action.step = AwaitSuccessor(survey);
-  }
+  if (!sets_aside) action.step = AwaitReplacement(survey);
   if (action.step.kind == Step::Kind::kWait) {
     if (!wanted_.is_last_attempt) return action;
     action.step.text = "timed out: " + action.step.text;
   }
   GrantStart(volume, sets_aside, &action);
+  // The files of a former primary never return, since its next sync would overwrite writes that
+  // only they may have.
+  if (sets_aside && former) suspicion_ = Suspicion::kOther;
   return action;
 }
 

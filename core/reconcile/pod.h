@@ -85,8 +85,19 @@ class Pod {
     kOther,     // they stay for the next few starts
   };
 
+  // Why a server waits to be replaced before it starts.
+  enum class Obstacle : uint8_t {
+    kNone,
+    kLostIdentity,     // it could neither serve nor follow
+    kUnloadableFiles,  // it is a primary, and keeps exiting while it loads them
+    kEmptyLog,         // it is a primary whose append-only file may have lost its commands
+    kUnrecordedCrash,  // as kCrash, before the marker is written
+    kCrash,            // it is a primary with at most an old snapshot
+  };
+
   void Enter(Phase phase);
   void BeginStart(Instant now);
+  Step AwaitReplacement(const Survey& survey) const;
   PodAction DecideStart(const Observation& observed);
   void GrantStart(const Volume& volume, bool sets_aside, PodAction* action);
   PodAction DecideService(const Observation& observed);
@@ -108,10 +119,7 @@ class Pod {
   bool may_have_crash_marker_ = true;
   Suspicion suspicion_ = Suspicion::kNone;
   int64_t failed_starts_ = 0;  // in a row
-  // These hold for one start.
-  bool needs_successor_ = false;
-  bool has_recorded_crash_ = false;
-  bool has_lost_identity_ = false;
+  Obstacle obstacle_ = Obstacle::kNone;
 };
 
 }  // namespace gossamer::reconcile

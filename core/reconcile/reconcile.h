@@ -59,6 +59,7 @@ struct Wanted {
   std::optional<int64_t> crash_offset;
   std::vector<Address> watched;        // pods that kHeal asks besides those that it needs itself
   std::vector<std::string> passwords;  // that every pod accepts at the end of kApply
+  bool only_checks = false;            // kRetire fails unless the nodes have left
 
   bool is_job() const { return goal == Goal::kApply || goal == Goal::kRetire; }
   bool assigns_slots() const { return is_job() || recreates_lost_shards; }

@@ -44,6 +44,8 @@ class Retirement {
     if (Leaves(&seed_)) return {Step::Kind::kFail, "the first node must stay"};
     if (MaybeStep step = CheckOutsiders()) return *step;
     if (leaving_.empty()) return {Step::Kind::kDone, "none of these nodes is a member any more"};
+    if (survey_.wanted().only_checks)
+      return {Step::Kind::kFail, survey_.HostnameOf(*leaving_.begin()) + " is still a member"};
     for (const auto rule : {&Retirement::AwaitMembers, &Retirement::CheckMinReplicas,
                             &Retirement::HandOver, &Retirement::Drain, &Retirement::AwaitCopies}) {
       if (MaybeStep step = (this->*rule)()) return *step;
@@ -75,7 +77,8 @@ class Retirement {
         return Step{Step::Kind::kFail, name + " has slots, but the first node does not know it"};
       const bool is_meant =
           answers && (survey_.At(asked->first) != nullptr || node->self.address == asked->first);
-      if (is_outside && is_meant && !Leaves(node) && node->Find(seed_.self.id) != nullptr)
+      if (is_outside && is_meant && !survey_.wanted().only_checks && !Leaves(node) &&
+          node->Find(seed_.self.id) != nullptr)
         return WithReset(*node, {Step::Kind::kSend, node->address.Text() + " is reset"});
       if (answers && !is_outside && !Leaves(node))
         return Wait(name + " leads to the member " + node->self.id +

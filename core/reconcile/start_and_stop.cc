@@ -96,6 +96,25 @@ Step AwaitSuccessor(const Survey& survey) {
   return replica != nullptr ? FailOver(*replica, "TAKEOVER") : Wait("no replica has taken over");
 }
 
+// A replica that has restarted too is never elected, since it has not synced since. A synchronous
+// shard decides by itself which copy is complete.
+MaybeStep ReplaceUnloadablePrimary(const Survey& survey) {
+  const Shard* const shard = survey.ShardOf(survey.wanted().self.host);
+  if (shard == nullptr) return std::nullopt;
+  std::vector<const Node*> copies;
+  for (const Address& pod : *shard) {
+    if (pod == survey.wanted().self) continue;
+    const Node* const node = survey.At(pod);
+    const Entry* const primary = node == nullptr ? nullptr : node->Find(node->self.primary);
+    if (primary == nullptr || primary->hostname != survey.wanted().self.host || !primary->down ||
+        primary->slots.empty() || MayBeReplaced(survey, *node, *primary))
+      return std::nullopt;
+    if (node->has_keys && !node->self.no_failover && node->Number("sync_enabled") == 0)
+      copies.push_back(node);
+  }
+  return copies.empty() ? MaybeStep() : FailOver(*MostAdvanced(copies), "FORCE");
+}
+
 MaybeStep ProtectReplicas(const Survey& survey, const Node& primary) {
   const std::optional<int64_t>& crash_offset = survey.wanted().crash_offset;
   if (!crash_offset || !primary.owns_slots()) return std::nullopt;

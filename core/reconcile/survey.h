@@ -119,6 +119,8 @@ MaybeStep ResumeShard(const Survey& survey, const Node& node);
 
 // start_and_stop.cc
 Step AwaitSuccessor(const Survey& survey);
+// Returns a forced failover of a replica of `self`, a primary that cannot load its files.
+MaybeStep ReplaceUnloadablePrimary(const Survey& survey);
 // Returns nothing once no replica of the restarted `primary` can lose writes to a full sync.
 MaybeStep ProtectReplicas(const Survey& survey, const Node& primary);
 Step StepDown(const Survey& survey);

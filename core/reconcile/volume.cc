@@ -9,6 +9,7 @@
 #include "core/base/integer_text.h"
 #include "core/base/quoted_words.h"
 #include "core/base/strings.h"
+#include "core/bus/types.h"
 #include "core/cluster/text/nodes_conf.h"
 #include "core/sync/state/state_file.h"
 
@@ -57,16 +58,20 @@ std::vector<std::string> DataFilesOf(const ServerSetup& setup, const Volume& vol
   return names;
 }
 
-// Returns 0 if nodes.conf is missing or damaged.
-size_t CountKnownNodes(const ServerSetup& setup, const Volume& volume) {
+// Valkey completes a file that was cut short with a primary of no role, and then cannot start.
+bool HasUsableNodesConf(const ServerSetup& setup, const Volume& volume) {
   const absl::StatusOr<NodesConf> conf = ParseNodesConf(volume.TextOf(setup.nodes_conf));
-  return conf.ok() ? conf->nodes.size() : 0;
+  if (!conf.ok() || conf->nodes.size() < 2) return false;
+  const auto& primary = conf->nodes[conf->myself()].replicaof;
+  return !primary || std::ranges::any_of(conf->nodes, [&primary](const NodesConfNode& one) {
+    return one.name == *primary && (one.flags & (flag::kPrimary | flag::kReplica)) != 0;
+  });
 }
 
 // A node keeps its ID if it can, since that may have a seat in a committee.
 std::vector<std::string> FilesToSetAside(const ServerSetup& setup, const Volume& volume) {
   std::vector<std::string> names = DataFilesOf(setup, volume);
-  const bool keeps_id = CountKnownNodes(setup, volume) > 1;
+  const bool keeps_id = HasUsableNodesConf(setup, volume);
   const auto add = [&](const std::string& name) {
     if (volume.Has(name)) names.push_back(name);
   };
@@ -238,8 +243,16 @@ LastRun::LastRun(const ServerSetup& setup, const Volume& volume)
   if (crashed && mode == kAof && next_mode == kRdb) next_mode = kAof;
   // Only the snapshot of a shutdown carries the data into a mode without persistence.
   if (crashed && mode != kUnknown && next_mode == kNone) mode = kNone;
+  const bool trusts_aof = mode == kAof && next_mode == kAof;
+  // Unlike Gossamer, Valkey does not compare its files with its replicas.
+  const auto aof = volume.files.find(setup.aof_directory);
+  const bool has_lost_aof =
+      trusts_aof && !setup.is_gossamer && aof == volume.files.end() && !volume.Has(setup.aof_name);
+  lacks_writes = has_lost_aof || (crashed && !trusts_aof);
+  const bool has_commands = aof != volume.files.end() && aof->second.has_commands;
+  may_lack_writes = lacks_writes || (crashed && !setup.is_gossamer && !has_commands);
   const auto file = volume.files.find(setup.snapshot);
-  if (mode != kNone && file != volume.files.end())
+  if (!has_lost_aof && mode != kNone && file != volume.files.end())
     snapshot = SavedSnapshot{file->second.offset, volume.now - file->second.modified};
 }
 

@@ -42,10 +42,13 @@ struct Volume {
     std::string version = {};  // changes when the file is replaced
     std::string text = {};     // only if NeedsText()
     int64_t offset = 0;        // of the replication stream, only for ServerSetup::snapshot
+    bool has_commands =
+        false;  // it is a directory with a file that IsCommandLog() and is not empty
   };
 
   // Says whether a host has to read that file.
   static bool NeedsText(const ServerSetup& setup, std::string_view name);
+  static bool IsCommandLog(std::string_view name) { return name.ends_with(".incr.aof"); }
 
   bool Has(const std::string& name) const { return files.contains(name); }
   // Returns an empty string for a missing file.
@@ -69,12 +72,9 @@ struct FileChange {
 struct LastRun {
   LastRun(const ServerSetup& setup, const Volume& volume);
 
-  // Says whether a primary may lack writes that it has acknowledged.
-  bool may_lack_writes() const {
-    return crashed && (mode != Persistence::kAof || next_mode != Persistence::kAof);
-  }
-
   bool crashed = false;
+  bool lacks_writes = false;     // a primary has only `snapshot`, whatever it has acknowledged
+  bool may_lack_writes = false;  // the same, or its append-only file may have been emptied
   Persistence mode = Persistence::kUnknown;
   Persistence next_mode = Persistence::kRdb;
   std::optional<SavedSnapshot> snapshot;  // that the next server would load

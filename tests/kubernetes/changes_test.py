@@ -114,6 +114,11 @@ class Passwords(healing_test.Case):
         self.pods.environment["REDISCLI_AUTH"] = self.new
         self.assert_replicas_can_log_in()
 
+    def test_without_acl_the_job_does_not_report_a_new_password(self):
+        self.install(shards=1, **{"rename-command": 'ACL ""'})
+        self.set_secret(self.old, self.new)
+        self.assertIn("does not accept", self.form(1, expected=1, PATIENCE_S="3"))
+
 
 class Damage(healing_test.Case):
     CONFIG = {"appendonly": "yes", "save": "3600 1"}
@@ -150,6 +155,32 @@ class Damage(healing_test.Case):
         # This one starts before its replica has taken over.
         self.damage(pods[4], "nodes.conf", lambda text: b"")
         self.assert_heals(pods[4])
+
+    def test_a_primary_after_a_power_cut(self):
+        pods = self.install()
+        for pod in pods:
+            until(lambda: "aof_rewrite_in_progress:0" in pod("INFO"), "the rewrite")
+            pod("CLUSTER", "SAVECONFIG")
+        for pod in pods:
+            pod.kill()
+        self.damage(pods[2], "appendonlydir/*.incr.aof", lambda text: b"damaged\r\n" + text)
+        for pod in pods:
+            if pod is not pods[2]:
+                pod.start()
+        self.assert_heals(pods[2], FAILOVER_S="9")
+
+    def test_a_primary_whose_append_only_file_is_empty(self):
+        primary, *_ = self.install()
+        self.damage(primary, "appendonlydir/*.incr.aof", lambda text: b"")
+        primary.start(FAILOVER_S=str(PATIENCE))
+        self.assert_whole()
+
+    def test_a_replica_whose_nodes_conf_has_only_its_own_line(self):
+        _, replica, *_ = self.install()
+        self.damage(replica, "nodes.conf", lambda text: next(line for line in text.splitlines(True) if b"myself" in line))
+        replica.start()
+        until(lambda: replica.restart_if_ended() or replica.is_ready(), "the replica to heal")
+        self.assert_whole()
 
     def test_a_wrong_directive_costs_no_files(self):
         _, replica = self.install(shards=1)

@@ -192,7 +192,8 @@ class Releases(unittest.TestCase):
     def let_retire_succeed(self):
         for name, pod in self.objects("pods").items():
             if name.startswith("db-retire-") and pod["status"]["phase"] == "Pending" and "deletionTimestamp" not in pod["metadata"]:
-                self.retired.append(([node.split(".")[0] for node in pod["spec"]["containers"][0]["command"][3:]], self.shards()))
+                if not name.startswith("db-retire-ok-"):
+                    self.retired.append(([node.split(".")[0] for node in pod["spec"]["containers"][0]["command"][3:]], self.shards()))
                 with contextlib.suppress(urllib.error.HTTPError):
                     self.plane.call("PATCH", f"/api/v1/namespaces/{self.space}/pods/{name}/status", {"status": {"phase": "Succeeded"}})
 
@@ -280,6 +281,20 @@ class Releases(unittest.TestCase):
             undo()
         self.assertEqual(self.unfinished(), {"db-form-5", "db-wait-5"})
 
+    def test_a_rollback_beside_a_waiting_upgrade_deletes_no_shard(self):
+        self.helm("install", "db", CHART, "--set", "shards=4")
+        four = self.shards()
+        with subprocess.Popen(["helm", "--namespace", self.space, "upgrade", "db", CHART, "--set", "shards=3", "--timeout=20s"]) as helm:
+            until(lambda: "db-retire" in self.unfinished(), "the hook")
+            run("helm", "--namespace", self.space, "rollback", "db", "1")
+        self.assertEqual((helm.returncode, self.shards()), (1, four))
+
+    def test_a_wrong_image_of_the_tools_can_be_removed(self):
+        self.helm("install", "db", CHART, "--set", "image.repository=ours,image.tag=mine,rollout.image=typo:1")
+        self.upgrade("rollout.image=")
+        self.assertEqual(self.objects("statefulsets", "apis/apps/v1")["db-0"]["spec"]["template"]["spec"]["initContainers"][0]["image"],
+                         "ours:mine")
+
     def test_stopped_servers_are_not_taken_away(self):
         self.helm("install", "db", CHART, "--set", "shards=4")
         four = self.shards()
@@ -302,6 +317,7 @@ class Releases(unittest.TestCase):
         until(lambda: len(self.servers()) == 6, "the pods")
         old = self.objects("secrets")["db"]["data"]["password"]
         path = f"/api/v1/namespaces/{self.space}/secrets"
+        self.assertIn("does not exist", self.upgrade("auth.existingSecret=mine", fails=True))
         self.plane.call("POST", path, {"metadata": {"name": "mine"}, "stringData": {"password": "new"}})
         self.assertIn("previous-password", self.upgrade("auth.existingSecret=mine", fails=True))
         self.plane.call("PATCH", f"{path}/mine", {"data": {"previous-password": old}})

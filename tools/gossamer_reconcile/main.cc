@@ -39,7 +39,8 @@ these variables:
   apply    JOIN=NODE, REBALANCE=no, SPREAD=yes, SYNC=yes|no, FORMED=yes (empty pods are no new
            cluster); to restart outdated pods, API, ACCOUNT (a folder with token and ca.crt) and
            NAMESPACE; GATE (a Deployment to scale to zero at the end)
-  retire   SKIP_UNKNOWN=yes (a name that the cluster does not know is no error)
+  retire   SKIP_UNKNOWN=yes (a name that the cluster does not know is no error), CHECK=yes (it
+           changes nothing, and fails unless the nodes have left)
   both     JOB (it acts only while the key `job` of CONFIG_MAP, or that file in RELEASE, says this)
   recover  MEMBERS (a file with one shard per line)
   agent    MEMBERS, NODE, SERVER_IP, PROBE_PORT, DATA, RUN, FAILOVER_S, HANDOVER_S
@@ -96,6 +97,7 @@ class Settings {
       wanted.goal = Goal::kRetire;
       wanted.seed = AddressIn(arguments[0]);
       wanted.skips_unknown_nodes = Flag("SKIP_UNKNOWN").value_or(false);
+      wanted.only_checks = Flag("CHECK").value_or(false);
       for (const std::string& node : arguments.subspan(1))
         wanted.leaving.push_back(NodeName::Parse(node) ? node : AddressIn(node).Text());
     } else if (command == "recover" && arguments.empty()) {

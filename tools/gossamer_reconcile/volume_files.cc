@@ -34,8 +34,9 @@ Volume::File StatusOf(const fs::path& path) {
   Volume::File file;
   if (S_ISDIR(status.st_mode)) {
     for (const fs::path& entry : EntriesOf(path)) {
-      if (::stat(entry.c_str(), &status) == 0 && S_ISREG(status.st_mode))
-        file.modified = std::max(file.modified, StatusOf(entry).modified);
+      if (::stat(entry.c_str(), &status) != 0 || !S_ISREG(status.st_mode)) continue;
+      file.modified = std::max(file.modified, StatusOf(entry).modified);
+      if (status.st_size > 0 && Volume::IsCommandLog(entry.native())) file.has_commands = true;
     }
     return file;
   }

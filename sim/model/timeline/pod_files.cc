@@ -25,6 +25,7 @@ reconcile::Volume PodFiles::Read(const reconcile::ServerSetup& setup) {
     file.modified = volume.now;
     file.version += TextOf(Sha1(bytes));
     if (reconcile::Volume::NeedsText(setup, name)) file.text = bytes;
+    if (!bytes.empty() && reconcile::Volume::IsCommandLog(path)) file.has_commands = true;
     if (name != setup.snapshot) continue;
     const SnapshotHeader header = ReadSnapshotHeader(bytes);
     file.offset = header.offset;

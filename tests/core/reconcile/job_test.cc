@@ -17,8 +17,6 @@ using ::testing::Not;
 
 class JobTest : public ReconcileTest {
  protected:
-  static constexpr char kOwnUser[] = "gossamer-job-100-own";
-
   JobTest() {
     for (Node& node : nodes_) node.user = "default";
   }
@@ -31,10 +29,10 @@ class JobTest : public ReconcileTest {
     observed.current_job = current_job_;
     return job->Next(observed, Instant{} + Seconds(at_s));
   }
-  void GrantClaim() {
+  void GrantClaim(const char* token = "own") {
     for (Node& node : nodes_) {
-      node.user = kOwnUser;
-      node.claims = {{100, "own"}};
+      node.claims = {{100, token}};
+      node.user = node.claims.begin()->UserName();
     }
   }
 
@@ -66,6 +64,25 @@ TEST_F(JobTest, OneLaterClaimStopsIt) {
   EXPECT_EQ(Next(&job).kind, Step::Kind::kSuperseded);
 }
 
+TEST_F(JobTest, TheJobThatTheReleaseNamesYieldsForGoodOnlyToARetirement) {
+  for (const char* token : {"revstale", "retire"}) {
+    nodes_[4].claims.clear();
+    Job job = NewJob("form-2");
+    Next(&job);
+    nodes_[4].claims = {{101, token}};
+    EXPECT_EQ(Next(&job).kind, token[2] == 'v' ? Step::Kind::kFail : Step::Kind::kSuperseded);
+  }
+}
+
+TEST_F(JobTest, ACheckNeitherClaimsNorDrains) {
+  wanted_.goal = Goal::kRetire;
+  wanted_.seed = PodAt(0);
+  wanted_.leaving = {PodAt(4).Text()};
+  wanted_.only_checks = true;
+  Job job = NewJob();
+  EXPECT_EQ(Next(&job).text, "pod4.db is still a member");
+}
+
 TEST_F(JobTest, AClockThatIsBehindDoesNotLockItOut) {
   nodes_[4].claims = {{5000, "old"}};
   Job job = NewJob();
@@ -86,7 +103,7 @@ TEST_F(JobTest, AfterAllServersHaveRestartedOnlyTheReleaseLetsItGoOn) {
     Job job = NewJob(has_name ? std::optional("form-2") : std::nullopt);
     for (Node& node : nodes_) node.claims.clear();
     Next(&job);
-    GrantClaim();
+    GrantClaim(has_name ? "revown" : "own");
     Next(&job);
     for (Node& node : nodes_) {
       node.user = "default";

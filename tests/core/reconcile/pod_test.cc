@@ -86,6 +86,7 @@ TEST_F(PodTest, OnlyACrashedPrimaryWithoutAnAppendOnlyFileWaits) {
     Become(i, mode == "aof" ? "appendonly yes" : "");
     volume_.files["persistence"].text = mode + "\n";
     if (crashed) volume_.files["running"] = {};
+    if (mode == "aof") volume_.files["appendonlydir"].has_commands = true;
     const bool holds = std::ranges::contains(Ask(PodRequest::kStart).directives, kHold);
     EXPECT_TRUE(volume_.Has("running"));
     EXPECT_EQ(holds, waited_.us > 0);
@@ -96,6 +97,36 @@ TEST_F(PodTest, OnlyACrashedPrimaryWithoutAnAppendOnlyFileWaits) {
   EXPECT_FALSE(waits(0, true, "aof"));
   EXPECT_TRUE(waits(0, true, "rdb"));
   EXPECT_EQ(CrashOffsetOf(volume_), 99);
+}
+
+TEST_F(PodTest, AValkeyPrimaryWaitsIfItsAppendOnlyFileIsEmptyOrMissing) {
+  Cut(0);
+  for (const bool is_missing : {false, true}) {
+    Become(0, "appendonly yes");
+    volume_.files["persistence"].text = "aof\n";
+    volume_.files["running"] = {};
+    if (!is_missing) volume_.files["appendonlydir"] = {};
+    EXPECT_EQ(CommandsOf(Ask(PodRequest::kStart).step),
+              is_missing ? "CLUSTER FAILOVER TAKEOVER, ROLE" : "");
+    EXPECT_GE(waited_, Seconds(45));
+  }
+}
+
+TEST_F(PodTest, APrimaryThatKeepsFailingPromotesAReplicaWithKeys) {
+  Cut(0);
+  for (const bool has_keys : {false, true}) {
+    nodes_[1].has_keys = has_keys;
+    Become(0, "appendonly yes", "gossamer-server");
+    volume_.files["persistence"].text = "aof\n";
+    for (int i = 0; i < 2; ++i) EXPECT_EQ(CommandsOf(Ask(PodRequest::kStart).step), "");
+    EXPECT_EQ(CommandsOf(Ask(PodRequest::kStart).step),
+              has_keys ? "CLUSTER FAILOVER FORCE, ROLE" : "");
+  }
+  PromoteReplica();
+  for (int i = 0; i < 2; ++i) {
+    Ask(PodRequest::kStart);
+    EXPECT_TRUE(volume_.Has("dump.rdb.damaged-1000"));
+  }
 }
 
 TEST_F(PodTest, ACrashedPrimaryStartsOnceItIsReplacedAndKeepsItsFirstOffset) {

@@ -1,7 +1,7 @@
 {{- /* Labels that never change: what selects all pods of a release, jobs included. */}}
 {{- define "gossamer.release" -}}
 app.kubernetes.io/name: gossamer
-app.kubernetes.io/instance: {{ .Release.Name }}
+app.kubernetes.io/instance: {{ quote .Release.Name }}
 {{- end }}
 
 {{- /* What selects its servers. */}}
@@ -118,7 +118,7 @@ sync-reads {{ $sync.reads | default "lease" }}
 - {name: LINGER_S, value: {{ int .Values.lingerSeconds | quote }}}
 {{- if .Values.auth.enabled }}
 - name: REDISCLI_AUTH
-  valueFrom: {secretKeyRef: {name: {{ include "gossamer.secret" . }}, key: password}}
+  valueFrom: {secretKeyRef: {name: {{ include "gossamer.secret" . | quote }}, key: password}}
 - {name: AUTH, value: /auth}
 {{- end }}
 {{- if .Values.tls.secret }}

@@ -1,7 +1,7 @@
-{{- /* The specification of a job: (dict "root" $ "command" (list ...) "environment" (dict ...) "rolls" false) */}}
+{{- /* The specification of a job: (dict "root" $ "command" (list ...) "environment" (dict ...) "retries" 10 "rolls" false) */}}
 {{- define "gossamer.job" -}}
 {{- $tools := include "gossamer.toolImage" .root -}}
-backoffLimit: 10
+backoffLimit: {{ .retries }}
 {{- if $tools }}
 # A job that is invalid or has been superseded must not be started again.
 podFailurePolicy:
@@ -18,7 +18,7 @@ template:
   spec:
     {{- include "gossamer.machines" .root | nindent 4 }}
     restartPolicy: Never
-    serviceAccountName: {{ if .rolls }}{{ .root.Release.Name }}-rollout{{ else }}{{ include "gossamer.serviceAccount" .root }}{{ end }}
+    serviceAccountName: {{ if .rolls }}{{ .root.Release.Name }}-rollout{{ else }}{{ include "gossamer.serviceAccount" .root | quote }}{{ end }}
     automountServiceAccountToken: false
     securityContext:
       {{- include "gossamer.podSecurity" .root | nindent 6 }}

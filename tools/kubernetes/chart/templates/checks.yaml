@@ -42,7 +42,9 @@ already is accepted, so that a change that was made with other tools can be take
 {{- $new := lookup "v1" "Secret" .Release.Namespace $name | dig "data" dict }}
 {{- range $old := include "gossamer.runningSecrets" . | fromJsonArray }}
 {{- $password := lookup "v1" "Secret" $.Release.Namespace $old | dig "data" "password" "" }}
-{{- if and $.Values.auth.enabled $new $password (ne $password (get $new "password")) }}
+{{- if and $.Values.auth.existingSecret (ne $old $name) (not (get $new "password")) }}
+{{- fail (printf "the Secret %s does not exist or has no key `password`; create it before the servers move to it" $name) }}
+{{- else if and $.Values.auth.enabled $new $password (ne $password (get $new "password")) }}
 {{- if not (include "gossamer.toolImage" $) }}
 {{- fail (printf "the servers use the password of the Secret %s, and have no agent; %s" $old $reinstall) }}
 {{- else if ne $password (get $new "previous-password") }}

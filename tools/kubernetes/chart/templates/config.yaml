@@ -37,7 +37,7 @@ data:
 apiVersion: v1
 kind: ConfigMap
 metadata:
-  name: {{ $name }}
+  name: {{ quote $name }}
   labels:
     {{- include "gossamer.labels" $ | nindent 4 }}
 data: {{ toJson $old.data }}
@@ -60,7 +60,7 @@ data: {{ toJson $old.data }}
 apiVersion: v1
 kind: Secret
 metadata:
-  name: {{ $name }}
+  name: {{ quote $name }}
   labels:
     {{- include "gossamer.labels" $ | nindent 4 }}
 data:

@@ -30,7 +30,7 @@ Fills in a file of ../monitoring: (dict "root" $ "file" name). PromQL strings ge
 apiVersion: monitoring.coreos.com/v1
 kind: PodMonitor
 metadata:
-  name: {{ .Release.Name }}
+  name: {{ quote .Release.Name }}
   labels:
     {{- include "gossamer.labels" . | nindent 4 }}
 spec:
@@ -44,7 +44,7 @@ spec:
 apiVersion: monitoring.coreos.com/v1
 kind: PrometheusRule
 metadata:
-  name: {{ .Release.Name }}
+  name: {{ quote .Release.Name }}
   labels:
     {{- include "gossamer.labels" . | nindent 4 }}
 spec:

@@ -1,7 +1,7 @@
 apiVersion: policy/v1
 kind: PodDisruptionBudget
 metadata:
-  name: {{ .Release.Name }}
+  name: {{ quote .Release.Name }}
   labels:
     {{- include "gossamer.labels" . | nindent 4 }}
 spec:
@@ -19,7 +19,7 @@ spec:
 apiVersion: v1
 kind: ServiceAccount
 metadata:
-  name: {{ .Release.Name }}
+  name: {{ quote .Release.Name }}
   labels:
     {{- include "gossamer.labels" . | nindent 4 }}
   {{- with .Values.serviceAccount.annotations }}
@@ -34,7 +34,7 @@ automountServiceAccountToken: false
 apiVersion: networking.k8s.io/v1
 kind: NetworkPolicy
 metadata:
-  name: {{ .Release.Name }}
+  name: {{ quote .Release.Name }}
   labels:
     {{- include "gossamer.labels" . | nindent 4 }}
 spec:

@@ -16,7 +16,7 @@ Only a Helm that talks to the cluster gets the hooks, since other tools would ap
 {{- range $kind, $version := dict "Job" "batch/v1" "Deployment" "apps/v1" }}
 {{- range include "gossamer.objects" (list $ $version $kind) | fromJsonArray }}
 {{- $name := trimPrefix (print $.Release.Name "-") .metadata.name }}
-{{- if and (regexMatch "^(retire|(form|wait)-[0-9]+)$" $name) (not (dig "status" "succeeded" 0 .)) }}
+{{- if and (regexMatch "^(retire(-ok)?|(form|wait)-[0-9]+)$" $name) (not (dig "status" "succeeded" 0 .)) }}
 {{- $_ := set $hooks (printf "%s/%s" $kind .metadata.name) "pre-install,pre-upgrade" }}
 {{- end }}
 {{- end }}
@@ -59,11 +59,11 @@ metadata:
     {{- include "gossamer.release" $ | nindent 4 }}
   annotations:
     helm.sh/hook: {{ $hook }}
-    # The job `retire` has the weight 0. What follows it does not happen if it fails.
-    helm.sh/hook-weight: {{ has $kind (list "Job" "Deployment") | ternary "-1" "1" | quote }}
+    # The jobs of a scale-down have the weights 0 and 1. What follows does not happen if one of them fails.
+    helm.sh/hook-weight: {{ has $kind (list "Job" "Deployment") | ternary "-1" "2" | quote }}
     helm.sh/hook-delete-policy: before-hook-creation,hook-succeeded
 spec:
-  {{- $pod := include "gossamer.idlePod" (dict "root" $ "name" "removed") | fromYaml }}
+  {{- $pod := include "gossamer.idlePod" (dict "root" $ "name" (eq $kind "Deployment" | ternary (base $object) "removed")) | fromYaml }}
   {{- if eq $kind "Service" }}
   clusterIP: None
   {{- else if eq $kind "Job" }}

@@ -55,7 +55,7 @@ spec:
         {{- toYaml . | nindent 8 }}
         {{- end }}
     spec:
-      serviceAccountName: {{ include "gossamer.serviceAccount" $ }}
+      serviceAccountName: {{ include "gossamer.serviceAccount" $ | quote }}
       automountServiceAccountToken: false
       terminationGracePeriodSeconds: {{ $.Values.terminationGracePeriodSeconds }}
       {{- with $.Values.image.pullSecrets }}
