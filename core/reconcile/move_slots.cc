@@ -92,6 +92,20 @@ Step CloseSlot(const Survey& survey, const Node& node, Slot slot, const std::str
   return Migrate(node, *target, {slot}, false);
 }
 
+// No migration from or to such a shard ends, so the job must not wait for that without a limit.
+MaybeStep AwaitStoppedShard(const Survey& survey, const Node& primary) {
+  if (!primary.owns_slots() || primary.Number("sync_down") != 1) return std::nullopt;
+  const auto may_be_complete = [&](const auto& line) {
+    const Node* const member = survey.WithId(line.first);
+    const bool belongs = line.first == primary.self.id || line.second.primary == primary.self.id;
+    return belongs && (member == nullptr || member->Number("sync_is_in_sync") == 1);
+  };
+  const std::string shard = "the shard of " + primary.address.Text();
+  return std::ranges::any_of(primary.table, may_be_complete)
+             ? Wait(shard + " is down: " + primary.Field("sync_missing"))
+             : AwaitOperator(shard + " has lost every complete copy");
+}
+
 bool IsBalanced(const std::vector<Holder>& holders) {
   const auto share = static_cast<uint32_t>(kSlots / holders.size());
   const uint32_t tolerance = share * kTolerancePercent / 100;
@@ -111,6 +125,9 @@ MaybeStep CloseSlotOf(const Survey& survey, const Node& node) {
 
 MaybeStep SettleSlots(const Survey& survey) {
   const std::vector<const Node*> members = survey.Members();
+  for (const Node* node : members) {
+    if (MaybeStep step = AwaitStoppedShard(survey, *node)) return step;
+  }
   for (const Node* node : members) {
     if (!node->in_atomic_migration || node->self.is_replica) continue;
     Step step = Wait("a slot migration is under way");

@@ -143,6 +143,19 @@ TEST_F(JobTest, FinishesAnOpenSlotEvenWithoutRebalancing) {
   EXPECT_THAT(Commands(0, Goal::kApply), HasSubstr("SETSLOT 0 NODE id2"));
 }
 
+TEST_F(JobTest, DoesNotWaitForeverForAMigrationToAShardThatIsDown) {
+  wanted_.goal = Goal::kRetire;
+  wanted_.seed = PodAt(0);
+  wanted_.leaving = {PodAt(4).Text(), PodAt(5).Text()};
+  nodes_[0].in_atomic_migration = true;
+  EXPECT_TRUE(NextStep(wanted_, Observe(), {}).unbounded);
+  nodes_[4].fields["sync_down"] = "1";
+  EXPECT_TRUE(NextStep(wanted_, Observe(), {}).awaits_operator);
+  nodes_[5].fields["sync_is_in_sync"] = "1";
+  const Step step = NextStep(wanted_, Observe(), {});
+  EXPECT_FALSE(step.unbounded || step.awaits_operator);
+}
+
 TEST_F(JobTest, EndsOnlyWhenEveryPodAcceptsTheNewPassword) {
   wanted_.passwords = {"new", "old"};
   nodes_[5].login.hashes = {Sha256Text("old")};

@@ -83,12 +83,12 @@ void RunSurveyRound(const std::vector<SurveyPeer*>& peers, size_t max_threads,
   };
   std::vector<std::thread> threads;
   threads.reserve(max_threads);
-  try {
-    while (threads.size() < std::min(max_threads, peers.size()) && next < peers.size()) {
+  while (threads.size() < std::min(max_threads, peers.size()) && next < peers.size()) {
+    try {
       threads.emplace_back(work);
+    } catch (const std::system_error&) {
+      break;  // The threads that exist, and this one, do the work.
     }
-  } catch (const std::system_error&) {
-    // The threads that exist, and this one, do the work.
   }
   work();
   for (std::thread& thread : threads) thread.join();
