@@ -167,6 +167,28 @@ TEST(DrawProceduresTest, VariantsKeepTheStepsAndAreValidFiles) {
   }
 }
 
+TEST(DrawProceduresTest, PodsAreDisruptedAndJobsOverlapUnderBothRules) {
+  std::map<std::string, int> counts;
+  for (uint64_t seed = 1; seed <= 2000; ++seed) {
+    const Scenario s = DrawScenario(seed, ProcedureWishes());
+    const bool is_valkey = std::ranges::contains(s.overrides, "valkey-9.1", &NodeOverride::rules);
+    std::set<std::string> drawn;
+    for (const TimelineItem& item : s.timeline) {
+      if (item.Is(ActionKind::kReconcile)) drawn.insert(item.mode);
+      if (!drawn.contains("pods") || !item.is_step()) continue;
+      if (item.Is(FaultKind::kKill)) drawn.insert("crash");
+      if (item.Is(FaultKind::kShutdown)) drawn.insert("eviction");
+      if (item.Is(FaultKind::kFileDamage)) drawn.insert("damage");
+    }
+    if (drawn.contains("apply") && drawn.contains("retire")) drawn.insert("two jobs");
+    for (const std::string& what : drawn) ++counts[(is_valkey ? "valkey " : "gossamer ") + what];
+  }
+  for (const char* rules : {"valkey ", "gossamer "}) {
+    for (const std::string what : {"crash", "eviction", "damage", "upgrade", "two jobs"})
+      EXPECT_GE(counts[rules + what], 3) << rules << what;
+  }
+}
+
 TEST(DrawProceduresTest, ShrinkingDropsOnlyTheLastSteps) {
   int shortened = 0;
   for (uint64_t seed = 1; seed <= 10; ++seed) {
