@@ -113,7 +113,7 @@ class Case(fixture.Case):
 
     def until_warned(self, server, text):
         """The warning must point to the section that the test follows."""
-        pattern = rf" # .*{text}.*\(see runbook\.md#{self.anchor}\)"
+        pattern = rf" # .*{text}.*\(see \S+/runbook\.md#{self.anchor}\)"
         until(lambda: re.search(pattern, server.log()), f"{pattern!r} in the log")
 
     def write(self, shard, value="kept"):
@@ -218,7 +218,7 @@ class Nodes(Asynchronous):
         node = self.start()
         node.stop()
         pathlib.Path(node.directory, "nodes.conf").write_text("damaged", encoding="ascii")
-        self.assertRaisesRegex(AssertionError, r"nodes\.conf.*\(see runbook\.md#a-server-does-not-start\)", node.start)
+        self.assertRaisesRegex(AssertionError, r"nodes\.conf.*\(see \S+/runbook\.md#a-server-does-not-start\)", node.start)
 
     @follows("a-node-has-keys-without-slots", 0)
     def test_the_only_node_gets_its_slots_back(self):
