@@ -13,6 +13,7 @@ namespace {
 constexpr Duration kIdlePause = Seconds(3);
 constexpr Duration kBusyPause = Seconds(1);
 constexpr Duration kUrgentPause = Millis(250);
+// A server that keeps failing is tried without its files again after so many starts.
 constexpr int64_t kStartsPerTrial = 6;
 // A single failed start may be a crash by chance.
 constexpr int64_t kFailuresBeforeFailover = 2;
@@ -211,7 +212,7 @@ void Pod::TrackCrash(const Node& self, PodAction* action) {
 }
 
 // A former member that has keys but knows no other node has started without its nodes.conf.
-std::optional<Step> Pod::DiscardStrayData(const Survey& survey) {
+std::optional<Step> Pod::RestartWithoutStrayData(const Survey& survey) {
   const Node* const self = survey.At(wanted_.self);
   if (self == nullptr || !self->has_keys || self->table.size() > 1 ||
       self->Field("cluster_state") == "ok" || !WasMember(survey, *self) ||
@@ -237,7 +238,7 @@ PodAction Pod::DecideService(const Observation& observed) {
   }
   was_ready_ = was_ready_ || action.why_not_ready.empty();
   const Survey survey(wanted_, observed, memory_);
-  MaybeStep step = DiscardStrayData(survey);
+  MaybeStep step = RestartWithoutStrayData(survey);
   if (!step) step = HealSelf(survey);
   Combine(passwords_.Next(survey), &step);
   action.step = step.value_or(Step());

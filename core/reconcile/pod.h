@@ -103,7 +103,7 @@ class Pod {
   PodAction DecideService(const Observation& observed);
   PodAction DecideStop(const Observation& observed, Instant now);
   void TrackCrash(const Node& self, PodAction* action);
-  std::optional<Step> DiscardStrayData(const Survey& survey);
+  std::optional<Step> RestartWithoutStrayData(const Survey& survey);
 
   Wanted wanted_;
   const PodOptions options_;

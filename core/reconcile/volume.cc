@@ -24,7 +24,7 @@ constexpr char kSyncConf[] = "sync.conf";
 constexpr std::string_view kSaving = "saving ";
 constexpr std::string_view kDamagedSuffix = ".damaged-";
 constexpr size_t kMostDamagedSets = 3;
-// By Persistence.
+// The text of the marker `persistence` for each value of Persistence.
 constexpr std::array<std::string_view, 4> kModeLines = {"", "none\n", "rdb\n", "aof\n"};
 
 FileChange WriteMode(Persistence mode) {
@@ -85,7 +85,7 @@ std::vector<std::string> FilesToSetAside(const ServerSetup& setup, const Volume&
   return names;
 }
 
-// Returns one for each time that files were set aside.
+// Returns the suffix of each set of files that was set aside.
 std::set<std::string> DamagedSuffixes(const Volume& volume) {
   std::set<std::string> suffixes;
   for (const auto& [name, file] : volume.files) {
@@ -95,7 +95,7 @@ std::set<std::string> DamagedSuffixes(const Volume& volume) {
   return suffixes;
 }
 
-// Changes its copy of the volume as the host will change the real one.
+// A StartPlanner changes its copy of the volume as the host will change the real one.
 class StartPlanner {
  public:
   StartPlanner(const ServerSetup& setup, const Volume& volume)
