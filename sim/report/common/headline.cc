@@ -119,6 +119,11 @@ std::string DowntimeEffect(const Outcome& o) {
 
 // ---- Clients ----
 
+// Such a program usually lacks a module or an argument, whatever the cluster does.
+bool FailedAtStart(const Outcome& o) {
+  return ApplicationIs(o, ApplicationState::kFailed) && o.application->commands == 0;
+}
+
 // `first`: no other effect has been named.
 void AddClientEffects(const Outcome& o, bool first, Effects* effects) {
   if (first && o.clients && o.clients->errors > 0) {
@@ -128,7 +133,7 @@ void AddClientEffects(const Outcome& o, bool first, Effects* effects) {
   }
   if (ApplicationIs(o, ApplicationState::kStuck))
     effects->emplace_back("leaves the application stuck");
-  if (ApplicationIs(o, ApplicationState::kFailed))
+  if (ApplicationIs(o, ApplicationState::kFailed) && !FailedAtStart(o))
     effects->emplace_back("ends with a failed application");
 }
 
@@ -222,10 +227,7 @@ Effects OtherEffects(const RunReport& run, const Outcome& o,
   return effects;
 }
 
-}  // namespace
-
-std::string HeadlineOf(const RunReport& run, const Outcome& outcome) {
-  if (!run.formed) return "The cluster never forms.";
+std::string CausesAndEffects(const RunReport& run, const Outcome& outcome) {
   const std::vector<std::string> causes = CausesOf(run);
   const std::optional<LeadingHarm> lead = LeadingHarmOf(run, outcome);
   Effects effects = OtherEffects(run, outcome, lead);
@@ -239,6 +241,15 @@ std::string HeadlineOf(const RunReport& run, const Outcome& outcome) {
   if (lead) effects.insert(effects.begin(), lead->effect);
   if (effects.empty()) effects.emplace_back("causes no outage");
   return absl::StrCat(Subject(causes), " ", ListText(effects), end);
+}
+
+}  // namespace
+
+std::string HeadlineOf(const RunReport& run, const Outcome& outcome) {
+  if (!run.formed) return "The cluster never forms.";
+  return (FailedAtStart(outcome) ? "The application fails before its first command on data. "
+                                 : "") +
+         CausesAndEffects(run, outcome);
 }
 
 std::string WorstSeedSentence(std::span<const SeedImpact> seeds, const Outcome& shown) {

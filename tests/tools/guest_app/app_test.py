@@ -98,6 +98,16 @@ class Verdicts(Case):
         self.assertIn("Error", app["last_output"][-1]["text"])
         self.assertIn("SIGABRT", self.application(script("os.abort()"), code=1)["text"])
 
+    def test_a_failure_at_the_start_is_not_blamed_on_the_fault(self):
+        text = " ".join(self.sim("run", "s.json", "--app", script("import missing"), code=1).stdout.split())
+        self.assertIn("The application fails before its first command on data. Killing a primary", text)
+        self.assertNotIn("ends with a failed application", text)
+
+    def test_nodes_can_have_loopback_addresses(self):
+        nodes = re.sub(r"10\.(\d)\.0\.(\d):6379@16379", r"127.0.0.1:70\1\2@170\1\2", (EXAMPLES.parent / "example_nodes.txt").read_text())
+        self.scenario(KILL, cluster={"start": {"cluster_nodes": nodes}, "config": {"cluster-node-timeout": "1s"}})
+        self.assertEqual(self.application(client())["state"], "recovered")
+
     def test_a_long_stack_trace_does_not_displace_its_error(self) -> None:
         lines = ["throw err;", "Error: Cannot find module 'ioredis'", *(f"    at frame {i}" for i in range(20)), "Node.js"]
         app = self.application(script(f"print(*{lines}, sep='\\n'); sys.exit(1)"), "--stop-at", "2s", code=1)

@@ -118,11 +118,16 @@ void TcpSocket::FindPeer() {
   Environment& environment = *stack_.environment;
   const Route route = environment.RouteTo(peer_.ip, peer_.port);
   const uint32_t own_ip = environment.IpOf(stack_.node);
-  const uint32_t ip = peer_.is_loopback() ? own_ip : peer_.ip;
-  const uint32_t to = environment.Resolve(ip, peer_.port);
   sim::ByteStreams& streams = environment.streams();
-  const bool is_closed = stack_.of_application && ip == own_ip &&
-                         (to == sim::kNoServer || streams.servers().HolderOf(to) == sim::kNoServer);
+  const auto has_server = [&](uint32_t ip) {
+    const uint32_t address = environment.Resolve(ip, peer_.port);
+    return address != sim::kNoServer && streams.servers().HolderOf(address) != sim::kNoServer;
+  };
+  // The nodes of a cluster on a developer's machine have loopback addresses.
+  const bool is_node = stack_.of_application && has_server(peer_.ip);
+  const uint32_t ip = peer_.is_loopback() && !is_node ? own_ip : peer_.ip;
+  const uint32_t to = environment.Resolve(ip, peer_.port);
+  const bool is_closed = stack_.of_application && ip == own_ip && !has_server(ip);
   if (is_closed || route == Route::kRefused) return Fail(ECONNREFUSED);
   if (route == Route::kUnreachable) return At(now() + kArpInterval, &TcpSocket::FindPeer);
   Adopt(streams.Connect(stack_.node, to, {port_, peer_.port, stack_.of_application}));
