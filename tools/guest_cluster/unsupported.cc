@@ -31,7 +31,8 @@ namespace {
 constexpr char kOnlySimulated[] = "it needs simulated nodes";
 constexpr int64_t kMostGuests = 300;
 constexpr char kNoCpuTime[] = "the code of a binary takes no virtual time";
-constexpr char kUseWorkload[] = "a binary needs real keys; use a workload";
+constexpr char kUseWorkload[] =
+    "a binary has only real keys; remove it, or replace it by a workload";
 
 constexpr std::string_view kModelMetrics[] = {"failovers-excused", "failovers-judged", "lost-bytes",
                                               "lost-writes"};

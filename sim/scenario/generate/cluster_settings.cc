@@ -61,11 +61,11 @@ ServerRelease ReleaseOf(const NodeReport& report) {
     return {"gossamer-server", FindRules(rules) ? rules : "gossamer"};
   }
   // Valkey also reports a redis_version, which is always 7.2.4.
-  const bool valkey = report.info.contains("valkey_version");
+  const ServerFields& fields = report.info.empty() ? report.hello : report.info;
+  const bool valkey = fields.contains("valkey_version");
   const std::string product = valkey ? "valkey" : "redis";
   std::vector<uint64_t> parts;
-  for (const std::string_view part :
-       SplitWords(FieldText(report.info, product + "_version"), ".-")) {
+  for (const std::string_view part : SplitWords(FieldText(fields, product + "_version"), ".-")) {
     uint64_t number = 0;
     if (parts.size() == 3 || !ParseU64(part, &number) || number > 9999) break;
     parts.push_back(number);

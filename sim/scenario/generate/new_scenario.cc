@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <optional>
+#include <set>
 #include <string_view>
 #include <utility>
 
@@ -9,6 +10,7 @@
 #include "core/base/words.h"
 #include "sim/scenario/generate/scenario_text.h"
 #include "sim/scenario/layout/layout.h"
+#include "sim/scenario/layout/node_labels.h"
 #include "sim/scenario/layout/node_lines.h"
 #include "sim/scenario/load/reader.h"
 #include "sim/scenario/types/node_options.h"
@@ -252,6 +254,25 @@ void AddRules(const std::string& rules, NewScenarioText* made) {
            made);
 }
 
+// The default loss picks a primary at random, so most seeds would miss these.
+std::string UnprotectedPrimariesWarning(const NodesConf& layout) {
+  std::set<std::string_view> replicated;
+  for (const NodesConfNode& node : layout.nodes) {
+    if (node.replicaof && IsUp(node) && (node.flags & flag::kNoFailover) == 0)
+      replicated.insert(node.replicaof->view());
+  }
+  std::vector<size_t> lines;
+  for (size_t line = 0; line < layout.nodes.size(); ++line) {
+    const NodesConfNode& node = layout.nodes[line];
+    if (IsUp(node) && !node.slots.empty() && !replicated.contains(node.name.view()))
+      lines.push_back(line);
+  }
+  if (lines.empty()) return "";
+  return "no replica can take over from " + NodeLabels(layout, lines) +
+         ", but a seed may kill another primary; --lose node=" +
+         NodeSelectors(layout)[lines.front()] + " simulates that loss, and `audit` all of them";
+}
+
 std::string OverridesText(const std::vector<NewScenario::Override>& overrides) {
   std::string out = overrides.empty() ? "" : "  nodes:   # where they differ from the others\n";
   for (const NewScenario::Override& own : overrides) {
@@ -264,8 +285,10 @@ std::string OverridesText(const std::vector<NewScenario::Override>& overrides) {
 
 void AddDataAndWrites(const NewScenario& wanted, NewScenarioText* made) {
   if (wanted.data) {
-    AddLines("--data-size",
-             "data: " + DataText(*wanted.data) + "   # remove it to add a workload\n", made);
+    AddLines(
+        "--data-size",
+        "data: " + DataText(*wanted.data) + "   # remove it for a workload, --app or --binary\n",
+        made);
   }
   if (wanted.write_bytes_per_s == 0) return;
   AddLines(
@@ -345,12 +368,13 @@ Parsed<NewScenarioText> WriteNewScenario(const NewScenario& wanted) {
     AddLines(file, HistoryText(*history, at, end), &made);
   } else if (!wanted.cluster_only) {
     AddLoss(loss.value(), at, end, &made);
+    if (layout && wanted.lose.empty()) made.warning = UnprotectedPrimariesWarning(*layout);
   }
   AddDataAndWrites(wanted, &made);
   AddLines(history                  ? file
            : wanted.options.empty() ? "--node-timeout"
                                     : "--config",
-           "\ncluster:\n  config: {" + config + "}   # as CONFIG GET reports them\n", &made);
+           "\ncluster:\n  config: {" + config + "}   # directives of the server\n", &made);
   AddLines("--zones", zones.value(), &made);
   AddLines("--hosts", GroupsText("hosts", wanted.hosts), &made);
   AddLines(file, OverridesText(wanted.overrides), &made);

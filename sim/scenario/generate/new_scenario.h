@@ -73,6 +73,7 @@ struct NewScenarioText {
   std::string note;  // what was assumed and should be looked at; may be empty
   // For each line of `text`, the option of `gossamer-sim new` or the file that it comes from.
   std::vector<std::string> sources;
+  std::string warning = {};  // a weak point of the cluster that a run may miss; may be empty
 };
 
 // Returns the source of a line, counted from 1 as in a Diagnostic. Line 0 is the whole text.

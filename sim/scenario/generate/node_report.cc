@@ -85,6 +85,14 @@ ServerFields ReadInfoReply(const resp::Reply& reply) {
   return fields;
 }
 
+ServerFields ReadHelloReply(const resp::Reply& reply) {
+  const std::string& product = ReplyField(reply, "server").text;
+  const std::string& version = ReplyField(reply, "version").text;
+  // gossamer-server, and Valkey with extended-redis-compatibility, call themselves Redis 7.2.4.
+  if (product != "valkey" && (product != "redis" || version == "7.2.4")) return {};
+  return {{product + "_version", version}};
+}
+
 void AddConfigReply(const resp::Reply& reply, ServerFields* config) {
   for (size_t i = 0; i + 1 < reply.items.size(); i += 2) {
     (*config)[reply.items[i].text] = reply.items[i + 1].text;

@@ -58,6 +58,8 @@ struct NodeReport {
   std::optional<ServerFields> functions = std::nullopt;  // their names, by library
   // The numbers of its keys in slots that its shard does not own, by slot.
   std::optional<std::map<uint16_t, uint64_t>> foreign_keys = std::nullopt;
+  // If INFO was refused: its `valkey_version` or `redis_version`, as far as HELLO shows it.
+  ServerFields hello = {};
 };
 
 // Returns the options of a scenario's `config` that are read from a live cluster.
@@ -68,6 +70,8 @@ std::vector<std::string_view> WantedConfigNames();
 // Returns the value of a key in a map of RESP2, which is an array of keys and values.
 const resp::Reply& ReplyField(const resp::Reply& map, std::string_view key);
 ServerFields ReadInfoReply(const resp::Reply& reply);
+// Returns the version as a field of INFO, or no field if the reply does not identify the server.
+ServerFields ReadHelloReply(const resp::Reply& reply);
 void AddConfigReply(const resp::Reply& reply, ServerFields* config);
 // Returns the availability zones in a reply of CLUSTER SHARDS, by node ID.
 ServerFields ReadShardZones(const resp::Reply& reply);

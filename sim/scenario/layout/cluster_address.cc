@@ -82,7 +82,14 @@ Parsed<ClusterAddress> ParseClusterAddress(std::string_view text) {
   ClusterAddress address;
   const size_t scheme_end = text.find(kSchemeEnd);
   if (scheme_end == std::string_view::npos) {
-    if (text.find('@') == std::string_view::npos) return WithHostAndPort(text, address);
+    const size_t at = text.find('@');
+    if (at == std::string_view::npos) {
+      if (text.contains(',')) return AddressError("this is a list, but one node is enough");
+      return WithHostAndPort(text, address);
+    }
+    // CLUSTER NODES appends the bus port.
+    if (uint64_t bus_port = 0; ParseU64(text.substr(at + 1), &bus_port))
+      return WithHostAndPort(text.substr(0, at), address);
     return AddressError("only a URI can have a user or a password");
   }
   const std::string scheme = Lower(text.substr(0, scheme_end));

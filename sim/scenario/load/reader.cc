@@ -249,6 +249,8 @@ std::string_view KindText(const TreeNode& node) {
 namespace {
 
 std::string HelpForNoMap(const TreeNode& node, const SectionInfo& section) {
+  if (node.text.contains(" connected") && node.text.contains("master"))
+    return "this is a list of nodes; `gossamer-sim new FILE` writes a scenario for it";
   const bool glued = node.kind == TreeNode::Kind::kScalar && !node.quoted &&
                      node.text.find(':') != std::string::npos;
   if (glued) return "put a space between a key's ':' and its value";

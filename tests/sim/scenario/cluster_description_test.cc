@@ -172,6 +172,14 @@ TEST_F(ClusterDescriptionTest, WrongKubernetesFiles) {
   EXPECT_THAT(AddList("{\"items\": [1]}"), ::testing::HasSubstr("no running pod"));
 }
 
+TEST(ClusterAddressTest, TakesABusPortAndNamesAList) {
+  const Parsed<ClusterAddress> address = ParseClusterAddress("10.0.0.1:7000@17000");
+  ASSERT_TRUE(address.ok());
+  EXPECT_EQ(HostAndPort(address.value().host, address.value().port), "10.0.0.1:7000");
+  EXPECT_EQ(ParseClusterAddress("a:1,b:2").error().message,
+            "this is a list, but one node is enough");
+}
+
 TEST(ClusterAddressTest, UrisAndTheirPasswords) {
   const Parsed<ClusterAddress> address = ParseClusterAddress("rediss://ops:p%40s/s@[fd00::1]/0");
   ASSERT_TRUE(address.ok());

@@ -57,6 +57,17 @@ TEST(NewScenarioTest, AZoneOfYourOwnClusterIsLost) {
   EXPECT_EQ(scenario.timeline[0].target.zones, (std::vector<std::string>{"b"}));
 }
 
+TEST(NewScenarioTest, WarnsOfAPrimaryThatNoReplicaCanReplace) {
+  EXPECT_EQ(WriteNewScenario(Own("")).value().warning, "");
+  for (const char* flags : {"slave,fail", "slave,nofailover"}) {
+    NewScenario wanted = Own("");
+    wanted.nodes.replace(wanted.nodes.rfind("slave"), 5, flags);
+    EXPECT_TRUE(WriteNewScenario(wanted).value().warning.contains("--lose node=10.2.0.1:6379 "));
+    wanted.lose = "shard=0";
+    EXPECT_EQ(WriteNewScenario(wanted).value().warning, "");
+  }
+}
+
 TEST(NewScenarioTest, WhatCanBeLost) {
   EXPECT_EQ(Loaded(Own("")).timeline[0].target.role, Target::Role::kPrimary);
   EXPECT_EQ(Loaded(Own("host=10.1.0.1")).timeline[0].target.nodes, (std::vector<int64_t>{0, 3}));

@@ -4,6 +4,7 @@
 import hashlib
 import json
 import os
+import pathlib
 import socket
 import socketserver
 import subprocess
@@ -135,6 +136,18 @@ class LiveInput(unittest.TestCase):
         notes = self.sim("new", self.seed.address).stderr
         self.assertIn("another server answers", notes)
         self.assertIn("CONFIG GET is refused, so the node timeout is assumed to be 15s", notes)
+
+    def test_hello_gives_the_version_if_info_is_refused(self) -> None:
+        for server, version, line in (("valkey", "9.1.0", "rules: valkey-9.1"), ("redis", "7.0.15", "rules: redis-7\n"),
+                                      ("redis", "7.2.4", "# rules: ")):
+            for node in (self.seed, self.peer):
+                node.replies.update({"INFO": b"-NOPERM\r\n", "HELLO": ["server", server, "version", version]})
+            self.assertIn("\n" + line, self.sim("new", self.seed.address).stdout)
+
+    def test_run_points_to_new_for_an_address_or_a_list_of_nodes(self) -> None:
+        self.assertIn("gossamer-sim new HOST:PORT", self.sim("run", self.seed.address, code=5).stderr)
+        nodes = pathlib.Path(__file__).resolve().parents[3] / "scenarios/example_nodes.txt"
+        self.assertIn("gossamer-sim new FILE", self.sim("run", str(nodes), code=2).stderr)
 
     def test_own_line_identifies_a_node_without_myid(self) -> None:
         del self.peer.replies["CLUSTER MYID"]

@@ -41,7 +41,7 @@ constexpr std::pair<std::string_view, std::string_view> kCommonOptions[] = {
     {"compare", "--rules --config --seeds --jobs --html"},
     {"explain", "--node --at --seed --rules"},
     {"fuzz", "--budget --rules --binary --app --fail-fast --findings"},
-    {"new", "--lose --out --server-version --zones --shards --askpass --tls"},
+    {"new", "--lose --out --server-version --zones --shards --user --askpass --tls"},
     {"plot", "--out --x --y --as --series"},
     {"run", "--html --seeds --rules --app --binary --json"},
     {"shrink", "--seed --rules --binary --out"},

@@ -135,6 +135,8 @@ ExitCode NewCommand(const Arguments& arguments) {
     if (!arguments.quiet) std::fprintf(stderr, "note: %s\n", assumption.c_str());
   }
   if (!made.value().note.empty()) std::fprintf(stderr, "note: %s\n", made.value().note.c_str());
+  if (!made.value().warning.empty())
+    std::fprintf(stderr, "warning: %s\n", made.value().warning.c_str());
   if (!arguments.quiet) SayWhatIsNext(arguments);
   return ExitCode::kPass;
 }

@@ -33,7 +33,8 @@ NodeFailure WhyNoNodes(const NodeSession& seed, const resp::Reply& info_reply,
         ExitCode::kUsage,
         "the user may not run CLUSTER NODES; expected the permissions "
         "+cluster|nodes +cluster|info +cluster|myid +cluster|shards +info +config|get +acl|dryrun "
-        "+acl|getuser"};
+        "+acl|getuser, and for a complete audit +acl|list +function|list +select "
+        "+cluster|countkeysinslot and, from Valkey 9 on, +cluster|getslotmigrations"};
   }
   return NodeFailure{
       ExitCode::kEnvironment,

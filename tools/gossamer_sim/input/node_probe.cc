@@ -62,9 +62,19 @@ void NodeProbe::ReadState(ForbiddenCommands skipped) {
   }
   // Every refused command would be an entry in the node's ACL log.
   if (!IsErrorReply(replies[2])) ReadOptions();
-  if (!report_.info.empty()) ReadConfigChanges();
+  if (report_.info.empty()) {
+    ReadHello();
+  } else {
+    ReadConfigChanges();
+  }
   if (!skipped.acl_dry_run) ReadReplicationPermission();
   if (!skipped.acl_get_user) ReadReplicationUser();
+}
+
+// Every user may send HELLO, and without arguments it changes nothing.
+void NodeProbe::ReadHello() {
+  std::vector<resp::Reply> replies;
+  if (!session_->Call({{"HELLO"}}, &replies)) report_.hello = sim::ReadHelloReply(replies[0]);
 }
 
 void NodeProbe::ReadConfigChanges() {

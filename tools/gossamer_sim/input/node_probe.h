@@ -48,6 +48,7 @@ class NodeProbe {
   sim::NodeReport& report() { return report_; }
 
  private:
+  void ReadHello();
   void ReadConfigChanges();
   void ReadOptions();
   void DigestSecrets();

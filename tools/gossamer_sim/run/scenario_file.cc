@@ -10,6 +10,7 @@
 #include "core/base/hash.h"
 #include "core/base/utf8.h"
 #include "sim/scenario/expect/expectations.h"
+#include "sim/scenario/layout/cluster_address.h"
 #include "sim/scenario/load/loader.h"
 #include "sim/scenario/schema/fault_table.h"
 #include "sim/scenario/types/program_keys.h"
@@ -85,7 +86,12 @@ std::optional<sim::Study> ParseStudy(const std::string& text, const std::string&
 std::optional<ScenarioFile> ReadScenarioFile(const std::string& path, const std::string& cell,
                                              const Programs& programs) {
   std::optional<std::string> text = ReadAll(path);
-  if (!text) return std::nullopt;
+  if (!text) {
+    if (sim::LooksLikeAddress(path))
+      std::fputs("help: `gossamer-sim new HOST:PORT --out FILE` writes a cluster's scenario\n",
+                 stderr);
+    return std::nullopt;
+  }
   ScenarioFile file;
   file.path = path;
   file.text = *std::move(text);
