@@ -135,7 +135,7 @@ std::vector<int64_t> NumbersOf(std::string_view version) {
 }
 
 int Main(std::span<const std::string> arguments) {
-  if (arguments.empty() || arguments.back() == "--help") {
+  if (arguments.empty() || arguments.back() == "--help" || arguments.back() == "-h") {
     Log(kUsage);
     return arguments.empty() ? 2 : 0;
   }
