@@ -84,7 +84,8 @@ class Gate(FaultyCase):
 
     def test_the_workflow_needs_no_variable_and_has_other_seeds_in_each_attempt(self):
         self.assertNotIn("vars.", WORKFLOW.read_text())
-        self.assertTrue(self.run_workflow("none", "none", ("--budget", "1s", "--protocol", "--nodes", "3..3", "--jobs", "1")))
+        first_seed_only = ("--block", "1", "--shard", "1/100000")
+        self.assertTrue(self.run_workflow("none", "none", (*first_seed_only, "--protocol", "--nodes", "3..3", "--jobs", "1")))
         self.assertIn("--seeds 70200000..70299999", (self.work / "summary.md").read_text())
 
     def test_a_checker_that_judges_only_the_base_fails_the_gate(self):
