@@ -7,6 +7,7 @@
 #include <span>
 #include <utility>
 
+#include "core/base/strings.h"
 #include "core/base/words.h"
 #include "sim/text/paint.h"
 #include "sim/text/text_format.h"
