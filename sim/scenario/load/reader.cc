@@ -249,7 +249,8 @@ std::string_view KindText(const TreeNode& node) {
 namespace {
 
 std::string HelpForNoMap(const TreeNode& node, const SectionInfo& section) {
-  if (node.text.contains(" connected") && node.text.contains("master"))
+  const bool is_whole_file = &section == &SchemaSection(Section::kScenario);
+  if (is_whole_file && node.text.contains(" connected") && node.text.contains("master"))
     return "this is a list of nodes; `gossamer-sim new FILE` writes a scenario for it";
   const bool glued = node.kind == TreeNode::Kind::kScalar && !node.quoted &&
                      node.text.find(':') != std::string::npos;

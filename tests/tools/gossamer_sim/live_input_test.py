@@ -148,6 +148,8 @@ class LiveInput(unittest.TestCase):
         self.assertIn("gossamer-sim new HOST:PORT", self.sim("run", self.seed.address, code=5).stderr)
         nodes = pathlib.Path(__file__).resolve().parents[3] / "scenarios/example_nodes.txt"
         self.assertIn("gossamer-sim new FILE", self.sim("run", str(nodes), code=2).stderr)
+        scenario = "version: 2\nname: x\ncluster: master is connected\n"
+        self.assertNotIn("list of nodes", self.sim("run", "-", stdin=scenario, code=2).stderr)
 
     def test_own_line_identifies_a_node_without_myid(self) -> None:
         del self.peer.replies["CLUSTER MYID"]
