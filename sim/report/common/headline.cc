@@ -119,7 +119,8 @@ std::string DowntimeEffect(const Outcome& o) {
 
 // ---- Clients ----
 
-// Such a program usually lacks a module or an argument, whatever the cluster does.
+// An application that fails before any command on data usually lacks a module or an argument, so
+// the headline does not blame the fault for it.
 bool FailedAtStart(const Outcome& o) {
   return ApplicationIs(o, ApplicationState::kFailed) && o.application->commands == 0;
 }

@@ -254,7 +254,7 @@ void AddRules(const std::string& rules, NewScenarioText* made) {
            made);
 }
 
-// The default loss picks a primary at random, so most seeds would miss these.
+// The default loss picks a primary at random, so a run can miss one that no replica can replace.
 std::string UnprotectedPrimariesWarning(const NodesConf& layout) {
   std::set<std::string_view> replicated;
   for (const NodesConfNode& node : layout.nodes) {
