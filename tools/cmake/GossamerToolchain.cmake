@@ -44,15 +44,6 @@ if(GOSSAMER_CCACHE AND NOT CMAKE_CXX_COMPILER_LAUNCHER)
   endif()
 endif()
 
-find_program(GOSSAMER_MOLD_PROGRAM NAMES mold)
-find_program(GOSSAMER_LLD_PROGRAM NAMES ld.lld)
-set(GOSSAMER_LINKER_FLAG "")
-if(GOSSAMER_MOLD_PROGRAM)
-  set(GOSSAMER_LINKER_FLAG "-fuse-ld=mold")
-elseif(GOSSAMER_LLD_PROGRAM)
-  set(GOSSAMER_LINKER_FLAG "-fuse-ld=lld")
-endif()
-
 # Linked PRIVATE and only within this build: nothing of it reaches a consumer of an installed library.
 add_library(gossamer_flags INTERFACE)
 
@@ -124,8 +115,16 @@ if(GOSSAMER_X86_LEVEL AND CMAKE_SYSTEM_PROCESSOR MATCHES "^(x86_64|AMD64)$")
   target_compile_options(gossamer_flags INTERFACE "-march=${GOSSAMER_X86_LEVEL}")
 endif()
 # A cross compiler finds only the linker that came with it. A project that includes this one would inherit the option.
-if(GOSSAMER_LINKER_FLAG AND NOT CMAKE_CROSSCOMPILING AND PROJECT_IS_TOP_LEVEL)
-  target_link_options(gossamer_flags INTERFACE "${GOSSAMER_LINKER_FLAG}")
+if(NOT CMAKE_CROSSCOMPILING AND PROJECT_IS_TOP_LEVEL)
+  # The first of these linkers that works with the compiler is used, or else the compiler's default. The mold of Debian 13 cannot read
+  # the linker script with which GCC 16 adds libatomic, a library that Gossamer does not need.
+  foreach(linker "-fuse-ld=mold" "-fuse-ld=mold;-fno-link-libatomic" "-fuse-ld=lld")
+    try_compile(links SOURCE_FROM_CONTENT linker.cc "int main() {}" LINK_OPTIONS ${linker} NO_CACHE)
+    if(links)
+      target_link_options(gossamer_flags INTERFACE ${linker})
+      break()
+    endif()
+  endforeach()
 endif()
 
 # Debian's hardening, as dpkg-buildflags gives it with hardening=+all; -Wformat=2 above includes the warning about format
