@@ -85,7 +85,7 @@ Tile SlotsTile(const RunReport& run, const Outcome& o) {
   if (o.slots_out > 0) {
     std::set<int64_t> shards;
     for (const SlotOutage& outage : run.outages) shards.insert(outage.shard);
-    const auto all = std::max(static_cast<size_t>(run.scenario.shards), shards.size());
+    const auto all = std::max<uint64_t>(ShardsWithSlots(run.scenario), shards.size());
     std::string note = absl::StrCat(CountText(shards.size()), " of ", Plural(all, "shard"));
     if (o.is_group) note = "No primary serves";
     if (o.down_in_turn()) note += ", in turn";
@@ -378,7 +378,7 @@ std::vector<std::string> SetupOf(const SeedsReport& seeds) {
   const RunReport& run = ShownRun(seeds);
   const Scenario& scenario = run.scenario;
   std::string size = Plural(static_cast<uint64_t>(scenario.node_count()), "node") + ", " +
-                     Plural(static_cast<uint64_t>(scenario.shards), "shard");
+                     Plural(ShardsWithSlots(scenario), "shard");
   if (scenario.group) size = GroupSizeText(scenario);
   if (scenario.zones.size() > 1) size += ", " + Plural(scenario.zones.size(), "zone");
   std::vector<std::string> setup = {size, NodesText(run),

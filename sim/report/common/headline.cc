@@ -5,6 +5,7 @@
 #include <vector>
 
 #include "absl/strings/str_cat.h"
+#include "core/cluster/text/nodes_conf.h"
 #include "sim/measure/outcome_text.h"
 #include "sim/measure/terms.h"
 #include "sim/report/common/brief.h"
@@ -260,13 +261,24 @@ std::string WorstSeedSentence(std::span<const SeedImpact> seeds, const Outcome& 
   if (downtime(worst) < notable) return {};
   const auto count = std::ranges::count_if(
       seeds, [&](const SeedImpact& seed) { return downtime(seed) >= notable; });
-  return absl::StrCat("In ", CountText(static_cast<uint64_t>(count)), " of ",
-                      Plural(seeds.size(), "seed"),
-                      ", requests fail for much longer: ", count > 1 ? "up to " : "",
-                      RoundedLength(downtime(worst)), " (seed ", worst.seed, ").");
+  const bool only_they_lose_primaries =
+      shown.primaries_down == 0 && std::ranges::all_of(seeds, [&](const SeedImpact& seed) {
+        return downtime(seed) < notable || seed.impact.primaries_down > 0;
+      });
+  return absl::StrCat(
+      "In ", CountText(static_cast<uint64_t>(count)), " of ", Plural(seeds.size(), "seed"), ", ",
+      only_they_lose_primaries ? "a primary goes down and " : "", "requests fail for ",
+      shown.downtime() > Duration{} ? "much longer: " : "", count > 1 ? "up to " : "",
+      RoundedLength(downtime(worst)), " (seed ", worst.seed, ").");
 }
 
 std::string ShareOfSlots(uint32_t slots) { return RoundedShare(slots, kSlots); }
+
+uint64_t ShardsWithSlots(const Scenario& scenario) {
+  if (scenario.layout == nullptr) return static_cast<uint64_t>(scenario.shards);
+  return static_cast<uint64_t>(std::ranges::count_if(
+      scenario.layout->nodes, [](const NodesConfNode& node) { return !node.slots.empty(); }));
+}
 
 uint32_t SlotsDownAtEnd(const Outcome& outcome) {
   return std::max(outcome.slots_unserved, outcome.slots_out_at_end) + outcome.slots_unassigned;

@@ -19,6 +19,8 @@ std::string WorstSeedSentence(std::span<const SeedImpact> seeds, const Outcome& 
 
 // The figures below the headline use these too.
 std::string ShareOfSlots(uint32_t slots);
+// Counts the shards that own slots at the start. A primary that was replaced owns none.
+uint64_t ShardsWithSlots(const Scenario& scenario);
 uint32_t SlotsDownAtEnd(const Outcome& outcome);
 // Returns "for 23 s", or "for up to 23 s" if the slots differ.
 std::string OutageLength(const Outcome& outcome);

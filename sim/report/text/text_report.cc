@@ -13,11 +13,13 @@
 #include "sim/report/common/application_text.h"
 #include "sim/report/common/client_report.h"
 #include "sim/report/common/group_text.h"
+#include "sim/report/common/headline.h"
 #include "sim/report/common/impact_text.h"
 #include "sim/report/common/processor_text.h"
 #include "sim/report/common/run_command.h"
 #include "sim/report/common/stage_text.h"
 #include "sim/report/text/sections.h"
+#include "sim/scenario/layout/layout.h"
 #include "sim/scenario/schema/describe.h"
 #include "sim/scenario/schema/schema_table.h"
 #include "sim/text/escape.h"
@@ -275,8 +277,12 @@ namespace {
 
 // Returns " of 3", where all shards are alike.
 std::string ShardSize(const Scenario& s) {
-  if (s.shards * (1 + s.replicas_per_shard) != s.node_count()) return "";
-  return absl::StrCat(" of ", s.replicas_per_shard + 1);
+  if (s.layout == nullptr) return absl::StrCat(" of ", s.replicas_per_shard + 1);
+  std::vector<int64_t> sizes(static_cast<size_t>(ShardCount(*s.layout)));
+  for (const LayoutNode& node : RunningNodes(*s.layout)) ++sizes[static_cast<size_t>(node.shard)];
+  const bool alike = !sizes.empty() && sizes.size() == ShardsWithSlots(s) &&
+                     std::ranges::min(sizes) == std::ranges::max(sizes);
+  return alike ? absl::StrCat(" of ", sizes.front()) : "";
 }
 
 std::string TransportText(const RunReport& report) {
@@ -329,7 +335,7 @@ std::string ScenarioText(const RunReport& report, std::string_view impact, const
   const std::string size =
       s.group ? GroupSizeText(s) + ", " + GroupControlText(*s.group)
               : absl::StrCat(CountText(static_cast<uint64_t>(s.node_count())), " nodes (",
-                             Plural(static_cast<uint64_t>(s.shards), "shard"), ToAbsl(ShardSize(s)),
+                             Plural(ShardsWithSlots(s), "shard"), ToAbsl(ShardSize(s)),
                              "), node timeout ", SecondsText(report.node_timeout), " s");
   out += Wrap(absl::StrCat(size, ", ", NodesText(report), ", cpu ", CpuText(report.cpu),
                            TransportText(report)),

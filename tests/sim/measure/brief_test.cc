@@ -178,6 +178,21 @@ TEST(Brief, RecoveryCountsFromTheFaultThatCausedEachOutage) {
               testing::MatchesRegex("Killing a primary twice .* in total."));
 }
 
+TEST(Brief, SaysHowTheWorstSeedDiffersFromTheTypicalOne) {
+  const auto verdict = [](const std::string& typical, const std::string& worst) {
+    const Runs runs = {RunSix(typical, "", 1), RunSix(typical, "", 2), RunSix(worst, "", 3)};
+    return BriefOf(SummarizeSeeds(runs)).verdict;
+  };
+  const std::string replica = "{at: 10s, fault: kill, target: {node: 3}}";
+  const std::string primary = "{at: 10s, fault: kill, target: {node: 0}}";
+  const std::string shard = "{at: 10s, for: 12s, fault: pause, target: {nodes: [0, 3]}}";
+  EXPECT_THAT(verdict(replica, primary),
+              ::testing::ContainsRegex("no outage\\. In 1 of 3 seeds, a primary goes down and "
+                                       "requests fail for [0-9.]+ s \\(seed 3\\)\\.$"));
+  EXPECT_THAT(verdict(primary, shard), HasSubstr("1 of 3 seeds, requests fail for much longer: "));
+  EXPECT_THAT(verdict(primary, primary), ::testing::Not(HasSubstr("seeds")));
+}
+
 TEST(Brief, ShowsTheSeedThatDoesNotRecoverAndCountsIt) {
   const std::string one = "{at: 10s, fault: kill, target: {node: 1}}";
   const Runs runs = {RunSix(one, "", 1),

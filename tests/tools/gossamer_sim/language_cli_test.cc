@@ -268,6 +268,32 @@ TEST_F(LanguageCliTest, ANodeThatItsFileCallsFailedIsDown) {
   EXPECT_THAT(result.out, HasSubstr("\"live_nodes\": 12"));
 }
 
+TEST_F(LanguageCliTest, TheReportCountsTheShardsThatOwnSlots) {
+  const auto node = [](char id, const std::string& role, const std::string& slots) {
+    return std::string(40, id) + " 10.0.0." + id + ":6379@16379 " + role + " 0 0 " + id +
+           " connected " + slots + "\n";
+  };
+  const auto replica = [&](char id, char primary) {
+    return node(id, "slave " + std::string(40, primary), "");
+  };
+  const std::string five =
+      node('1', "myself,master -", "0-5460") + node('2', "master -", "5461-10922") +
+      node('3', "master -", "10923-16383") + replica('4', '1') + replica('5', '2');
+  const auto report = [&](const std::string& sixth) {
+    File("nodes.txt", five + sixth);
+    return Run("run " + File("mine.yaml",
+                             "version: 2\nname: mine\nduration: 60s\n"
+                             "cluster: {start: {nodes_conf: nodes.txt}}\n"
+                             "timeline: [{at: 5s, fault: kill, target: {nodes: [0]}}]\n"))
+        .out;
+  };
+  const std::string replaced_primary = report(node('6', "master,fail -", ""));
+  for (const char* part : {"6 nodes, 3 shards, ", "1 of 3 shards", "6 nodes (3 shards), "})
+    EXPECT_THAT(replaced_primary, HasSubstr(part));
+  EXPECT_THAT(report(replica('6', '3')), HasSubstr("6 nodes (3 shards of 2), "));
+  EXPECT_THAT(report(replica('6', '1')), HasSubstr("6 nodes (3 shards), "));
+}
+
 TEST_F(LanguageCliTest, APastedClusterIsTheSameRun) {
   const std::string reply =
       ReadFile("tests/golden/data/replies/redis7/steady-7420-resp2-CLUSTER_NODES.resp");
