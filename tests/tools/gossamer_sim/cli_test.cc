@@ -67,6 +67,15 @@ TEST_F(CliTest, TheFirstHelpFitsAScreenAndTheCompleteOneHasEveryCommand) {
   for (const std::string& command : commands) EXPECT_THAT(all, HasSubstr("\n  " + command + " "));
 }
 
+TEST_F(CliTest, HelpIsAlsoACommand) {
+  for (const std::string command : {"", "run"}) {
+    const Result result = Run("help " + command);
+    EXPECT_EQ(result.code, 0);
+    EXPECT_EQ(result.out, Run(command + " --help").out);
+  }
+  EXPECT_THAT(Run("help rnu").err, HasSubstr("did you mean 'run'?"));
+}
+
 TEST_F(CliTest, HelpOfEveryCommand) {
   for (const std::string& command : CommandsIn(Run("man").out)) {
     SCOPED_TRACE(command);

@@ -470,6 +470,13 @@ std::vector<std::string_view> TypeWords() {
 }
 
 std::optional<Arguments> ReadArguments(int argc, const char* const* argv, ExitCode* exit_code) {
+  std::vector<const char*> words(argv, argv + argc);
+  // `help run` means `run --help`.
+  if (argc > 1 && std::string_view(argv[1]) == "help") {
+    words.erase(words.begin() + 1);
+    words.push_back("--help");
+    argv = words.data();
+  }
   Arguments out;
   Raw raw;
   CLI::App app("Simulates outages of Valkey and Redis clusters, and reports what they cost",
