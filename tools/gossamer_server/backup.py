@@ -730,9 +730,11 @@ def program(name: str) -> str:
 def parse_options() -> argparse.Namespace:
     login = argparse.ArgumentParser(add_help=False)
     group = login.add_argument_group("connection, as with redis-cli")
-    group.add_argument("--tls", action="store_true")
-    for name in ("user", "cacert", "cert", "key"):
-        group.add_argument(f"--{name}")
+    group.add_argument("--user", help="the ACL user; its password is taken from REDISCLI_AUTH")
+    group.add_argument("--tls", action="store_true", help="connects with TLS")
+    group.add_argument("--cacert", metavar="FILE", help="the CA certificate that verifies the servers")
+    group.add_argument("--cert", metavar="FILE", help="the client certificate")
+    group.add_argument("--key", metavar="FILE", help="the private key of the client certificate")
     reads = argparse.ArgumentParser(add_help=False)
     reads.add_argument("snapshot", type=Path, help="a snapshot, or a directory whose newest snapshot is used")
     reads.add_argument("--server", type=program, default="gossamer-server", help="the server program that loads the RDB files")
