@@ -185,11 +185,14 @@ TEST(Brief, SaysHowTheWorstSeedDiffersFromTheTypicalOne) {
   };
   const std::string replica = "{at: 10s, fault: kill, target: {node: 3}}";
   const std::string primary = "{at: 10s, fault: kill, target: {node: 0}}";
-  const std::string shard = "{at: 10s, for: 12s, fault: pause, target: {nodes: [0, 3]}}";
+  const auto pause = [](const std::string& length) {
+    return "{at: 5s, for: " + length + ", fault: pause, target: {shard: 0}}";
+  };
   EXPECT_THAT(verdict(replica, primary),
               ::testing::ContainsRegex("no outage\\. In 1 of 3 seeds, a primary goes down and "
                                        "requests fail for [0-9.]+ s \\(seed 3\\)\\.$"));
-  EXPECT_THAT(verdict(primary, shard), HasSubstr("1 of 3 seeds, requests fail for much longer: "));
+  EXPECT_THAT(verdict(pause("7s"), pause("14s")),
+              HasSubstr("1 of 3 seeds, requests fail for much longer: "));
   EXPECT_THAT(verdict(primary, primary), ::testing::Not(HasSubstr("seeds")));
 }
 
