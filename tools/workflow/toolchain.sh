@@ -76,4 +76,6 @@ toolchain_for() {
   provide_cmake
   provide_gcc
   [[ $1 != arm64* ]] || provide_cross_gcc
+  # By default, ccache identifies a compiler by its modification time, which for a launcher differs in each clone.
+  [[ ! -d $toolchain/bin ]] || export CCACHE_COMPILERCHECK=${CCACHE_COMPILERCHECK:-'%compiler% --version'}
 }
