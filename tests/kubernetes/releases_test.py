@@ -281,6 +281,17 @@ class Releases(unittest.TestCase):
             undo()
         self.assertEqual(self.unfinished(), {"db-form-5", "db-wait-5"})
 
+    def test_a_drain_that_outlasts_helm_leaves_no_job(self):
+        def has_drained():
+            self.let_retire_succeed()
+            return self.objects("jobs", "apis/batch/v1")["db-retire"]["status"].get("succeeded")
+
+        self.helm("install", "db", CHART, "--set", "shards=4")
+        self.upgrade("shards=3", "--timeout", "3s", fails=True)
+        until(has_drained, "the drain")
+        self.upgrade("shards=4")
+        self.assertEqual(self.unfinished(), {"db-form-3", "db-wait-3"})
+
     def test_a_rollback_beside_a_waiting_upgrade_deletes_no_shard(self):
         self.helm("install", "db", CHART, "--set", "shards=4")
         four = self.shards()

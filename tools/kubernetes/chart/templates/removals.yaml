@@ -2,9 +2,9 @@
 Helm deletes whatever has the name of a hook before it creates the hook, and the hook afterwards. These empty hooks remove objects
 that way, and need no rights in the cluster.
 
-- Unfinished jobs and the gates of other revisions go before anything else happens, since Helm removes neither a hook that has timed out
-  nor the objects of a failed revision. A rollback also removes those of its target, which Helm then creates again: the job has to finish
-  or undo what the failed upgrade has begun.
+- Earlier hooks, unfinished jobs and the gates of other revisions go before anything else happens, since Helm removes neither a hook that
+  it has stopped waiting for nor the objects of a failed revision. A rollback also removes those of its target, which Helm then creates
+  again: the job has to finish or undo what the failed upgrade has begun.
 - A rollback runs only the hooks of its target revision, which may know nothing of a shard that was added later. So the objects of
   such shards carry Helm's resource policy `keep`, and a rollback leaves them running. They go at an uninstall, and in an upgrade once
   the job `retire` has moved their slots away.
@@ -16,7 +16,7 @@ Only a Helm that talks to the cluster gets the hooks, since other tools would ap
 {{- range $kind, $version := dict "Job" "batch/v1" "Deployment" "apps/v1" }}
 {{- range include "gossamer.objects" (list $ $version $kind) | fromJsonArray }}
 {{- $name := trimPrefix (print $.Release.Name "-") .metadata.name }}
-{{- if and (regexMatch "^(retire(-ok)?|(form|wait)-[0-9]+)$" $name) (not (dig "status" "succeeded" 0 .)) }}
+{{- if or (regexMatch "^retire(-ok)?$" $name) (and (regexMatch "^(form|wait)-[0-9]+$" $name) (not (dig "status" "succeeded" 0 .))) }}
 {{- $_ := set $hooks (printf "%s/%s" $kind .metadata.name) "pre-install,pre-upgrade" }}
 {{- end }}
 {{- end }}
