@@ -37,6 +37,17 @@ def new_identity(cluster, rng):
     cluster.entry("CLUSTER", "MEET", node.ip, node.port)
 
 
+def new_identity_with_every_slot(cluster, rng):
+    """The node then claims all its former slots, so `--cluster fix` finds nothing to do."""
+    node = cluster.primaries[-1]
+    keys = {client.slot(key): key for key in (f"{{{i}}}" for i in range(250_000))}
+    for first, last, owner, *_ in node("CLUSTER", "SLOTS"):
+        if owner[2] == node.id:
+            for slot in range(first, last + 1):
+                node("SET", keys[slot], 1)
+    new_identity(cluster, rng)
+
+
 def stale_addresses(cluster, rng):
     """All nodes restart, and look for each other at an earlier address, as pods do."""
     for node in cluster.servers:
@@ -108,6 +119,7 @@ SCENARIOS = [
     Scenario("close_slots", leftover_marker, idle="a"),
     Scenario("cover_slots", damage.unassigned_slot),
     Scenario("reassign_slots", new_identity, hosts="ab bc c"),
+    Scenario("reassign_slots", new_identity_with_every_slot, hosts="ab bc c"),
 ]
 
 
@@ -186,9 +198,9 @@ class Commands(case.Case):
         """Returns the kinds of damage that were tried."""
         proved = set()
         with concurrent.futures.ThreadPoolExecutor(PARALLEL) as pool:
-            runs = {scenario.remedies: pool.submit(self.play, scenario, ip, settings, tls) for scenario in SCENARIOS}
-            for name, run in runs.items():
-                with self.subTest(name):
+            runs = [pool.submit(self.play, scenario, ip, settings, tls) for scenario in SCENARIOS]
+            for scenario, run in zip(SCENARIOS, runs):
+                with self.subTest(scenario.remedies, damage=scenario.damage.__name__):
                     proved |= run.result() or set()
         return proved
 

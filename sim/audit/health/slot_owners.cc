@@ -168,8 +168,7 @@ void AddLastResorts(const Diagnosis& d, Problem* problem) {
       "silent.";
 }
 
-// Advises --cluster fix where it brings keys back: it gives a slot to the primary that has its
-// keys.
+// Advises reassigning the slots of ghosts where that brings keys back.
 bool AddReturnedPrimaries(const Diagnosis& d, Problem* problem) {
   const ObservedCluster& cluster = d.cluster();
   const Nodes returned = ReturnedPrimaries(cluster);
@@ -189,6 +188,7 @@ bool AddReturnedPrimaries(const Diagnosis& d, Problem* problem) {
   }
   problem->repair = "Give the slots of $ to the nodes that have the keys";
   problem->remedy.kind = Remedy::Kind::kReassignSlots;
+  problem->remedy.claimants = returned;
   return true;
 }
 

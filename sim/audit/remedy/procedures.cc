@@ -203,12 +203,28 @@ void FinishMigrations(const ObservedCluster& cluster, const Remedy& remedy, Runb
   AddWait("the slots are closed", waits, out);
 }
 
-void FixSlots(const ObservedCluster& cluster, const Remedy& remedy, Runbook* out) {
-  const bool of_ghosts = remedy.kind == Remedy::Kind::kReassignSlots;
+void FixSlots(const ObservedCluster& cluster, const Remedy& /*remedy*/, Runbook* out) {
   out->destroys += ClusterCommandCaveat(cluster);
-  AddRun({ClusterCommand(cluster, "fix") +
-          (of_ghosts ? " --cluster-fix-with-unreachable-masters" : "")},
-         out);
+  AddRun({ClusterCommand(cluster, "fix")}, out);
+  AddSlotsWait(cluster, out);
+}
+
+// --cluster fix takes a claimed slot for covered, although the other nodes reject the claim while
+// the ghost has the higher epoch. So it only assigns the slots that have no keys.
+void ReassignSlots(const ObservedCluster& cluster, const Remedy& remedy, Runbook* out) {
+  out->destroys += ClusterCommandCaveat(cluster);
+  Script bumps;
+  Script waits;
+  for (const size_t node : remedy.claimants) {
+    bumps.push_back(CommandOn(cluster, node, "cluster bumpepoch"));
+    Append(UntilEach(cluster, ReachableNodes(cluster), "cluster nodes",
+                     IdArgument(cluster, node) + "' .* connected [0-9]'"),
+           &waits);
+  }
+  AddRun(bumps, out);
+  AddWait("all nodes list slots under the new ID", waits, out);
+  AddRun({ClusterCommand(cluster, "fix") + " --cluster-fix-with-unreachable-masters"}, out,
+         "Assign the slots that have no keys");
   AddSlotsWait(cluster, out);
 }
 

@@ -19,6 +19,7 @@ void MeetNodes(const ObservedCluster& cluster, const Remedy& remedy, Runbook* ou
 void ForgetNodes(const ObservedCluster& cluster, const Remedy& remedy, Runbook* out);
 void FinishMigrations(const ObservedCluster& cluster, const Remedy& remedy, Runbook* out);
 void FixSlots(const ObservedCluster& cluster, const Remedy& remedy, Runbook* out);
+void ReassignSlots(const ObservedCluster& cluster, const Remedy& remedy, Runbook* out);
 void RebalanceSlots(const ObservedCluster& cluster, const Remedy& remedy, Runbook* out);
 void FailOver(const ObservedCluster& cluster, const Remedy& remedy, Runbook* out);
 void MoveReplicas(const ObservedCluster& cluster, const Remedy& remedy, Runbook* out);

@@ -81,7 +81,7 @@ constexpr RemedyRow kRemedies[] = {
      .preconditions = {PrimariesAreReachable, NoSlotIsHalfMigrated, DirectoriesExist},
      .condition = "Only if no node outside the cluster owns these slots"},
     {.name = "reassign_slots",
-     .procedure = FixSlots,
+     .procedure = ReassignSlots,
      .destroys = "Each slot goes to the running primary that has its keys, and starts empty if "
                  "there is none. This takes a minute or more.",
      .preconditions = {NoSlotIsHalfMigrated, DirectoriesExist},

@@ -79,6 +79,7 @@ struct Remedy {
   std::string reply_pattern = {};  // matches that value in the reply of CONFIG GET
   std::string condition = {};      // "Only if ...", in place of the table's
   bool resets_counts = false;      // kSetOption and kEnableAof: see HasUnsavedSettings()
+  Nodes claimants = {};            // kReassignSlots: the primaries that claim slots of the ghosts
 };
 
 // Returns the nodes as targets, each with its present primary and siblings.

@@ -463,7 +463,8 @@ TEST(HealthTest, APrimaryThatLostOnlyNodesConfGetsItsSlotsBack) {
   c.OwnView(returned).nodes[returned].slots = {{6000, 6001}};
   EXPECT_EQ(Problems(c), "primary_down!1");
   EXPECT_THAT(Worst(c).cause, HasSubstr("10.0.0.3:6379 (56 keys)"));
-  EXPECT_THAT(Worst(c).runbook.commands, ElementsAre(HasSubstr("with-unreachable-masters")));
+  EXPECT_THAT(Worst(c).runbook.commands, ElementsAre(CommandTo(returned, "cluster bumpepoch"),
+                                                     HasSubstr("with-unreachable-masters")));
   // The command would also take the slots of a primary that is only stopped.
   c.Stop(2);
   EXPECT_THAT(Worst(c).runbook.commands, IsEmpty());
