@@ -32,7 +32,8 @@ def build_release(program):
         case.skip(f"needs commit {RELEASE} in the git history, or its gossamer-server in GOSSAMER_RELEASED_SERVER")
     with tempfile.TemporaryDirectory(dir=program.parent) as source:
         subprocess.run(["tar", "-x", "-C", source], input=subprocess.check_output(["git", "-C", ROOT, "archive", RELEASE]), check=True)
-        for words in (["--preset", "release", "-DGOSSAMER_BENCH=OFF"],
+        # That release needs Debian's compiler, and does not build with GCC 16.
+        for words in (["--preset", "release", "-DGOSSAMER_BENCH=OFF", "-DCMAKE_CXX_COMPILER=/usr/bin/g++"],
                       ["--build", "--preset", "release", "--target", "gossamer-server", "-j", str(len(os.sched_getaffinity(0)))]):
             subprocess.run(["cmake", *words], cwd=source, check=True)
         pathlib.Path(source, "build/release/bin/gossamer-server").rename(program)
