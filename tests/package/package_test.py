@@ -236,7 +236,7 @@ class FetchContent(Case):
                          ["gossamer-reconcile", "gossamer-server", "gossamer-sim"])
         shutil.rmtree(directory / "_deps/gossamer-src")
         tests = self.run_program("ctest", "--test-dir", directory, "--verbose")
-        self.assertIn("0 tests failed out of 1\n", tests)
+        self.assertIn("100% tests passed out of 1\n", tests)
         self.assertIn(f"Digest: {digest}\n", tests)
         self.run_program("cmake", "--install", directory, "--prefix", self.prefix)
         self.assertEqual([file.name for file in self.prefix.rglob("*") if file.is_file()], ["run_scenario"])
