@@ -57,6 +57,8 @@ gossamer_layer(commands
     transfer/slot_export.cc
     types/bitmaps.cc
     types/blocking.cc
+    types/bounded_increment.cc
+    types/bounded_increment.h
     types/dumps.cc
     types/expiry.cc
     types/geo.cc
@@ -67,6 +69,7 @@ gossamer_layer(commands
     types/hyperloglogs.cc
     types/keys.cc
     types/lists.cc
+    types/redis_writes.cc
     types/scan.cc
     types/sets.cc
     types/sort.cc

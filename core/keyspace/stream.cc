@@ -28,6 +28,10 @@ std::optional<int64_t> Stream::CountAddedUpTo(StreamId id) const {
 std::optional<int64_t> Stream::LagOf(const GroupPosition& position) const {
   const bool counted =
       entries_added != 0 && position.entries_read && !HasGapFrom(*this, position.last_id);
+  // The group will never read what was trimmed ahead of it.
+  if (counted && (entries.size() == 0 || position.last_id < entries.first_id())) {
+    return static_cast<int64_t>(entries.size());
+  }
   const std::optional<int64_t> read =
       counted ? position.entries_read : CountAddedUpTo(position.last_id);
   return read ? std::optional(entries_added - *read) : std::nullopt;

@@ -50,6 +50,20 @@ static std::string_view WithoutPlus(std::string_view text) {
   return text;
 }
 
+// Reads a number such as -0x1.8p1.
+static std::optional<double> ParseHexadecimal(std::string_view text) {
+  const bool negative = text.starts_with('-');
+  if (negative) text.remove_prefix(1);
+  if (!text.starts_with("0x") && !text.starts_with("0X")) return std::nullopt;
+  // from_chars would take a sign, `inf` and `nan` behind the prefix.
+  if (text.find_first_of("-iInN") == 2) return std::nullopt;
+  const char* const end = text.data() + text.size();
+  double value = 0;
+  const auto read = std::from_chars(text.data() + 2, end, value, std::chars_format::hex);
+  if (read.ec != std::errc() || read.ptr != end) return std::nullopt;
+  return negative ? -value : value;
+}
+
 std::optional<double> ParseRoundedDouble(std::string_view text) {
   if (const std::optional<double> value = ParseDouble(text)) return value;
   text = WithoutPlus(text);
@@ -66,8 +80,8 @@ std::optional<double> ParseDouble(std::string_view text) {
   text = WithoutPlus(text);
   double value = 0;
   const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), value);
-  if (text.empty() || end != text.data() + text.size() || std::isnan(value)) return std::nullopt;
-  if (error != std::errc()) return std::nullopt;
+  if (end != text.data() + text.size()) return ParseHexadecimal(text);
+  if (error != std::errc() || std::isnan(value)) return std::nullopt;
   return value;
 }
 

@@ -12,8 +12,8 @@
 namespace gossamer {
 
 std::string DoubleText(double value);
-// Reads a number as clients write it, infinities among them. Returns nothing for anything else, and
-// for NaN.
+// Reads a number as clients write it, infinities and hexadecimal ones among them. Returns nothing
+// for anything else, and for NaN.
 std::optional<double> ParseDouble(std::string_view text);
 // The same, but a number beyond the range of a double becomes an infinity or a zero.
 std::optional<double> ParseRoundedDouble(std::string_view text);

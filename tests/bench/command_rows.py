@@ -32,6 +32,7 @@ FAMILIES = {
     "keys": Family("redis.call('SET', 'k' .. i, i, 'EX', 100000)", """
         GET k@ | SET k@ 1 | SET k@ 1 GET EX 100000 | SET k@ 1 NX | SETNX k@ 1 | SETEX k@ 100000 1 | PSETEX k@ 100000000 1 | GETSET k@ 1 |
         GETEX k@ EX 100000 | GETDEL k@ ; SET k@ 1 | DELIFEQ k@ 1 ; SET k@ 1 | INCR k@ | DECR k@ | INCRBY k@ 5 | DECRBY k@ 5 |
+        SET k@ 1 IFNE 2 | DELEX k@ IFEQ 1 ; SET k@ 1 | INCREX k@ UBOUND 1000000000 EX 100000 ENX | INCREX k2 BYFLOAT 0.5 |
         INCRBYFLOAT k1 0.5 | MGET k1 k2 k3 k% k@ | MSET k1 1 k2 2 k3 3 | MSETNX k1 1 k2 2 | MSETEX 2 k1 1 k2 2 EX 100000 | EXISTS k@ |
         TYPE k@ | TOUCH k@ | TTL k% | PTTL k% | EXPIRETIME k% | PEXPIRETIME k% | PERSIST k@ ; EXPIRE k@ 100000 | PEXPIRE k@ 100000000 |
         EXPIREAT k@ 9000000000 | PEXPIREAT k@ 9000000000000 | RENAME k@ x ; RENAMENX x k@ | DEL k@ ; SET k@ 1 | RANDOMKEY | DBSIZE |
@@ -84,6 +85,8 @@ FAMILIES = {
         XACK k g %-1 ; XCLAIM k g c 0 %-1 FORCE | XINFO STREAM k | XINFO STREAM k FULL COUNT 10 | XINFO GROUPS k | XINFO CONSUMERS k g |
         XGROUP CREATE k h 0 ; XREADGROUP GROUP h c COUNT 10 STREAMS k > ; XGROUP DESTROY k h | XGROUP SETID k g $ | XSETID k @-1 |
         XGROUP CREATECONSUMER k g d ; XGROUP DELCONSUMER k g d | XADD u 1-1 f v ; XDEL u 1-1 ; DEL u | XADD k MAXLEN @ * f v |
+        XADD u 1-1 f v ; XDELEX u DELREF IDS 1 1-1 ; DEL u | XDELEX k ACKED IDS 1 %-1 |
+        XADD u 1-1 f v ; XGROUP CREATE u g 0 ; XREADGROUP GROUP g c STREAMS u > ; XACKDEL u g IDS 1 1-1 ; DEL u |
         XADD k MAXLEN ~ @ * f v | XADD k * f v ; XTRIM k MAXLEN @"""),
     "HyperLogLog": Family(with_subsets("PFADD", "i"), """
         PFADD k @ | PFADD k 1 2 3 4 5 | PFCOUNT k | PFCOUNT k half | PFMERGE t k half | PFMERGE t k ; PFCOUNT t""", is_type=False),

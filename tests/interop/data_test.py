@@ -237,7 +237,7 @@ PFMERGE H H H
 GET H
 PFDEBUG [ENCODING|DECODE|TODENSE|x] H
 """
-ENCODINGS = {"intset", "listpack", "hashtable", "skiplist", "quicklist"}
+ENCODINGS = {"intset", "listpack", "hashtable", "skiplist", "btree", "quicklist"}
 # Whose order is nobody's business.
 UNORDERED = ("HGETALL", "HKEYS", "HVALS", "SMEMBERS", "SINTER", "SUNION", "SDIFF", "HSCAN", "SSCAN", "ZSCAN")
 

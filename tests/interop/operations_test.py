@@ -290,7 +290,7 @@ class Process(Operations):
         root = pathlib.Path(case.HERE).parents[1]
         manual = (root / "tools/manual/server/differences.md").read_text(encoding="utf-8")
         table = manual.partition("| Command | Reason |")[2].partition("\n\n")[0]
-        commands = json.loads((root / "tests/core/commands/valkey_9_1_command.json").read_text(encoding="utf-8"))
+        commands = json.loads((root / "tests/core/commands/valkey_9_2_command.json").read_text(encoding="utf-8"))
         # Without these words they would end the server, or never come to their work.
         arguments = {"SCRIPT DEBUG": ["YES"], "SHUTDOWN": ["ABORT"], "DEBUG": ["HELP"], "PFDEBUG": ["GETREG", "x"]}
         server = self.fleet.ours(enable_debug_command="yes")

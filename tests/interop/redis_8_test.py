@@ -1,7 +1,9 @@
 #!/usr/bin/env python3
-"""Random streams and expiring fields of a real Redis 8 arrive by replication and in its files.
+"""Random writes to a real Redis 8 arrive by replication and in its files.
 
 usage: redis_8_test.py <gossamer-server> <gossamer-sim> [unittest arguments]
+
+GOSSAMER_REDIS  a redis-server of release 8.8 or later; by default conda-forge's. Writes that it lacks are left out.
 """
 
 import contextlib
@@ -16,25 +18,44 @@ WRITES = (
     *["XADD {s} {next} f v"] * 8, "XADD {s} {policy} MAXLEN {n} {next} f v", "XTRIM {s} MINID {id} {policy}",
     "XTRIM {s} {policy} MAXLEN {n}", "XGROUP CREATE {s} {g} 0",
     *["XREADGROUP GROUP {g} c{n} COUNT 5 STREAMS {s} >"] * 4, "XACK {s} {g} {id}",
+    "XNACK {s} {g} {mode} IDS 2 {id} {next}", "XNACK {s} {g} {mode} FORCE RETRYCOUNT {n} IDS 1 {id}",
+    "XAUTOCLAIM {s} {g} c{n} 0 {id} COUNT 2", "XREADGROUP GROUP {g} c{n} COUNT 2 CLAIM 0 STREAMS {s} >",
+    "XADD {s}i IDMP p {n} * f {id}", "XADD {s}i IDMPAUTO p * f {n}", "XCFGSET {s}i IDMP-MAXSIZE 1{n}",
     "XDELEX {s} {policy} IDS 1 {id}", "XACKDEL {s} {g} IDS 2 {id} {next} {policy}", "XACKDEL {s} {g} {policy} IDS 1 {id}",
     "HSET {h} {n} 1", "HINCRBYFLOAT {h} {n} 0.5", "HEXPIRE {h} 900{id} GT FIELDS 2 {n} 1", "HEXPIRE {h} 900{id} FIELDS 1 {n} NX",
     "HSETEX {h} FNX EX 900{id} FIELDS 1 {n} 2", "HSETEX {h} FIELDS 1 {n} 3 EX 900{id}", "HGETEX {h} PERSIST FIELDS 1 {n}",
-    "HGETDEL {h} FIELDS 1 {n}", "HSETEX {h} FXX KEEPTTL FIELDS 1 {n} 4")
+    "HGETDEL {h} FIELDS 1 {n}", "HSETEX {h} FXX KEEPTTL FIELDS 1 {n} 4", "HINCRBY {h} {n} 1", "HPERSIST {h} FIELDS 2 {n} 1",
+    "SET v{a} {n} IFNE 1", "SET v{a} {n} IFDNE 0123456789abcdef GET", "DELEX v{a}", "DELEX v{a} IFNE {n}", "INCREX v{a} BYINT {n} UBOUND 40 SATURATE",
+    "MSETEX 2 v{a} {n} v{b} 1 XX EX 900{id}", "SETBIT v{a} {id} 1", "BITOP {operation} v{a} v{b} v{c} v{a}", "PFADD p{a} {n} {id}", "PFMERGE p{a} p{b}",
+    "RPUSH l{a} {n} {id} x", "LMOVEM l{a} l{b} {end} {other_end} COUNT 3 {order}", "BLMOVEM l{a} l{b} {end} {other_end} 0.001 EXACTLY 2 {order}",
+    "ZADD z{a} {n} {id} {id} {n}", "ZUNIONSTORE z{a} 2 z{b} z{c} WEIGHTS 2 {n} AGGREGATE COUNT", "ZINTERSTORE z{a} 2 z{b} z{c} AGGREGATE COUNT",
+    "ZMOVE z{a} z{b} MAX COUNT 2", "ZMOVE z{a} z{b} BYSCORE ({id} {n}", "ZMOVEMEMBER z{a} z{b} NX MEMBERS 2 {n} {id}", "ZREMRANGEBYLEX z{a} [{id} ({n}")
+CHOICES = {"policy": ("", "KEEPREF", "DELREF", "ACKED"), "mode": ("SILENT", "FAIL", "FATAL"), "operation": ("DIFF", "DIFF1", "ANDOR", "ONE"),
+           "end": ("LEFT", "RIGHT"), "other_end": ("LEFT", "RIGHT"), "order": ("OBO", "BULK")}
 
 
 def write(redis: Server, keys: range) -> None:
     for key in keys:
         rng = random.Random(key)
         last = 0
-        for _ in range(200):
+        for _ in range(400):
             line = rng.choice(WRITES)
-            last += line.startswith("XADD")
+            last += line.startswith("XADD {s} ")
             with contextlib.suppress(Reply):
                 redis(*line.format(s=f"s{key}", h=f"h{key}", g=rng.choice("gh"), next=last, id=max(1, last - rng.randrange(20)),
-                                   n=rng.randrange(30), policy=rng.choice(("", "KEEPREF", "DELREF", "ACKED"))).split())
+                                   n=rng.randrange(30), **{name: f"{key}.{rng.randrange(2)}" for name in "abc"},
+                                   **{name: rng.choice(words) for name, words in CHOICES.items()}).split())
 
 
 def value(server: Server, key: str) -> Any:
+    if key.startswith("v"):
+        return server("BITFIELD_RO", key, *["GET", "i64", "#0", "GET", "i64", "#1"]), server("STRLEN", key), server("PEXPIRETIME", key)
+    if key.startswith("p"):
+        return server("PFCOUNT", key)
+    if key.startswith("l"):
+        return server("LRANGE", key, 0, -1)
+    if key.startswith("z"):
+        return server("ZRANGE", key, 0, -1, "WITHSCORES")
     if key.startswith("h"):
         fields = sorted(server("HKEYS", key))
         return fields, server("HMGET", key, *fields), server("HPEXPIRETIME", key, "FIELDS", len(fields), *fields)

@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""Random commands to a gossamer-server and to Valkey 9.1: the same replies, events and data.
+"""Random commands to a gossamer-server and to Valkey: the same replies, events and data.
 
 usage: replies_test.py <gossamer-server> <gossamer-sim> [unittest arguments]
 
@@ -7,8 +7,8 @@ An episode is 200 commands that one seed determines. The modules are in differen
 
 GOSSAMER_INTEROP_SEED    the first seed (1)
 GOSSAMER_INTEROP_ROUNDS  a multiple of the usual number of episodes (1)
-GOSSAMER_VALKEY          a valkey-server of release 9.1; by default conda-forge's, which micromamba
-                         installs into the build directory
+GOSSAMER_VALKEY          a valkey-server of release 9.1 or 9.2; by default conda-forge's, which
+                         micromamba installs into the build directory
 """
 
 import os
@@ -44,9 +44,9 @@ class Replies(case.Case):
         super().setUp()
         ours = self.fleet.ours(**OPTIONS)
         valkey = self.fleet.redis(program=case.valkey(), **OPTIONS)
-        version = re.search(r"valkey_version:9\.1\.(\d+)", valkey("INFO", "server"))
-        self.assertTrue(version, f"{case.valkey()} is not Valkey 9.1")
-        self.pair = Pair(ours.port, valkey.port, (9, 1, int(version[1])))
+        version = re.search(r"valkey_version:9\.([12])\.(\d+)", valkey("INFO", "server"))
+        self.assertTrue(version, f"{case.valkey()} is neither Valkey 9.1 nor 9.2")
+        self.pair = Pair(ours.port, valkey.port, (9, int(version[1]), int(version[2])))
         self.addCleanup(self.pair.close)
         self.grammar = episodes.make_grammar(self.pair.theirs)
 

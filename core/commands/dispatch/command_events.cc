@@ -23,6 +23,7 @@ struct CommandEvent {
 constexpr CommandEvent kCommandEvents[] = {
     {"append", EventKind::kString, "append"},
     {"bitop", EventKind::kString, "set", true},
+    {"bitroarop", EventKind::kString, "set", true},
     {"decr", EventKind::kString, "incrby"},
     {"decrby", EventKind::kString, "incrby"},
     {"expire", EventKind::kGeneric, "expire", true},

@@ -148,7 +148,7 @@ class Dispatcher {
     }
     const bool paused = data_.writes_paused() && !session_.in_exec;
     if (paused && HeedsPause() && WaitsForWrites(&data_, &session_)) {
-      session_.paused_read = command_->has_keys() && !HasFlag(flags_, CommandFlag::kWrite);
+      session_.paused_read = MayNameKeys() && !Runs(CommandFlag::kWrite);
       return;
     }
     if (data_.routing->unsaved && MayUseAnySlot() && WaitsForClaim()) return;
@@ -162,6 +162,7 @@ class Dispatcher {
   }
 
  private:
+  bool MayNameKeys() const { return command_->MayNameKeys(request_.words.size()); }
   bool MayUseAnySlot() const {
     return data_.keys_of_call.empty() &&
            (HasFlag(flags_, CommandFlag::kWrite) || RunsScript(*command_));
@@ -218,8 +219,8 @@ class Dispatcher {
   }
   template <class Test>
   [[gnu::noinline]] bool AnyQueuedFlags(Test test) const {
-    const auto& queued = session_.transaction.queued();
-    return std::any_of(queued.begin(), queued.end(), [&](const Transaction::Words& words) {
+    if (request_.words.size() > 1 && test(CommandFlag::kReadOnly)) return true;  // conditions
+    return std::ranges::any_of(session_.transaction.queued(), [&](const Transaction::Words& words) {
       const std::vector<std::string_view> views(words.begin(), words.end());
       const Command* command = data_.commands.FindCalled(views);
       return command != nullptr && test(FlagsOf(data_, *command, views));
@@ -241,8 +242,7 @@ class Dispatcher {
     if (session_.TimedOut(data_.now.mono) && HasFlag(flags_, CommandFlag::kBlocking)) return false;
     // It stores what it has counted in the value.
     if (command_->name == "pfcount") return true;
-    if (command_->has_keys() && ReadHeedsPause(&data_, session_, *command_, request_.words))
-      return true;
+    if (MayNameKeys() && ReadHeedsPause(&data_, session_, *command_, request_.words)) return true;
     // A replica whose acknowledgements wait would pass for dead.
     if (data_.pauses.HoldReads(data_.now.mono) && !session_.replica) return true;
     if (HasFlag(flags_, CommandFlag::kWrite) || MayLog(data_, *command_)) return true;
@@ -354,14 +354,15 @@ class Dispatcher {
       return "UNBLOCKED force unblock from blocking operation, instance state changed (master -> "
              "replica?)";
     }
-    if (data_.withholds_stale_data() && NeedsFreshData() && command_->name != "psync") {
+    if (data_.withholds_stale_data() && NeedsFreshData()) {
       return "MASTERDOWN Link with MASTER is down and replica-serve-stale-data is set to 'no'.";
     }
     const bool loads = data_.loading_sync || (LoadsFirstSync(data_) && !Runs(CommandFlag::kAdmin));
     if (loads && NeedsLoadedData() && !IsForMember(*command_)) return kLoadingError;
-    // It can still tell how many keys it holds.
-    if (data_.replica && !data_.complete && !HasFlag(flags_, CommandFlag::kStale) &&
-        command_->name != "dbsize") {
+    // It can still tell how many keys it holds, but it has nothing to offer to a replica.
+    if (data_.replica && !data_.complete && command_->name != "dbsize" &&
+        (!HasFlag(flags_, CommandFlag::kStale) || command_->name == "psync" ||
+         command_->name == "sync")) {
       return "MASTERDOWN This replica does not have the data of its primary";
     }
     if (write) {

@@ -309,6 +309,8 @@ size_t ExpireSome(DataState* data, ExpiryWalk* walk, size_t most) {
     walk->slot = 0;
     if (++walk->database.value == data->keys.databases()) walk->database.value = 0;
   }
+  // Save points count these, so that expired data also leave the RDB file.
+  data->stats.changes += removed;
   return removed;
 }
 

@@ -51,7 +51,7 @@ class PermissionCheck {
     return std::find(names.begin(), names.end(), command_.name) != names.end();
   }
   bool UsesKeys() const {
-    return command_.has_keys() && !HasUse(command_.keys[0].use, KeyUse::kNotKey);
+    return command_.MayNameKeys(words_.size()) && !HasUse(command_.keys[0].use, KeyUse::kNotKey);
   }
 
   // Any user may unsubscribe.
@@ -205,7 +205,9 @@ std::string CheckPermissions(DataState* data, const Session& session, const Comm
                              std::span<const std::string_view> words) {
   if (!IsRestricted(*data, session)) return "";
   const AclUser& user = UserOf(*data, session);
-  const DatabaseId database = session.transaction.selected().value_or(session.database);
+  // The conditions of EXEC are read before a queued SELECT runs.
+  const auto selected = command.name == "exec" ? std::nullopt : session.transaction.selected();
+  const DatabaseId database = selected.value_or(session.database);
   const std::optional<Denial> denial = FindDenial(*data, user, database, command, words);
   if (!denial) return "";
   LogDenial(data, session, denial->reason, user.name,

@@ -51,12 +51,13 @@ void NoteAccess(const Call& call) {
   }
   // Its cursor names only the first slot that it reads.
   if (call.command.name == "clusterscan" && !call.keys.empty()) accessed = kSlots;
+  if (call.command.name == "exec") {
+    // Whether it is aborted depends on these.
+    for (const WatchedKey& watched : call.session.watched) note(KeySlot(watched.key));
+  }
   if (!call.keys.empty()) return;
   if (gate.refusal.empty() ? UsesAllData(call.command) : ShowsAnyData(call.command))
     accessed = kSlots;
-  if (call.command.name != "exec") return;
-  // Whether it is aborted depends on these.
-  for (const WatchedKey& watched : call.session.watched) note(KeySlot(watched.key));
 }
 
 bool ReadHeedsPause(DataState* data, const Session& session, const Command& command,

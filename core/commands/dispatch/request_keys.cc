@@ -47,7 +47,8 @@ bool CrossesDatabases(const Command& command, RequestWords words, DatabaseId dat
 }  // namespace
 
 std::vector<Key> QueuedKeys(const DataState& data, const Session& session) {
-  std::vector<Key> keys;
+  if (!session.transaction.open()) return {};
+  std::vector<Key> keys = data.keys_of_call;
   ForEachQueued(data, session, [&](const Command& command, RequestWords words) {
     ForEachKeyOf(data, command, words, [&keys](const Key& key) { keys.push_back(key); });
   });
@@ -84,6 +85,7 @@ void SurveyOpenSlot(const DataState& data, const Session& session, const Command
     });
   };
   if (command.name == "exec") {
+    survey(command, words);
     ForEachQueued(data, session, survey);
   } else if (!session.transaction.open()) {
     survey(command, words);

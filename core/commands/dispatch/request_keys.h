@@ -13,7 +13,8 @@
 
 namespace gossamer {
 
-// Returns the keys of all commands that the session has queued.
+// Returns the keys of the EXEC that is being dispatched: those of its conditions, and of all
+// commands that the session has queued.
 std::vector<Key> QueuedKeys(const DataState& data, const Session& session);
 
 // Says whether the request's keys are in a slot that this node has granted to the target of a

@@ -8,7 +8,6 @@
 #include "core/base/cache_line.h"
 #include "core/base/strings.h"
 #include "core/commands/dispatch/dispatch.h"
-#include "core/commands/util/redis_commands.h"
 
 namespace gossamer {
 namespace {
@@ -35,14 +34,14 @@ void FindKeysOfCall(DataState* data, const Command& command,
 Request Prepare(const DataState& data, const Session& session,
                 std::span<const std::string_view> words) {
   const Command* command = data.commands.Find(words[0]);
+  if (!session.replays()) return PrepareAs(command, data, session, words);
   // The stream has changes under their usual names, whatever clients have to call them.
-  if (session.replays() && (command == nullptr || !IsWord(words[0], command->name))) {
-    const Command* row =
-        data.commands.FindRow(IsRedisStreamDeletion(words[0]) ? "xdel" : Lower(words[0]));
-    if (IsRedisSlotTrim(words[0]) && data.keys.shape().by_slot) {
-      row = data.commands.FindSubcommand(*data.commands.FindRow("cluster"), "flushslot");
-    }
+  if (command == nullptr || !IsWord(words[0], command->name)) {
+    const Command* row = data.commands.FindRow(Lower(words[0]));
     if (row != nullptr && IsPropagated(*row)) command = row;
+  }
+  if (command == nullptr || !command->Fits(words.size())) {
+    if (const Command* row = CommandTable::FindRedisWrite(words[0])) command = row;
   }
   return PrepareAs(command, data, session, words);
 }

@@ -14,7 +14,6 @@
 #include "core/commands/dispatch/unclaimed_imports.h"
 #include "core/commands/table/families.h"
 #include "core/commands/util/numbers.h"
-#include "core/commands/util/redis_commands.h"
 
 namespace gossamer {
 namespace {
@@ -246,29 +245,10 @@ void FlushSlots(Call& call, const SlotSet& slots) {
   call.reply.Simple("OK");
 }
 
-// TRIMSLOTS RANGES count first last [first last ...], with which Redis 8.4 ends a slot migration.
-void ReplaySlotTrim(Call& call) {
-  const auto bounds = call.words.subspan(3);
-  const bool counted = IsWord(call.words[1], "ranges") && bounds.size() % 2 == 0 &&
-                       ParseInteger(call.words[2]) == std::ssize(bounds) / 2;
-  if (!counted) return call.reply.Error(kSyntaxError);
-  SlotSet slots;
-  for (size_t i = 0; i < bounds.size(); i += 2) {
-    const int64_t first = ParseInteger(bounds[i]).value_or(-1);
-    const int64_t last = ParseInteger(bounds[i + 1]).value_or(-1);
-    if (first < 0 || first > last || last >= kSlots) {
-      return call.reply.Error("ERR Invalid or out of range slot");
-    }
-    slots.SetRange({static_cast<Slot>(first), static_cast<Slot>(last)});
-  }
-  FlushSlots(call, slots);
-}
-
 void FlushSlot(Call& call) {
   if (!InCluster(call)) return;
   // No other code checks the arity of CLUSTER's subcommands.
   if (!call.command.Fits(call.words.size())) return WrongArity(call.command, &call.reply);
-  if (call.session.replays() && IsRedisSlotTrim(call.words[0])) return ReplaySlotTrim(call);
   const std::optional<int64_t> slot = ParseInteger(call.words[2]);
   if (!slot || *slot < 0 || *slot >= kSlots) {
     return call.reply.Error("ERR Invalid or out of range slot");
@@ -348,7 +328,7 @@ constexpr Command kClusterCommands[] = {
      "nondeterministic_output"},
     {"cluster|replicas", 3, kAdmin | kStale, kNone, "5.0.0", Cluster, "See CLUSTER HELP.", {}, "",
      "nondeterministic_output"},
-    {"cluster|replicate", -3, kAdmin | kStale | kNoAsyncLoading, kNone, "3.0.0", Cluster,
+    {"cluster|replicate", -3, kAdmin | kNoScript | kStale | kNoAsyncLoading, kNone, "3.0.0", Cluster,
      "See CLUSTER HELP."},
     {"cluster|reset", -2, kAdmin | kNoScript | kStale, kNone, "3.0.0", Cluster,
      "See CLUSTER HELP."},

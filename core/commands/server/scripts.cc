@@ -121,7 +121,7 @@ constexpr Command kScriptCommands[] = {
     {"script|kill", 2, kNoScript | kAllowBusy, kScripting, "2.6.0", KillScript,
      "Stops the running script, unless it has already written.", {}, "KILL",
      "request_policy:all_shards response_policy:one_succeeded"},
-    {"script|load", 3, kNoScript | kStale, kScripting, "2.6.0", ScriptLoad,
+    {"script|load", 3, kDenyOom | kNoScript | kStale, kScripting, "2.6.0", ScriptLoad,
      "Adds a script to the cache without running it.", {}, "LOAD <script>",
      "request_policy:all_nodes response_policy:all_succeeded"},
     {"script|show", 3, kNoScript | kStale, kScripting, "8.0.0", ScriptShow,

@@ -84,8 +84,8 @@ void Wait(Call& call) {
   if (call.data.replica) {
     return call.reply.Error("ERR WAIT cannot be used with replica instances.");
   }
-  const std::optional<int64_t> replicas = ParseInteger(call.words[1]);
-  if (!replicas) return call.reply.Error(kNotInteger);
+  const std::optional<int64_t> replicas = ReadInRange(call, call.words[1], 0, INT32_MAX);
+  if (!replicas) return;
   const std::optional<int64_t> timeout_ms = ReadTimeoutMs(call, call.words[2]);
   if (timeout_ms) WaitForCopies(call, std::nullopt, *replicas, *timeout_ms);
 }
@@ -93,15 +93,15 @@ void Wait(Call& call) {
 void WaitAof(Call& call) {
   const std::optional<int64_t> here = ReadInRange(call, call.words[1], 0, 1);
   if (!here) return;
-  const int64_t replicas = ParseInteger(call.words[2]).value_or(-1);
-  if (replicas < 0) return call.reply.Error("ERR value is out of range, must be positive");
+  const std::optional<int64_t> replicas = ReadInRange(call, call.words[2], 0, INT32_MAX);
+  if (!replicas) return;
   const std::optional<int64_t> timeout_ms = ReadTimeoutMs(call, call.words[3]);
   if (!timeout_ms) return;
   if (call.data.replica) {
     return call.reply.Error("ERR WAITAOF cannot be used with replica instances.");
   }
   if (*here == 1 && !call.data.aof.on) return call.reply.Error(kNoFileToSync);
-  WaitForCopies(call, here, replicas, *timeout_ms);
+  WaitForCopies(call, here, *replicas, *timeout_ms);
 }
 
 // ---- Time and files ----
@@ -154,7 +154,7 @@ constexpr Command kServerCommands[] = {
     {"lastsave", 1, kLoading | kStale | kFast, kAdministration, "1.0.0", LastSave,
      "Returns the Unix time of the last successful save.", {}, "", "nondeterministic_output"},
     {"lolwut", -1, kReadOnly | kFast, kNone, "5.0.0", Lolwut, "Returns the name and the version."},
-    {"psync", -3, kAdmin | kNoScript | kNoAsyncLoading | kNoMulti, kNone, "2.8.0", Replication,
+    {"psync", -3, kAdmin | kNoScript | kStale | kNoAsyncLoading | kNoMulti, kNone, "2.8.0", Replication,
      "Starts or resumes replication; sent by replicas."},
     {"replconf", -1, kAdmin | kNoScript | kLoading | kStale | kAllowBusy, kNone, "3.0.0",
      Replication, "Passes replication settings and offsets to the primary; sent by replicas."},
@@ -168,7 +168,7 @@ constexpr Command kServerCommands[] = {
      "1.0.0", Shutdown, "Shuts the server down."},
     {"slaveof", 3, kAdmin | kNoScript | kStale | kNoAsyncLoading, kNone, "1.0.0", Replication,
      "Makes this server a replica of another, or promotes it to primary."},
-    {"sync", 1, kAdmin | kNoScript | kNoAsyncLoading | kNoMulti, kNone, "1.0.0", Replication,
+    {"sync", 1, kAdmin | kNoScript | kStale | kNoAsyncLoading | kNoMulti, kNone, "1.0.0", Replication,
      "Starts replication with a full sync; sent by replicas."},
     {"time", 1, kLoading | kStale | kFast, kNone, "2.6.0", Time, "Returns the server's time.", {},
      "", "nondeterministic_output"},

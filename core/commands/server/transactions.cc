@@ -1,4 +1,4 @@
-// MULTI, EXEC and DISCARD queue commands and run them together. SOURCE: Valkey 9.1, multi.c.
+// MULTI, EXEC and DISCARD queue commands and run them together. SOURCE: Valkey 9.2, multi.c.
 #include <algorithm>
 #include <string>
 #include <string_view>
@@ -43,6 +43,33 @@ bool WaitsForSavedSlots(Call& call) {
   return true;
 }
 
+// Returns false after the reply that ends the transaction.
+bool ConditionsHold(Call& call) {
+  const auto discard = [&call](std::string_view why) {
+    return Reject(call, "EXECABORT Transaction discarded because of: " + std::string(why));
+  };
+  std::vector<FoundKey> conditions;
+  if (!FindKeys(call.command, call.words, &conditions)) {
+    return discard("invalid check condition syntax");
+  }
+  for (const FoundKey& key : conditions) {
+    const std::string_view condition = call.words[key.at - 1];
+    const Entry* entry =
+        Peek(call, call.session.database, call.data.keys.KeyOf(call.words[key.at]));
+    bool matches = entry != nullptr;
+    if (matches && (IsWord(condition, "ifeq") || IsWord(condition, "ifne"))) {
+      if (entry->type() != ValueType::kString) return discard(kWrongType);
+      matches = entry->value() == call.words[key.at + 1];
+    }
+    if (matches != (IsWord(condition, "ifeq") || IsWord(condition, "xx"))) {
+      call.reply.NullArray();
+      return false;
+    }
+  }
+  return true;
+}
+
+// EXEC [IFEQ key value | IFNE key value | NX key | XX key] ...
 void Exec(Call& call) {
   Transaction& transaction = call.session.transaction;
   if (!transaction.open()) return call.reply.Error("ERR EXEC without MULTI");
@@ -62,6 +89,7 @@ void Exec(Call& call) {
     return call.reply.Error("EXECABORT Transaction discarded because of previous errors.");
   }
   if (changed) return call.reply.NullArray();
+  if (!ConditionsHold(call)) return;
   call.reply.Array(queued.size());
   call.session.in_exec = call.session.state_checked = true;
   transaction.set_running(queued.size());
@@ -109,8 +137,9 @@ using enum KeyUse;
 constexpr Command kTransactionCommands[] = {
     {"discard", 1, kNoScript | kLoading | kStale | kFast | kAllowBusy, kTransaction, "2.0.0",
      Discard, "Discards the queued commands of a transaction."},
-    {"exec", 1, kNoScript | kLoading | kStale | kSkipCommandLog, kTransaction, "1.2.0", Exec,
-     "Runs the commands queued since MULTI."},
+    {"exec", -1, kNoScript | kLoading | kStale | kNoMandatoryKeys | kMovableKeys, kTransaction,
+     "1.2.0", Exec, "Runs the commands queued since MULTI, if all conditions hold.",
+     {UnknownKeys(kRead | kAccess)}},
     {"multi", 1, kNoScript | kLoading | kStale | kFast | kAllowBusy | kNoMulti, kTransaction,
      "1.2.0", Multi, "Queues the commands that follow, until EXEC."},
     {"unwatch", 1, kNoScript | kLoading | kStale | kFast | kAllowBusy, kTransaction, "2.2.0", Unwatch,

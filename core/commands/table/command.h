@@ -2,7 +2,7 @@
 //
 // Dispatch, errors, COMMAND and HELP all read the row. Rows stand beside their functions, a file
 // for each family of commands, and command_table.h gathers them. Each row has the shape that
-// Valkey 9.1 shows in COMMAND; a test compares them. A row without a function is a command that
+// Valkey 9.2 shows in COMMAND; a test compares them. A row without a function is a command that
 // this build knows, so that it can send clients to the right node, and does not serve.
 #ifndef GOSSAMER_CORE_COMMANDS_TABLE_COMMAND_H_
 #define GOSSAMER_CORE_COMMANDS_TABLE_COMMAND_H_
@@ -151,9 +151,13 @@ struct Command {
   std::string_view tips = {};
   // The command has subcommands. Set by CommandTable.
   bool container = false;
+  // The row under which statistics and ACL rules know the command. Set by CommandTable.
+  uint16_t number = 0;
 
   bool Has(CommandFlag flag) const { return HasFlag(flags, flag); }
   bool has_keys() const { return keys[0].kind != KeySpec::Kind::kNone; }
+  // Says whether a call of so many words can name keys. EXEC names them only in conditions.
+  bool MayNameKeys(size_t words) const { return has_keys() && words > 1; }
   bool Fits(size_t words) const {
     return arity >= 0 ? words == static_cast<size_t>(arity) : words >= static_cast<size_t>(-arity);
   }

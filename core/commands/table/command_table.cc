@@ -5,6 +5,7 @@
 #include <bit>
 #include <cstring>
 
+#include "core/base/check.h"
 #include "core/base/hash.h"
 #include "core/base/strings.h"
 #include "core/commands/table/families.h"
@@ -61,6 +62,7 @@ std::vector<Command> MakeRows() {
   for (Command& row : rows) {
     // Every container has HELP.
     row.container = !IsSubcommand(row) && RowNamed(rows, SubcommandName(row, "help")) != nullptr;
+    row.number = static_cast<uint16_t>(&row - rows.data());
   }
   return rows;
 }
@@ -69,6 +71,19 @@ std::vector<Command> MakeRows() {
 const std::vector<Command>& AllRows() {
   static const auto* const kRows = new std::vector<Command>(MakeRows());
   return *kRows;
+}
+
+std::vector<Command> MakeRedisRows() {
+  std::vector<Command> rows;
+  for (const RedisWrite& write : RedisWrites()) {
+    const Command* const counted_as = RowNamed(AllRows(), write.counted_as);
+    GOSSAMER_CHECK(counted_as != nullptr);
+    Command& row = rows.emplace_back(write.row);
+    row.number = counted_as->number;
+    if (row.run == nullptr) row.run = counted_as->run;
+  }
+  std::ranges::sort(rows, {}, &Command::name);
+  return rows;
 }
 
 }  // namespace
@@ -121,6 +136,11 @@ CommandTable::CommandTable(const Renames& renamed) : rows_(&AllRows()) {
 const Command* CommandTable::Find(std::string_view name) const { return names_->Find(name); }
 
 const Command* CommandTable::FindRow(std::string_view name) const { return RowNamed(*rows_, name); }
+
+const Command* CommandTable::FindRedisWrite(std::string_view name) {
+  static const auto* const kRows = new std::vector<Command>(MakeRedisRows());
+  return RowNamed(*kRows, Lower(name));
+}
 
 const Command* CommandTable::FindSubcommand(const Command& container, std::string_view name) const {
   return FindRow(SubcommandName(container, name));
@@ -211,9 +231,25 @@ bool AddRange(const KeySpec& spec, Words words, size_t begin, std::vector<FoundK
   return true;
 }
 
+// The conditions of EXEC: IFEQ key value, IFNE key value, NX key and XX key.
+bool AddConditions(const KeySpec& spec, Words words, std::vector<FoundKey>* positions) {
+  for (size_t at = 1; at < words.size();) {
+    const bool compares = Equal(words[at], "ifeq") || Equal(words[at], "ifne");
+    const size_t next = at + (compares ? 3 : 2);
+    if (next > words.size() || !(compares || Equal(words[at], "nx") || Equal(words[at], "xx"))) {
+      positions->clear();
+      return false;
+    }
+    positions->push_back({at + 1, spec.use});
+    at = next;
+  }
+  return true;
+}
+
 }  // namespace
 
 bool FindKeys(const Command& command, Words words, std::vector<FoundKey>* positions) {
+  if (command.name == "exec") return AddConditions(command.keys[0], words, positions);
   size_t stored_at = 0;
   for (const KeySpec& spec : command.keys) {
     if (spec.kind == KeySpec::Kind::kNone) continue;

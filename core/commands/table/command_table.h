@@ -36,6 +36,8 @@ class CommandTable {
   // Looks up a command by its original name, ignoring rename-command. Returns null if there is
   // none.
   const Command* FindRow(std::string_view name) const;
+  // Looks up one of RedisWrites(), ignoring case. Returns null if there is none.
+  static const Command* FindRedisWrite(std::string_view name);
   // Returns the original name of the command that clients call `name`, or else `name` itself. A
   // decision that has no Command at hand must use this, and never the first argument of a request.
   std::string_view OriginalName(std::string_view name) const {
@@ -47,10 +49,8 @@ class CommandTable {
 
   // All rows by name, subcommands among them.
   const std::vector<Command>& rows() const { return *rows_; }
-  // Returns the position of a row of this table.
-  size_t NumberOf(const Command& command) const {
-    return static_cast<size_t>(&command - rows_->data());
-  }
+  // Returns the position in rows() of a command that this table has found.
+  size_t NumberOf(const Command& command) const { return command.number; }
 
  private:
   class Names;

@@ -44,6 +44,14 @@ std::span<const Command> StringCommands();
 std::span<const Command> TrackingCommands();
 std::span<const Command> TransactionCommands();
 
+// A write that Redis propagates and Valkey lacks. Only a primary or an append-only file can run it.
+struct RedisWrite {
+  // The command of Valkey under which it is counted. Its function runs if the row has none.
+  std::string_view counted_as;
+  Command row;
+};
+std::span<const RedisWrite> RedisWrites();
+
 }  // namespace gossamer
 
 #endif  // GOSSAMER_CORE_COMMANDS_TABLE_FAMILIES_H_

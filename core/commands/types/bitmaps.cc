@@ -196,26 +196,56 @@ void BitPos(Call& call) {
 
 // ---- Several strings ----
 
-// `result` begins as a copy of the first source, which is the longest. The others count as padded
-// with zeros.
-void Combine(ByteOperation operation, std::span<const std::string_view> sources,
-             std::span<char> result) {
+// The first four are as in ByteOperation. Only Redis has the others.
+enum class BitOperation : uint8_t { kAnd, kOr, kXor, kNot, kDiff, kDiff1, kAndOr, kOne };
+
+// DIFF keeps the bits that only the first source has, DIFF1 those that only the others have, ANDOR
+// those that both sides have, and ONE those that exactly one source has.
+void CombineAsRedis(BitOperation operation, std::span<const std::string_view> sources,
+                    std::span<char> result) {
+  const auto byte_of = [](std::string_view source, size_t at) -> unsigned {
+    return at < source.size() ? static_cast<uint8_t>(source[at]) : 0;
+  };
+  for (size_t at = 0; at < result.size(); ++at) {
+    const unsigned first = byte_of(sources[0], at);
+    unsigned others = 0;
+    unsigned repeated = 0;
+    for (const std::string_view source : sources.subspan(1)) {
+      repeated |= (first | others) & byte_of(source, at);
+      others |= byte_of(source, at);
+    }
+    result[at] =
+        static_cast<char>(operation == BitOperation::kDiff    ? first & ~others
+                          : operation == BitOperation::kDiff1 ? others & ~first
+                          : operation == BitOperation::kAndOr ? first & others
+                                                              : (first | others) & ~repeated);
+  }
+}
+
+// `result` begins as a copy of the longest source. The others count as padded with zeros.
+void Combine(BitOperation operation, std::span<const std::string_view> sources,
+             const std::string_view* longest, std::span<char> result) {
+  if (operation > BitOperation::kNot) return CombineAsRedis(operation, sources, result);
   size_t shortest = result.size();
-  for (const std::string_view source : sources.subspan(operation == ByteOperation::kNot ? 0 : 1)) {
-    CombineBytes(operation, source, result.data());
+  for (const std::string_view& source : sources) {
+    if (&source == longest && operation != BitOperation::kNot) continue;
+    CombineBytes(static_cast<ByteOperation>(operation), source, result.data());
     shortest = std::min(shortest, source.size());
   }
-  if (operation == ByteOperation::kAnd) std::ranges::fill(result.subspan(shortest), '\0');
+  if (operation == BitOperation::kAnd) std::ranges::fill(result.subspan(shortest), '\0');
 }
 
 // BITOP operation target source ...
 void BitOp(Call& call) {
-  constexpr std::string_view kNames[] = {"and", "or", "xor", "not"};  // as ByteOperation
+  constexpr std::string_view kNames[] = {"and",  "or",    "xor",   "not",
+                                         "diff", "diff1", "andor", "one"};  // as BitOperation
   const auto* const name = std::ranges::find_if(
       kNames, [&call](std::string_view one) { return IsWord(call.words[1], one); });
-  if (name == std::end(kNames)) return call.reply.Error(kSyntaxError);
-  const auto operation = static_cast<ByteOperation>(name - kNames);
-  const bool inverts = operation == ByteOperation::kNot;
+  const auto operation = static_cast<BitOperation>(name - kNames);
+  if (operation > (call.session.replays() ? BitOperation::kOne : BitOperation::kNot)) {
+    return call.reply.Error(kSyntaxError);
+  }
+  const bool inverts = operation == BitOperation::kNot;
   if (inverts && call.keys.size() != 2) {
     return call.reply.Error("ERR BITOP NOT must be called with a single source key.");
   }
@@ -225,23 +255,23 @@ void BitOp(Call& call) {
     const Bits bits(call, key);
     if (!bits.ok()) return;
     sources.push_back(bits.bytes());
-    if (sources.back().size() > sources.front().size()) std::swap(sources.front(), sources.back());
     reads_target = reads_target || key.text == call.keys[0].text;
   }
-  const size_t longest = sources.front().size();
+  const std::string_view* const longest =
+      &*std::ranges::max_element(sources, {}, &std::string_view::size);
   const Key& to = call.keys[0];
   Entry* old = Peek(call, call.session.database, to);
-  call.reply.Integer(static_cast<int64_t>(longest));
-  if (longest == 0 && old == nullptr) return;
+  call.reply.Integer(static_cast<int64_t>(longest->size()));
+  if (longest->empty() && old == nullptr) return;
   Changed(call);
-  if (longest == 0) return Remove(call, to, old);
+  if (longest->empty()) return Remove(call, to, old);
   if (reads_target) {
-    std::string result(sources.front());
-    Combine(operation, sources, result);
+    std::string result(*longest);
+    Combine(operation, sources, longest, result);
     return PutString(call, to, old, result, {})->set_form(StringForm::kEdited);
   }
-  Entry* const target = PutString(call, to, old, sources.front(), {});
-  Combine(operation, sources, target->mutable_value());
+  Entry* const target = PutString(call, to, old, *longest, {});
+  Combine(operation, sources, longest, target->mutable_value());
   target->set_form(StringForm::kEdited);
 }
 
@@ -380,7 +410,6 @@ void BitField(Call& call) {
   }
   const bool grows = needed > bits.bytes().size();
   if (grows) bits.Change(needed, 0, 0);
-  bool changed = false;
   call.reply.Array(steps->size());
   for (const FieldStep& step : *steps) {
     const int64_t before = ReadField(bits.bytes(), step);
@@ -403,10 +432,9 @@ void BitField(Call& call) {
                (static_cast<uint64_t>(*after) >> (step.bits - 1 - i) & 1) != 0);
     }
     Changed(call);
-    changed = true;
   }
-  if (changed) NoteKeyEvent(call, KeyEventKind::kString, "setbit", call.keys[0].text);
-  if (grows && !changed) Changed(call);
+  if (grows && call.changes == 0) Changed(call);
+  if (call.changes != 0) NoteKeyEvent(call, KeyEventKind::kString, "setbit", call.keys[0].text);
 }
 
 using enum CommandFlag;

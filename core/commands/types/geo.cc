@@ -400,6 +400,11 @@ std::vector<ScoreRange> CoverOf(Query* q) {
                    std::max(bounds.high.latitude, latitude)};
   }
   q->center = MiddleOf(q->corners);
+  // Corners on opposite sides of the earth have their middle near a pole, where there are no cells.
+  if (std::abs(q->center.latitude) > kGeoLimits.high.latitude) {
+    q->center = {(bounds.low.longitude + bounds.high.longitude) / 2,
+                 (bounds.low.latitude + bounds.high.latitude) / 2};
+  }
   double radius = 0;
   for (const double longitude : {bounds.low.longitude, bounds.high.longitude}) {
     for (const double latitude : {bounds.low.latitude, bounds.high.latitude}) {

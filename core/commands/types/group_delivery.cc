@@ -5,7 +5,8 @@ namespace gossamer {
 GroupDelivery::GroupDelivery(Call& call, StreamKey* key, std::string_view group,
                              std::string_view consumer)
     : call_(call),
-      key_(key->name()),
+      key_(*key),
+      changes_before_(call.changes),
       group_name_(group),
       stream_(key->ChangeQuietly()),
       group_(*stream_.groups.Find(group)),
@@ -23,14 +24,15 @@ GroupDelivery::GroupDelivery(Call& call, StreamKey* key, std::string_view group,
 
 GroupDelivery::~GroupDelivery() {
   if (consumer_is_new_) {
-    LogAs(call_, {"XGROUP", "CREATECONSUMER", key_, group_name_, consumer_->name});
+    LogAs(call_, {"XGROUP", "CREATECONSUMER", key_.name(), group_name_, consumer_->name});
   }
   if (moved_) {
-    LogAs(call_, {"XGROUP", "SETID", key_, group_name_, group_.position.last_id.Text(),
+    LogAs(call_, {"XGROUP", "SETID", key_.name(), group_name_, group_.position.last_id.Text(),
                   "ENTRIESREAD", IntegerText(group_.position.entries_read.value_or(-1)).view()});
     Changed(call_);
   }
   call_.data.log.EndTransaction();
+  if (call_.changes != changes_before_) key_.Change();
 }
 
 void GroupDelivery::MoveTo(const GroupPosition& position) {
@@ -50,7 +52,7 @@ void GroupDelivery::Repeat(StreamId id) {
 void GroupDelivery::Assign(StreamId id, int64_t delivered_ms, int64_t deliveries) {
   stream_.groups.Assign(&group_, id, {consumer_, delivered_ms, deliveries});
   Changed(call_);
-  LogAs(call_, {"XCLAIM", key_, group_name_, consumer_->name, "0", id.Text(), "TIME",
+  LogAs(call_, {"XCLAIM", key_.name(), group_name_, consumer_->name, "0", id.Text(), "TIME",
                 IntegerText(delivered_ms).view(), "RETRYCOUNT", IntegerText(deliveries).view(),
                 "FORCE", "JUSTID", "LASTID", group_.position.last_id.Text()});
   consumer_is_new_ = false;
@@ -59,7 +61,7 @@ void GroupDelivery::Assign(StreamId id, int64_t delivered_ms, int64_t deliveries
 void GroupDelivery::Drop(StreamId id) {
   if (!stream_.groups.Acknowledge(&group_, id)) return;
   Changed(call_);
-  LogAs(call_, {"XACK", key_, group_name_, id.Text()});
+  LogAs(call_, {"XACK", key_.name(), group_name_, id.Text()});
 }
 
 }  // namespace gossamer

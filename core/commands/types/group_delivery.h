@@ -42,7 +42,8 @@ class GroupDelivery {
   void Assign(StreamId id, int64_t delivered_ms, int64_t deliveries);
 
   Call& call_;
-  std::string_view key_;
+  StreamKey& key_;
+  const uint64_t changes_before_;
   std::string_view group_name_;
   Stream& stream_;
   ConsumerGroup& group_;

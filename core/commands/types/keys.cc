@@ -77,7 +77,8 @@ void Transfer(Call& call, DatabaseId database, const Key& to, SourceKey source) 
     entry = keys.PutCollection(database, to, old, type, std::move(value), expiry);
   }
   entry->set_last_use(clock);
-  // Also for a key that is replaced.
+  // RENAME and COPY also announce a key that they replace.
+  if (old != nullptr && call.command.name == "move") return;
   NoteKeyEvent(&call.data, KeyEventKind::kNew, "new", database, to.text);
 }
 
@@ -125,7 +126,22 @@ void Copy(Call& call) {
   call.reply.Integer(1);
 }
 
+// Replicas of older releases do not know REPLACE, so they delete the other key first.
+void LogReplacingMove(Call& call, DatabaseId target, bool replaces) {
+  call.data.log.BeginTransaction();
+  if (replaces) {
+    const DatabaseId own = std::exchange(call.session.database, target);
+    LogDeletion(call, call.words[1]);
+    call.session.database = own;
+  }
+  LogAs(call, call.words.first(3));
+  call.data.log.EndTransaction();
+}
+
+// MOVE key db [REPLACE]
 void Move(Call& call) {
+  const bool replace = call.words.size() == 4 && IsWord(call.words[3], "replace");
+  if (call.words.size() > 3 && !replace) return call.reply.Error(kSyntaxError);
   const auto database = ReadDatabase(call, call.words[2]);
   if (!database) return;
   if (*database == call.session.database) {
@@ -133,8 +149,11 @@ void Move(Call& call) {
   }
   const Key& key = call.keys[0];
   Entry* entry = Peek(call, call.session.database, key);
-  if (entry == nullptr || Peek(call, *database, key) != nullptr) return call.reply.Integer(0);
+  if (entry == nullptr) return call.reply.Integer(0);
+  const bool taken = Peek(call, *database, key) != nullptr;
+  if (taken && !replace) return call.reply.Integer(0);
   Transfer(call, *database, key, SourceKey::kGoes);
+  if (replace) LogReplacingMove(call, *database, taken);
   NoteKeyEvent(call, KeyEventKind::kGeneric, "move_from", key.text);
   NoteKeyEvent(&call.data, KeyEventKind::kGeneric, "move_to", *database, key.text);
   Changed(call);
@@ -223,7 +242,7 @@ constexpr Command kKeyCommands[] = {
      "Moves keys to another server.",
      {{KeyAt(3, kReadWrite | kAccess | kDelete), KeysAfter("KEYS", -2, kReadWrite | kAccess | kDelete | kIncomplete, -1)}},
      "", "nondeterministic_output"},
-    {"move", 3, kWrite | kFast, kKeyspace, "1.0.0", Move, "Moves a key to another database.",
+    {"move", -3, kWrite | kFast, kKeyspace, "1.0.0", Move, "Moves a key to another database.",
      {KeyAt(1, kReadWrite | kAccess | kUpdate)}},
     {"object", -2, kNoFlags, kNone, "2.2.3", WriteHelp, "Inspects the internals of a key."},
     {"object|encoding", 3, kReadOnly, kKeyspace, "2.2.3", ObjectEncoding, "Return the internal encoding of the value.",
@@ -280,7 +299,7 @@ std::string_view EncodingOfCollection(const DataOptions& options, const Entry& e
                                                                               : "hashtable";
     case ValueType::kSortedSet:
       return is_packed(options.packed_sorted_members, options.packed_sorted_bytes) ? "listpack"
-                                                                                   : "skiplist";
+                                                                                   : "btree";
     default:
       break;
   }

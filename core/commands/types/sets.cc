@@ -69,9 +69,14 @@ void SMove(Call& call) {
   Changed(call);
 }
 
+// SISMEMBER key member [XX]
 void SIsMember(Call& call) {
+  const bool needs_key = call.words.size() == 4 && IsWord(call.words[3], "xx");
+  if (call.words.size() > 3 && !needs_key) return call.reply.Error(kSyntaxError);
   const SetKey set(call, call.keys[0]);
-  if (set.ok()) call.reply.Integer(Contains(set.value(), call.words[2]) ? 1 : 0);
+  if (!set.ok()) return;
+  if (needs_key && set.value() == nullptr) return call.reply.Integer(-1);
+  call.reply.Integer(Contains(set.value(), call.words[2]) ? 1 : 0);
 }
 
 void SMIsMember(Call& call) {
@@ -297,7 +302,7 @@ constexpr Command kSetCommands[] = {
     {"sinterstore", -3, kWrite | kDenyOom, kSet, "1.0.0", StoreCombined,
      "Stores the intersection of sets.",
      {{KeyAt(1, kOverwrite | kUpdate), KeysFrom(2, kRead | kAccess)}}},
-    {"sismember", 3, kReadOnly | kFast, kSet, "1.0.0", SIsMember,
+    {"sismember", -3, kReadOnly | kFast, kSet, "1.0.0", SIsMember,
      "Checks whether a member is in a set.", {KeyAt(1, kRead)}},
     {"smembers", 2, kReadOnly, kSet, "1.0.0", SMembers,
      "Returns all members.", {KeyAt(1, kRead | kAccess)}, "",

@@ -1,5 +1,5 @@
 // The commands of sorted sets on ranges: by position, by score, and by the bytes of members.
-// SOURCE: Valkey 9.1, t_zset.c zrangeGenericCommand() and zslParseRange().
+// SOURCE: Valkey 9.2, t_zset.c zrangeGenericCommand() and zslParseRange().
 #include <algorithm>
 #include <optional>
 #include <string>
@@ -33,25 +33,21 @@ struct Range {
   int64_t offset = 0;
   int64_t count = -1;  // below 0: all
   bool with_scores = false;
+  bool needs_key = false;  // XX
 };
 
 // ---- Ends ----
 
-struct ScoreEnd {
-  double score = 0;
-  bool open = false;
-};
-// Unlike a score, an end may be empty, which is 0, or lie beyond the range of a double.
-std::optional<ScoreEnd> ReadScoreEnd(std::string_view word) {
-  const bool open = word.starts_with("(");
-  word = word.substr(0, word.find('\0')).substr(open ? 1 : 0);
-  const std::optional<double> score = word.empty() ? 0 : ParseRoundedDouble(word);
-  return score ? std::optional(ScoreEnd{*score, open}) : std::nullopt;
+std::optional<ScoreEnd> ReadScoreEnd(const Call& call, std::string_view word) {
+  // The primary may be of a release that takes a missing number for 0.
+  if ((word.empty() || word == "(") && !call.session.from_primary) return std::nullopt;
+  return ParseScoreEnd(word);
 }
 
-std::string_view SpanByScore(const SortedTable* set, const Range& range, Span* span) {
-  const std::optional<ScoreEnd> low = ReadScoreEnd(range.low);
-  const std::optional<ScoreEnd> high = ReadScoreEnd(range.high);
+std::string_view SpanByScore(const Call& call, const SortedTable* set, const Range& range,
+                             Span* span) {
+  const std::optional<ScoreEnd> low = ReadScoreEnd(call, range.low);
+  const std::optional<ScoreEnd> high = ReadScoreEnd(call, range.high);
   if (!low || !high) return "ERR min or max is not a float";
   if (set != nullptr) {
     *span = {set->CountBelow(low->score, low->open), set->CountBelow(high->score, !high->open)};
@@ -71,11 +67,47 @@ std::optional<BytesEnd> ReadBytesEnd(std::string_view word) {
   return BytesEnd{0, word[0] == '(', word.substr(1)};
 }
 
+// Says whether a member lies on the inner side of the lower or the upper end.
+bool IsWithin(const BytesEnd& end, bool upper, const Field& member) {
+  if (end.infinite != 0) return (end.infinite > 0) == upper;
+  const int order = member.name.view().compare(end.bytes);
+  return order == 0 ? !end.open : (order < 0) == upper;
+}
+
+// Where scores differ, the members are not in the order of their bytes. Replicas must still find
+// the range that their primary found, so this walks as Valkey does: to the first member within the
+// near end, over the offset, and on to the first member beyond the far end.
+Span WalkByBytes(const SortedTable& set, const Range& range, const BytesEnd& low,
+                 const BytesEnd& high) {
+  const size_t size = set.size();
+  if (!IsWithin(low, false, set.at(size - 1)) || !IsWithin(high, true, set.at(0))) return {};
+  const bool back = range.reverse;
+  const auto wanted = static_cast<size_t>(range.count < 0 ? INT64_MAX : range.count);
+  const auto offset = static_cast<size_t>(std::max<int64_t>(range.offset, 0));
+  size_t passed = 0;
+  size_t taken = 0;
+  const auto visit = [&](const Field& member) {
+    if (taken == 0 && !IsWithin(back ? high : low, back, member)) {
+      ++passed;
+      return true;
+    }
+    const bool skipped = taken != 0 && taken < offset;
+    if (!skipped && !IsWithin(back ? low : high, !back, member)) return false;
+    return ++taken < offset + wanted;
+  };
+  back ? set.VisitBackFrom(size - 1, visit) : set.VisitFrom(0, visit);
+  return back ? Span{size - passed - taken, size - passed} : Span{passed, passed + taken};
+}
+
 std::string_view SpanByBytes(const SortedTable* set, const Range& range, Span* span) {
   const std::optional<BytesEnd> low = ReadBytesEnd(range.low);
   const std::optional<BytesEnd> high = ReadBytesEnd(range.high);
   if (!low || !high) return "ERR min or max not valid string range item";
   if (set == nullptr) return "";
+  if (set->at(0).score != set->at(set->size() - 1).score) {
+    *span = WalkByBytes(*set, range, *low, *high);
+    return "";
+  }
   const auto count = [set](const BytesEnd& end, bool and_equal) {
     if (end.infinite != 0) return end.infinite < 0 ? 0 : set->size();
     return set->CountBelow(end.bytes, and_equal);
@@ -101,8 +133,9 @@ std::string_view SpanByPosition(const SortedTable* set, const Range& range, Span
 }
 
 // Sets the positions that the range means. `set` may be null. Returns an error, or nothing.
-std::string_view FindSpan(const SortedTable* set, const Range& range, Span* span) {
-  if (range.by == By::kScore) return SpanByScore(set, range, span);
+std::string_view FindSpan(const Call& call, const SortedTable* set, const Range& range,
+                          Span* span) {
+  if (range.by == By::kScore) return SpanByScore(call, set, range, span);
   if (range.by == By::kBytes) return SpanByBytes(set, range, span);
   return SpanByPosition(set, range, span);
 }
@@ -135,6 +168,8 @@ std::string_view ReadOptions(const Call& call, size_t at, bool may_choose, Range
     const bool may_order = may_choose && (range->by == By::kPosition || call.session.from_primary);
     if (IsWord(word, "withscores") && call.command.name != "zrangestore") {
       range->with_scores = true;
+    } else if (IsWord(word, "xx") && call.command.name != "zrangestore") {
+      range->needs_key = true;
     } else if (IsWord(word, "limit") && at + 2 < call.words.size()) {
       const std::optional<int64_t> offset = ParseInteger(call.words[at + 1]);
       const std::optional<int64_t> count = ParseInteger(call.words[at + 2]);
@@ -198,12 +233,13 @@ void ZRange(Call& call) {
   }
   // Wrong ends are told before a wrong type.
   Span span;
-  if (const std::string_view error = FindSpan(nullptr, range, &span); !error.empty()) {
+  if (const std::string_view error = FindSpan(call, nullptr, range, &span); !error.empty()) {
     return call.reply.Error(error);
   }
   const SortedKey set(call, call.keys[0]);
   if (!set.ok()) return;
-  FindSpan(set.value(), range, &span);
+  if (range.needs_key && set.value() == nullptr) return call.reply.NullArray();
+  FindSpan(call, set.value(), range, &span);
   Limit(range, &span);
   const bool pairs = range.with_scores && call.reply.resp3();
   call.reply.Array(span.size() * (range.with_scores && !pairs ? 2 : 1));
@@ -220,13 +256,13 @@ void ZRangeStore(Call& call) {
     return call.reply.Error(error);
   }
   Span span;
-  if (const std::string_view error = FindSpan(nullptr, range, &span); !error.empty()) {
+  if (const std::string_view error = FindSpan(call, nullptr, range, &span); !error.empty()) {
     return call.reply.Error(error);
   }
   const SortedKey set(call, call.keys[1]);
   set.CountAsRead();
   if (!set.ok()) return;
-  FindSpan(set.value(), range, &span);
+  FindSpan(call, set.value(), range, &span);
   Limit(range, &span);
   auto stored = call.data.keys.NewSorted();
   // Valkey fills a listpack until a member does not fit. It knows the size of a range by position.
@@ -252,12 +288,12 @@ void ZWhole(Call& call) {
   range.low = call.words[2];
   range.high = call.words[3];
   Span span;
-  if (const std::string_view error = FindSpan(nullptr, range, &span); !error.empty()) {
+  if (const std::string_view error = FindSpan(call, nullptr, range, &span); !error.empty()) {
     return call.reply.Error(error);
   }
   SortedKey set(call, call.keys[0]);
   if (!set.ok()) return;
-  FindSpan(set.value(), range, &span);
+  FindSpan(call, set.value(), range, &span);
   call.reply.Integer(static_cast<int64_t>(span.size()));
   if (!call.command.Has(CommandFlag::kWrite) || span.size() == 0) return;
   std::vector<std::string> members;

@@ -24,6 +24,7 @@ struct Combination {
   size_t sources = 0;
   std::vector<double> weights;
   Aggregate aggregate = Aggregate::kSum;
+  bool counts = false;  // AGGREGATE COUNT of Redis: a sum in which every score is 1
   bool with_scores = false;
   int64_t limit = 0;  // of ZINTERCARD; 0: none
 };
@@ -35,16 +36,14 @@ struct Source {
   double weight = 1;
 
   size_t size() const { return table == nullptr ? 0 : table->size(); }
-  // An infinite score has no product with the weight 0: then this is a NaN.
-  double Weighted(const Field& member) const { return (scored ? member.score : 1) * weight; }
+  // An infinite score has no product with the weight 0, and then counts as 0.
   double ScoreOf(const Field& member) const {
-    const double score = Weighted(member);
+    const double score = (scored ? member.score : 1) * weight;
     return std::isnan(score) ? 0 : score;
   }
 };
 
 double Combine(double a, double b, Aggregate aggregate) {
-  // Whatever is compared with a NaN stays.
   if (aggregate == Aggregate::kMin) return b < a ? b : a;
   if (aggregate == Aggregate::kMax) return b > a ? b : a;
   // Infinities of both signs have no sum.
@@ -68,8 +67,10 @@ std::string_view ReadOption(const Call& call, size_t* at, Combination* wanted) {
     }
   } else if (combines && IsWord(word, "aggregate") && left >= 1) {
     const std::string_view how = call.words[++*at];
-    if (!IsWord(how, "sum") && !IsWord(how, "min") && !IsWord(how, "max")) return kSyntaxError;
-    wanted->aggregate = IsWord(how, "sum")   ? Aggregate::kSum
+    wanted->counts = call.session.replays() && IsWord(how, "count");
+    const bool sums = wanted->counts || IsWord(how, "sum");
+    if (!sums && !IsWord(how, "min") && !IsWord(how, "max")) return kSyntaxError;
+    wanted->aggregate = sums                 ? Aggregate::kSum
                         : IsWord(how, "min") ? Aggregate::kMin
                                              : Aggregate::kMax;
   } else if (IsWord(word, "withscores") && !IsStore(call) && call.command.name != "zintercard") {
@@ -154,7 +155,7 @@ int64_t Intersect(const std::vector<Source>& sources, const Combination& wanted,
       const std::optional<Field> found =
           source.table == least.table ? member : source.table->Find(member.name.view());
       if (!found) return true;
-      score = Combine(score, source.Weighted(*found), wanted.aggregate);
+      score = Combine(score, source.ScoreOf(*found), wanted.aggregate);
     }
     if (result != nullptr) result->AddScore(member.name.view(), score);
     return ++count != wanted.limit;
@@ -196,6 +197,7 @@ void ZCombine(Call& call) {
   wanted.sources = *count;
   if (!ReadOptions(call, first + 1 + *count, &wanted)) return;
   for (size_t i = 0; i < wanted.weights.size(); ++i) (*sources)[i].weight = wanted.weights[i];
+  for (Source& source : *sources) source.scored = source.scored && !wanted.counts;
   // Sums of more than two scores depend on their order, so the smallest set comes first, as in
   // Valkey.
   if (!IsDifference(call)) std::ranges::stable_sort(*sources, {}, &Source::size);

@@ -52,8 +52,9 @@ std::optional<StreamId> ReadGroupId(Call& call, const Stream* stream) {
   return ReadStreamId(call, word);
 }
 
-void NoteGroupChange(Call& call, const StreamKey& key, std::string_view event) {
-  key.Note(KeyEventKind::kStream, event);
+void NoteGroupChange(Call& call, StreamKey* key, std::string_view event) {
+  key->Change();
+  key->Note(KeyEventKind::kStream, event);
   Changed(call);
 }
 
@@ -71,7 +72,7 @@ void XGroupCreate(Call& call) {
   if (key.ChangeQuietly().groups.Add(call.words[3], {*id, options.entries_read}) == nullptr) {
     return call.reply.Error("BUSYGROUP Consumer Group name already exists");
   }
-  NoteGroupChange(call, key, "xgroup-create");
+  NoteGroupChange(call, &key, "xgroup-create");
   call.reply.Simple("OK");
 }
 
@@ -85,7 +86,7 @@ void XGroupSetId(Call& call) {
   if (!id) return;
   key.ChangeQuietly().groups.Find(call.words[3])->position = {*id, options.entries_read};
   call.data.waits_changed = true;
-  NoteGroupChange(call, key, "xgroup-setid");
+  NoteGroupChange(call, &key, "xgroup-setid");
   call.reply.Simple("OK");
 }
 
@@ -94,9 +95,8 @@ void XGroupDestroy(Call& call) {
   if (!key.ok()) return;
   if (key.stream() == nullptr) return call.reply.Error(kGroupNeedsKey);
   if (key.group(call.words[3]) == nullptr) return call.reply.Integer(0);
-  // This is news for the consumers that wait.
-  key.Change().groups.Erase(call.words[3]);
-  NoteGroupChange(call, key, "xgroup-destroy");
+  key.ChangeQuietly().groups.Erase(call.words[3]);
+  NoteGroupChange(call, &key, "xgroup-destroy");
   call.reply.Integer(1);
 }
 
@@ -107,7 +107,7 @@ void XGroupCreateConsumer(Call& call) {
   if (groups.AddConsumer(groups.Find(call.words[3]), call.words[4], call.now_ms()) == nullptr) {
     return call.reply.Integer(0);
   }
-  NoteGroupChange(call, key, "xgroup-createconsumer");
+  NoteGroupChange(call, &key, "xgroup-createconsumer");
   call.reply.Integer(1);
 }
 
@@ -120,7 +120,7 @@ void XGroupDelConsumer(Call& call) {
   call.reply.Integer(static_cast<int64_t>(consumer->second.pending.size()));
   ConsumerGroups& groups = key.ChangeQuietly().groups;
   groups.EraseConsumer(groups.Find(call.words[3]), call.words[4]);
-  NoteGroupChange(call, key, "xgroup-delconsumer");
+  NoteGroupChange(call, &key, "xgroup-delconsumer");
 }
 
 // ---- Pending entries ----
@@ -136,6 +136,7 @@ void XAck(Call& call) {
   for (const StreamId id : *ids) {
     if (groups.Acknowledge(group, id)) Changed(call);
   }
+  if (call.changes != 0) key.Change();
   call.reply.Integer(static_cast<int64_t>(call.changes));
 }
 
@@ -156,12 +157,14 @@ struct ClaimOutcome {
 void TryClaim(const Call& call, const ClaimOptions& options, StreamId id, GroupDelivery* delivery,
               ClaimOutcome* outcome) {
   const std::optional<StreamEntry> entry = delivery->stream().entries.Find(id);
-  if (!entry) {
+  const auto& pending = delivery->group().pending;
+  // This is how Valkey rewrites and migrates a pending entry that the stream no longer has.
+  const bool restores = call.session.from_primary && options.force && options.only_ids;
+  if (!entry && (!restores || pending.contains(id))) {
     outcome->gone.push_back(id);
     return delivery->Drop(id);
   }
   int64_t deliveries = 1;
-  const auto& pending = delivery->group().pending;
   if (const auto found = pending.find(id); found != pending.end()) {
     if (static_cast<uint64_t>(MsSince(call, found->second.delivered_ms)) < options.min_idle_ms) {
       return;
@@ -173,7 +176,7 @@ void TryClaim(const Call& call, const ClaimOptions& options, StreamId id, GroupD
   if (!options.only_ids) deliveries = SaturatingIncrement(deliveries);
   delivery->Claim(id, options.delivered_ms,
                   options.deliveries < 0 ? deliveries : options.deliveries);
-  outcome->claimed.push_back(*entry);
+  outcome->claimed.push_back(entry.value_or(StreamEntry{id, {}, {}}));
 }
 
 void ReplyClaimed(const ClaimOptions& options, const ClaimOutcome& outcome, ReplyWriter* reply) {

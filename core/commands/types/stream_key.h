@@ -33,8 +33,8 @@ class StreamKey : public CollectionKey {
     return value() == nullptr ? nullptr : stream()->groups.Find(name);
   }
 
-  // These return the stream for modification, creating it if needed. Only changes to entries
-  // trigger WATCH and client tracking; all others use ChangeQuietly.
+  // These return the stream for modification, creating it if needed. ChangeQuietly does not trigger
+  // WATCH and client tracking; a command that then finds something to change also calls Change.
   Stream& Change() { return Remember(&CollectionKey::Change()); }
   Stream& ChangeQuietly() { return Remember(&CollectionKey::ChangeQuietly()); }
 

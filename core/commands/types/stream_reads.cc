@@ -138,6 +138,8 @@ void CollectNews(Call& call, const StreamReadOptions& options, StreamKey* key, S
     GroupDelivery delivery(call, key, *options.group, options.consumer);
     entries =
         again ? DeliverAgain(start, options.most, &delivery) : DeliverNew(call, options, &delivery);
+    // To Valkey, a pending entry that the stream no longer has counts as delivered, too.
+    if (!entries.empty()) key->Change();
   } else {
     entries = EntriesBehind(key->stream(), start, options.most);
   }

@@ -1,13 +1,15 @@
-// Redis 8.2 added ways to delete stream entries that take consumer groups into account. Valkey has
-// none of them, so they are accepted only from a primary or an append-only file.
+// The ways to delete stream entries that take consumer groups into account. Only Redis has them as
+// options of XADD and XTRIM, which are therefore accepted only from a primary or an append-only
+// file.
 //
-// SOURCE: https://redis.io/docs/latest/commands/xdelex/. Thread safety: that of DataState.
+// SOURCE: Valkey 9.2, t_stream.c xdelGenericCommand(). Thread safety: that of DataState.
 #ifndef GOSSAMER_CORE_COMMANDS_TYPES_STREAM_REFERENCES_H_
 #define GOSSAMER_CORE_COMMANDS_TYPES_STREAM_REFERENCES_H_
 
 #include <cstddef>
 #include <cstdint>
 #include <optional>
+#include <span>
 #include <string_view>
 
 #include "core/commands/dispatch/call.h"
@@ -24,8 +26,11 @@ enum class ReferencePolicy : uint8_t {
 std::optional<ReferencePolicy> ParseReferencePolicy(std::string_view word);
 // Returns how many entries were removed. Except with kKeep, trimming is exact.
 size_t TrimStream(const StreamEntries::TrimRule& rule, ReferencePolicy policy, Stream* stream);
-// Runs XDELEX or XACKDEL, and replies with the number of deleted entries.
-void ReplayStreamDeletion(Call& call);
+// Parses `IDS count id ...` at the beginning of `words`, and removes it. Returns the IDs, or none
+// for a syntax error.
+std::span<const std::string_view> TakeIdList(std::span<const std::string_view>* words);
+// Runs XDELEX or XACKDEL, and propagates it as XACK and XDEL, which every release knows.
+void DeleteByPolicy(Call& call);
 
 }  // namespace gossamer
 

@@ -11,7 +11,6 @@
 #include "core/commands/table/families.h"
 #include "core/commands/types/stream_key.h"
 #include "core/commands/types/stream_references.h"
-#include "core/commands/util/redis_commands.h"
 
 namespace gossamer {
 namespace {
@@ -25,6 +24,7 @@ struct TrimOptions {
   bool by_length = false;
   std::optional<int64_t> limit;
   bool makes_stream = true;
+  bool idempotent = false;  // IDMP or IDMPAUTO of Redis
   ReferencePolicy references = ReferencePolicy::kKeep;
   size_t end = 2;  // the word behind the options
 };
@@ -72,7 +72,8 @@ bool ReadTrimOptions(Call& call, TrimOptions* options) {
     } else if (call.session.replays() && ParseReferencePolicy(word)) {
       options->references = *ParseReferencePolicy(word);
     } else if (call.session.replays() && (IsWord(word, "idmp") || IsWord(word, "idmpauto"))) {
-      return Reject(call, "ERR syntax error, idempotent producers are not supported");
+      options->idempotent = true;
+      at = std::min(at + (IsWord(word, "idmp") ? 2 : 1), call.words.size() - 1);
     } else {
       break;
     }
@@ -115,6 +116,11 @@ void LogExactly(Call& call, const TrimOptions& options, const StreamEntries& ent
     words[options.threshold_at - 1] = "=";
     words[options.threshold_at] = threshold;
   }
+  // Tools that replay the log as a client may not combine LIMIT with an exact threshold.
+  for (size_t at = options.end; options.limit && at-- > 2;) {
+    const auto word = words.begin() + static_cast<std::ptrdiff_t>(at);
+    if (IsWord(*word, "limit")) words.erase(word, word + 2);
+  }
   LogAs(call, words);
 }
 
@@ -140,6 +146,8 @@ void XAdd(Call& call) {
   TrimOptions options;
   if (!ReadTrimOptions(call, &options)) return;
   if (options.end == call.words.size()) return WrongArity(call.command, &call.reply);
+  // Redis propagates an entry that it has added with its ID, and a duplicate with the star.
+  if (options.idempotent && call.words[options.end] == "*") return call.reply.Null();
   const std::optional<StreamRange> wanted = ReadWantedIds(call, call.words[options.end]);
   if (!wanted || !SettleLimit(call, &options)) return;
   const StreamEntries::Texts fields = call.words.subspan(options.end + 1);
@@ -200,9 +208,6 @@ void XTrim(Call& call) {
 }
 
 void XDel(Call& call) {
-  if (call.session.replays() && IsRedisStreamDeletion(call.words[0])) {
-    return ReplayStreamDeletion(call);
-  }
   StreamKey key(call, call.keys[0]);
   if (!key.ok()) return;
   if (key.stream() == nullptr) return call.reply.Integer(0);
@@ -250,6 +255,7 @@ void XSetId(Call& call) {
   if (added && static_cast<size_t>(*added) < stream.entries.size()) {
     return too_small("entries_added", "the target stream length");
   }
+  key.Change();
   stream.last_id = *id;
   stream.entries_added = added.value_or(stream.entries_added);
   stream.max_deleted_id = *deleted != StreamId{} ? *deleted : std::min(stream.max_deleted_id, *id);
@@ -294,8 +300,12 @@ using enum KeyUse;
 constexpr Command kStreamCommands[] = {
     {"xadd", -5, kWrite | kDenyOom | kFast, kStream, "5.0.0", XAdd, "Adds an entry to a stream.",
      {KeyAt(1, kReadWrite | kUpdate)}, "", "nondeterministic_output"},
+    {"xackdel", -6, kWrite | kFast, kStream, "9.2.0", DeleteByPolicy,
+     "Acknowledges entries for a group, and removes them.", {KeyAt(1, kReadWrite | kUpdate)}},
     {"xdel", -3, kWrite | kFast, kStream, "5.0.0", XDel, "Removes entries.",
      {KeyAt(1, kReadWrite | kDelete)}},
+    {"xdelex", -5, kWrite | kFast, kStream, "9.2.0", DeleteByPolicy,
+     "Removes entries, taking consumer groups into account.", {KeyAt(1, kReadWrite | kUpdate)}},
     {"xlen", 2, kReadOnly | kFast, kStream, "5.0.0", XLen, "Returns the number of entries.",
      {KeyAt(1, kRead)}},
     {"xrange", -4, kReadOnly, kStream, "5.0.0", XRange, "Returns the entries between two IDs.",

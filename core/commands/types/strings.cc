@@ -1,4 +1,4 @@
-// The commands of strings. SOURCE: Valkey 9.1, t_string.c.
+// The commands of strings. SOURCE: Valkey 9.2, t_string.c.
 #include "core/base/strings.h"
 
 #include <algorithm>
@@ -9,6 +9,7 @@
 #include "core/commands/dispatch/call.h"
 #include "core/commands/dispatch/expiry_options.h"
 #include "core/commands/table/families.h"
+#include "core/commands/types/bounded_increment.h"
 #include "core/commands/util/lcs.h"
 #include "core/commands/util/numbers.h"
 
@@ -50,9 +51,9 @@ void StrLen(Call& call) {
 }
 
 struct SetOptions {
-  enum class Condition : uint8_t { kNone, kAbsent, kPresent, kEqual };
+  enum class Condition : uint8_t { kNone, kAbsent, kPresent, kEqual, kUnequal };
   Condition condition = Condition::kNone;
-  std::string_view equal_to;
+  std::optional<std::string_view> compared;  // the word behind IFEQ or IFNE
   bool get = false;
   ExpiryOption expiry;
 };
@@ -62,17 +63,22 @@ bool ReadSetOptions(const Call& call, SetOptions* options) {
   using Condition = SetOptions::Condition;
   for (size_t at = 3; at < call.words.size(); ++at) {
     const std::string_view word = call.words[at];
+    // Redis propagates a SET only if its condition held, so the digest needs no second look.
+    const bool by_digest = IsWord(word, "ifdeq") || IsWord(word, "ifdne");
     Condition condition = Condition::kNone;
     if (IsWord(word, "nx")) condition = Condition::kAbsent;
     if (IsWord(word, "xx")) condition = Condition::kPresent;
     if (IsWord(word, "ifeq")) condition = Condition::kEqual;
+    if (IsWord(word, "ifne")) condition = Condition::kUnequal;
     if (condition != Condition::kNone) {
-      const bool repeated = options->condition == condition && condition != Condition::kEqual;
+      const bool repeated = options->condition == condition && !options->compared;
       if (options->condition != Condition::kNone && !repeated) return false;
       options->condition = condition;
-      if (condition != Condition::kEqual) continue;
+      if (condition == Condition::kAbsent || condition == Condition::kPresent) continue;
       if (++at == call.words.size()) return false;
-      options->equal_to = call.words[at];
+      options->compared = call.words[at];
+    } else if (by_digest && call.session.replays()) {
+      if (++at == call.words.size()) return false;
     } else if (IsWord(word, "get")) {
       options->get = true;
     } else if (!TakeExpiryOption(call.words, &at, &options->expiry)) {
@@ -89,7 +95,9 @@ bool Holds(const SetOptions& options, const Entry* entry) {
     case SetOptions::Condition::kPresent:
       return entry != nullptr;
     case SetOptions::Condition::kEqual:
-      return entry != nullptr && entry->value() == options.equal_to;
+      return entry != nullptr && entry->value() == options.compared;
+    case SetOptions::Condition::kUnequal:
+      return entry == nullptr || entry->value() != options.compared;
     case SetOptions::Condition::kNone:
       break;
   }
@@ -126,7 +134,7 @@ void Set(Call& call) {
   }
   Entry* old = FindToWrite(call, call.keys[0]);
   if (options.get) CountRead(call, call.keys[0], old != nullptr);
-  const bool reads = options.get || options.condition == SetOptions::Condition::kEqual;
+  const bool reads = options.get || options.compared;
   if (reads && !IsString(call, old)) return;
   const bool holds = Holds(options, old);
   if (options.get) {
@@ -138,6 +146,8 @@ void Set(Call& call) {
   const bool keep = options.expiry.kind == ExpiryOption::Kind::kKeep;
   if (keep && old != nullptr) expiry = old->expiry();
   SetValue(call, old, call.words[2], expiry, keep);
+  // Replicas of older releases know neither IFEQ nor IFNE.
+  if (options.compared && !expiry.exists()) LogAs(call, {"SET", call.words[1], call.words[2]});
   if (!options.get) call.reply.Simple("OK");
 }
 
@@ -176,16 +186,25 @@ void GetDel(Call& call) {
   LogAs(call, {"DEL", call.keys[0].text});
 }
 
-void DelIfEq(Call& call) {
+// Deletes a string if it equals the last word or, without `if_equal`, if it differs from it.
+void DeleteByValue(Call& call, bool if_equal) {
   Entry* entry = FindToWrite(call, call.keys[0]);
   if (!IsString(call, entry)) return;
-  const bool equal = entry != nullptr && entry->value() == call.words[2];
-  if (equal) {
+  const bool holds = entry != nullptr && (entry->value() == call.words.back()) == if_equal;
+  if (holds) {
     Remove(call, call.keys[0], entry);
     Changed(call);
     LogAs(call, {"DEL", call.keys[0].text});
   }
-  call.reply.Integer(equal ? 1 : 0);
+  call.reply.Integer(holds ? 1 : 0);
+}
+
+void DelIfEq(Call& call) { DeleteByValue(call, true); }
+
+void DelEx(Call& call) {
+  const bool if_equal = IsWord(call.words[2], "ifeq");
+  if (!if_equal && !IsWord(call.words[2], "ifne")) return call.reply.Error(kSyntaxError);
+  DeleteByValue(call, if_equal);
 }
 
 void GetEx(Call& call) {
@@ -483,6 +502,8 @@ constexpr Command kStringCommands[] = {
      {KeyAt(1, kReadWrite | kAccess | kUpdate)}},
     {"decrby", 3, kWrite | kDenyOom | kFast, kString, "1.0.0", DecrBy, "Decrements an integer by the given amount.",
      {KeyAt(1, kReadWrite | kAccess | kUpdate)}},
+    {"delex", 4, kWrite | kFast, kString, "9.2.0", DelEx,
+     "Deletes a key if it has the given value, or if it has another.", {KeyAt(1, kRemove | kDelete)}},
     {"delifeq", 3, kWrite | kFast, kString, "9.0.0", DelIfEq, "Deletes a key if it has the given value.",
      {KeyAt(1, kRemove | kDelete)}},
     {"get", 2, kReadOnly | kFast, kString, "1.0.0", Get, "Returns the value of a key.",
@@ -501,6 +522,8 @@ constexpr Command kStringCommands[] = {
      {KeyAt(1, kReadWrite | kAccess | kUpdate)}},
     {"incrbyfloat", 3, kWrite | kDenyOom | kFast, kString, "2.6.0", IncrByFloat,
      "Increments a floating-point number by the given amount.", {KeyAt(1, kReadWrite | kAccess | kUpdate)}},
+    {"increx", -2, kWrite | kDenyOom | kFast, kString, "9.2.0", IncrementWithinBounds,
+     "Increments a number within bounds, and sets its expiry.", {KeyAt(1, kReadWrite | kAccess | kUpdate)}},
     {"lcs", -3, kReadOnly, kString, "7.0.0", Lcs,
      "Finds the longest common subsequence of two values.", {KeysFrom(1, kRead | kAccess, 1, 1)}},
     {"mget", -2, kReadOnly | kFast, kString, "1.0.0", MGet, "Returns the values of several keys.",

@@ -65,20 +65,6 @@ bool ReadDigits(std::string_view text, Decimal* out) {
   return !text.empty();
 }
 
-// Reads a number such as -0x1.8p1.
-std::optional<double> ReadHexadecimal(std::string_view text) {
-  const bool negative = text.starts_with('-');
-  if (negative || text.starts_with('+')) text.remove_prefix(1);
-  if (!text.starts_with("0x") && !text.starts_with("0X")) return std::nullopt;
-  // from_chars would take a sign, `inf` and `nan` behind the prefix.
-  if (text.find_first_of("-iInN") == 2) return std::nullopt;
-  const char* const end = text.data() + text.size();
-  double value = 0;
-  const auto read = std::from_chars(text.data() + 2, end, value, std::chars_format::hex);
-  if (read.ec != std::errc() || read.ptr != end) return std::nullopt;
-  return negative ? -value : value;
-}
-
 // Drops leading zeros, and says whether a long double can hold the number.
 bool Normalize(Decimal* number) {
   const size_t zeros = std::min(number->digits.find_first_not_of('0'), number->digits.size());
@@ -91,7 +77,8 @@ bool Normalize(Decimal* number) {
 // Returns false for text that is not a finite long double.
 bool ReadDecimal(std::string_view text, Decimal* out) {
   if (text.size() > kMaxTextBytes) return false;
-  const std::optional<double> hexadecimal = ReadHexadecimal(text);
+  const std::optional<double> hexadecimal =
+      text.find_first_of("xX") == std::string_view::npos ? std::nullopt : ParseDouble(text);
   if (!hexadecimal) return ReadDigits(text, out) && Normalize(out);
   return ReadDigits(absl::StrFormat("%.*f", kDecimals + kGuardDecimals, *hexadecimal), out) &&
          Normalize(out);
@@ -152,12 +139,20 @@ std::optional<uint64_t> ParseLenientUnsigned(std::string_view text) {
 
 std::optional<double> ParseWideDouble(std::string_view text) {
   if (const std::optional<double> value = ParseDouble(text)) return value;
-  if (const std::optional<double> value = ReadHexadecimal(text)) return value;
   Decimal number;
   if (!ReadDecimal(text, &number)) return std::nullopt;
   using Limits = std::numeric_limits<double>;
   const double size = number.point > 0 ? Limits::max() : Limits::min();
   return number.negative ? -size : size;
+}
+
+std::optional<ScoreEnd> ParseScoreEnd(std::string_view word) {
+  const bool open = word.starts_with("(");
+  word = word.substr(0, word.find('\0')).substr(open ? 1 : 0);
+  if (word.empty()) return ScoreEnd{0, open};
+  word.remove_prefix(std::min(word.find_first_not_of(" \t\n\v\f\r"), word.size()));
+  const std::optional<double> score = ParseRoundedDouble(word);
+  return score ? std::optional(ScoreEnd{*score, open}) : std::nullopt;
 }
 
 DecimalSum AddDecimals(std::string_view a, std::string_view b) {

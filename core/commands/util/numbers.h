@@ -17,9 +17,17 @@ namespace gossamer {
 // a plus sign and leading zeros are accepted.
 std::optional<uint64_t> ParseLenientUnsigned(std::string_view text);
 
-// Reads a number that Valkey reads as a long double: it may be hexadecimal, and may lie beyond the
+// Reads a number that Valkey reads as a long double: it may lie beyond the
 // range of a double, in which case the nearest finite double other than zero is returned.
 std::optional<double> ParseWideDouble(std::string_view text);
+
+// An end of a range of scores, which `(` excludes.
+struct ScoreEnd {
+  double score = 0;
+  bool open = false;
+};
+// Unlike a score, an end may be empty, which is 0, or lie beyond the range of a double.
+std::optional<ScoreEnd> ParseScoreEnd(std::string_view word);
 
 // Adds two decimal numbers exactly, as INCRBYFLOAT does, and shows at most 17 decimals.
 //

@@ -148,7 +148,7 @@ TEST(Collections, NamesOfEncodingsFollowTheLimits) {
   options.packed_list = options.packed_set_members = options.packed_integers = 1;
   options.packed_sorted_members = 0;
   options.packed_hash_bytes = 4;
-  EXPECT_EQ(all(), R"("quicklist""hashtable""hashtable""hashtable""skiplist")");
+  EXPECT_EQ(all(), R"("quicklist""hashtable""hashtable""hashtable""btree")");
 }
 
 }  // namespace

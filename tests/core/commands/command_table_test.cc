@@ -67,9 +67,9 @@ void Compare(const json& ours, const json& valkeys) {
   }
 }
 
-// valkey_9_1_command.json is the reply of Valkey 9.1.0 to COMMAND, with the key flags of 9.1.2.
+// valkey_9_2_command.json is the reply of Valkey 9.2.2 to COMMAND.
 TEST(CommandTable, HasTheShapeOfValkeysCommands) {
-  std::ifstream file("tests/core/commands/valkey_9_1_command.json");
+  std::ifstream file("tests/core/commands/valkey_9_2_command.json");
   const json valkeys = json::parse(file);
   CommandRig rig;
   std::map<std::string, json> ours;
@@ -133,6 +133,9 @@ TEST(CommandTable, FindsKeys) {
   EXPECT_EQ(KeysOf("OBJECT ENCODING a"), R"(["a"])");
   EXPECT_EQ(KeysOf("SORT a LIMIT 0 1 STORE b STORE c DESC"), R"(["a", "c"])");
   EXPECT_EQ(KeysOf("ZINTERSTORE d 2 a b"), R"(["d", "a", "b"])");
+  EXPECT_EQ(KeysOf("PFMERGE a"), R"(["a"])");
+  EXPECT_EQ(KeysOf("EXEC IFEQ a nx NX b IFNE xx c XX d"), R"(["a", "b", "xx", "d"])");
+  EXPECT_EQ(KeysOf("EXEC NX a IFEQ b"), "[]");
   EXPECT_EQ(KeysOf("PING x"), "ERR The command has no key arguments");
 }
 

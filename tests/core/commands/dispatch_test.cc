@@ -101,6 +101,20 @@ TEST(Dispatch, AReplicaServesReadsAfterReadonly) {
   EXPECT_EQ(rig("GET foo"), "MASTERDOWN This replica does not have the data of its primary");
 }
 
+TEST(Dispatch, TheConditionsOfExecAreRoutedWithItsCommands) {
+  ClusterRig rig;
+  const auto exec = [&rig](std::string_view command, const std::string& conditions) {
+    rig("MULTI");
+    rig(command);
+    return rig("EXEC " + conditions);
+  };
+  EXPECT_EQ(exec("SET hello 1", "NX {hello}lock"), "[OK]");
+  EXPECT_THAT(exec("SET hello 2", "NX foo"), testing::StartsWith("CROSSSLOT"));
+  EXPECT_EQ(exec("PING", "NX foo"), "MOVED 12182 h1:2");
+  EXPECT_EQ(rig("EXEC NX foo"), "ERR EXEC without MULTI");
+  EXPECT_EQ(rig("GET hello"), "\"1\"");
+}
+
 TEST(Dispatch, ATransactionRunsAsOneOrNotAtAll) {
   CommandRig rig;
   EXPECT_EQ(rig("MULTI"), "OK");

@@ -11,14 +11,14 @@ ARITY_ONLY = {
     "they write files or open connections":
         "acl|load acl|save bgrewriteaof bgsave config|rewrite migrate save",
     "they report on the implementation or the machine":
-        """config|get config|set debug info latency|doctor latency|histogram lolwut memory|doctor
-        memory|malloc-stats memory|stats""",
+        """acl|digest config|get config|info config|set debug hotkeys|get hotkeys|reset info latency|doctor
+        latency|histogram lolwut memory|doctor memory|malloc-stats memory|stats""",
     "they would stall the test": "client|pause monitor pfselftest",
     "they are not supported": "module|load module|loadex module|unload script|debug",
 }
 _ARITY_ONLY = {name for names in ARITY_ONLY.values() for name in names.split()}
 # These have to agree with the number of items that follow, or the command only ever fails.
-_COUNTERS = {"numkeys", "numfields", "num-vertices"}
+_COUNTERS = {"numkeys", "numfields", "numids", "num-vertices"}
 # They empty the data set, change the connection for the rest of an episode, or have huge replies.
 _RARE = {"flushall", "flushdb", "swapdb", "select", "quit", "reset", "subscribe", "psubscribe",
          "ssubscribe", "function|flush", "script|flush", "auth", "command|docs", "command|info",
@@ -96,9 +96,13 @@ class Grammar:
                 continue
             episode += filter(None, [self._draw(command)])
             if until_exec == 1:
-                episode.append(["EXEC"])
+                episode.append(self._end_of_transaction())
             until_exec = max(0, until_exec - 1)
         return [words for words in episode if words]
+
+    def _end_of_transaction(self):
+        command = self.commands["exec"]
+        return self._draw(command) if command.arguments and self._rng.random() < 0.3 else ["EXEC"]
 
     def wrong_arities(self, command):
         """The nearest numbers of arguments that the command's arity forbids."""

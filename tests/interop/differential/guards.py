@@ -11,12 +11,12 @@ _DURATION_AT = {"expire": (2, 1000), "pexpire": (2, 1), "setex": (2, 1000), "pse
                 "hexpire": (2, 1000), "hpexpire": (2, 1), "restore": (2, 1),
                 "restore-asking": (2, 1), "xclaim": (4, 1), "xautoclaim": (4, 1)}
 _EXPIRY_OPTIONS = {"ex": 1000, "px": 1}
-_DURATION_AFTER = {**dict.fromkeys(("set", "getex", "msetex", "hsetex", "hgetex"), _EXPIRY_OPTIONS),
+_DURATION_AFTER = {**dict.fromkeys(("set", "getex", "increx", "msetex", "hsetex", "hgetex"), _EXPIRY_OPTIONS),
                    "xclaim": {"idle": 1}, "xpending": {"idle": 1},
                    **dict.fromkeys(("client|list", "client|kill"), {"idle": 1000, "maxage": 1000})}
 _TIMEOUT_AT = {"blpop": -1, "brpop": -1, "blmove": -1, "brpoplpush": -1, "bzpopmin": -1,
                "bzpopmax": -1, "blmpop": 1, "bzmpop": 1}
-_CONTAINERS = set("""acl client command commandlog config function latency memory module object
+_CONTAINERS = set("""acl client command commandlog config function hotkeys latency memory module object
                      pubsub script slowlog xgroup xinfo""".split())
 
 

@@ -13,7 +13,8 @@ OK = Frame("+", "OK")
 RESET = [["CLIENT", "KILL", "TYPE", "normal"], ["CLIENT", "KILL", "TYPE", "pubsub"], ["FLUSHALL"],
          ["SCRIPT", "FLUSH"], ["FUNCTION", "FLUSH"], ["ACL", "LOG", "RESET"], ["SELECT", "0"]]
 READ_VALUE = {"string": ["GET"], "list": ["LRANGE", "0", "-1"], "set": ["SMEMBERS"],
-              "zset": ["ZRANGE", "0", "-1", "WITHSCORES"], "hash": ["HGETALL"]}
+              "zset": ["ZRANGE", "0", "-1", "WITHSCORES"], "hash": ["HGETALL"],
+              "pathhash": ["PHPATHSCAN", "0", "COUNT", "1000"]}
 
 
 class Difference(Exception):
@@ -43,6 +44,9 @@ class Side:
     def reset(self):
         users = [user for user in self.inspector("ACL", "USERS").plain() if user != "default"]
         self.inspector.pipeline(RESET + [["ACL", "DELUSER", user] for user in users])
+        roles = self.inspector("ACL", "ROLES")
+        if not roles.is_error and roles.value:
+            self.inspector("ACL", "DELROLE", *roles.plain())
         errors = [reply for reply in self.inspector.pipeline(values.FIXTURE) if reply.is_error]
         assert not errors, errors
         if self.listener:
@@ -96,6 +100,11 @@ class Pair:
     def __init__(self, our_port, their_port, version):
         self.ours, self.theirs = self.sides = Side(our_port), Side(their_port)
         self.version = version  # Valkey's
+        # The commands that only Gossamer has.
+        self.added = set(rules.ADDED_COMMANDS)
+        if version < (9, 2):
+            ours, theirs = (set(side.inspector("COMMAND", "LIST").plain()) for side in self.sides)
+            self.added |= ours - theirs
         self.transcript = []
         self.succeeded = set()  # names of the commands that ran without an error
         self.count = 0
@@ -147,8 +156,12 @@ class Pair:
         for side in self.sides:
             side.inspector.pipeline([["SELECT", str(values.DATABASES - 1)], ["FLUSHDB"]])
 
+    def _observes(self, key):
+        return any(guards.name_of(words) == "client|tracking" or (words[0] == "WATCH" and key in words)
+                   for words in self.transcript)
+
     def _step(self, words):
-        if known.is_known(self.version, words):
+        if known.is_known(self.version, words, self._observes):
             return
         words = guards.limit_effects(words)
         if self._queued is None:
@@ -276,6 +289,7 @@ class Pair:
         reads = [["XINFO", "STREAM", key, "FULL", "COUNT", "0"] if kind == "stream" else
                  [READ_VALUE[kind][0], key, *READ_VALUE[kind][1:]] for key, kind in types.items()]
         contents = dict(zip(keys, both(reads)))
+        both([["PHGETALL", key, path] for key in keys if types[key] == "pathhash" for path in contents[key][1]])
         fields = {key: contents[key][::2] for key in keys if types[key] == "hash"}
         both([["PEXPIRETIME", key] for key in keys] +
              [["HPEXPIRETIME", key, "FIELDS", str(len(names)), *names] for key, names in fields.items()])

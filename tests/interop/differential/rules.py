@@ -10,7 +10,7 @@ from collections import Counter
 from fractions import Fraction
 from typing import NamedTuple
 
-from differential import guards, values
+from differential import guards, known, values
 from differential.wire import Frame
 
 
@@ -123,10 +123,15 @@ def _hash_table_order(outcome):
 @rule("acl|cat command|list")
 def _command_names(outcome):
     return outcome.equal(lambda frame: unordered(
-        frame.holding([name for name in frame.value if name.value not in ADDED_COMMANDS])))
+        frame.holding([name for name in frame.value if name.value not in outcome.pair.added])))
 
 
-@rule("hgetall")
+@rule("command|count")
+def _command_count(outcome):
+    return outcome.ours.value == outcome.theirs.value + sum("|" not in name for name in outcome.pair.added)
+
+
+@rule("hgetall phgetall")
 def _field_order(outcome):
     return outcome.equal(lambda frame: unordered(frame, 2))
 
@@ -185,7 +190,7 @@ def look_before(pair, words):
 
     if (key := _key_with_negative_offset(words)) is not None and ask("OBJECT", "ENCODING", key) == "skiplist":
         return "unspecified"
-    if (key := _lexical_key(words)) is not None:
+    if (key := _lexical_key(words)) is not None and pair.version < (9, 2):
         scores = set(map(float, ask("ZRANGE", key, "0", "-1", "WITHSCORES")[1::2]))
         return "unspecified" if len(scores) > 1 else None
     if words[0].lower() in ("sort", "sort_ro") and len(words) > 1:
@@ -197,8 +202,8 @@ def look_before(pair, words):
 @rule("""zlexcount zrangebylex zrevrangebylex zremrangebylex zrange zrangestore zrangebyscore
       zrevrangebyscore""")
 def _range(outcome):
-    """Ranges by name are specified only for members with equal scores. A negative offset gives
-    nothing, except in Valkey's skiplists."""
+    """Before 9.2, ranges by name were specified only for members with equal scores, and a negative
+    offset gave an element in Valkey's skiplists."""
     if outcome.before != "unspecified":
         return _same_scores(outcome)
     if outcome.name in ("zremrangebylex", "zrangestore"):
@@ -432,12 +437,12 @@ def _quiet_change(outcome):
 @rule("object|encoding")
 def _encoding(outcome):
     """Valkey's encoding depends on the history of a value, and Gossamer may name a smaller one."""
-    smaller = {"hashtable": ("listpack", "intset"), "listpack": ("intset",), "skiplist": ("listpack",),
+    smaller = {"hashtable": ("listpack", "intset"), "listpack": ("intset",), "btree": ("listpack",),
                "raw": ("embstr", "int"), "embstr": ("int",)}
     unchanged = not any(outcome.words[2] in words[1:] and words[0].upper() != "OBJECT"
                         for words in outcome.pair.transcript)
-    allowed = () if unchanged else smaller.get(outcome.theirs.value, ())
-    return outcome.ours.value in (outcome.theirs.value, *allowed)
+    theirs = outcome.theirs.value.replace("skiplist", "btree")
+    return outcome.ours.value in (theirs, *(() if unchanged else smaller.get(theirs, ())))
 
 
 @rule("client|kill", needs_data=True)
@@ -503,8 +508,8 @@ def _acl_log(outcome):
     return outcome.equal(lambda frame: with_fields(frame, dict.fromkeys(varying, type_only)))
 
 
-@rule("""acl|help client|help command|help commandlog|help config|help function|help latency|help
-      memory|help module|help object|help pubsub|help script|help slowlog|help xgroup|help xinfo|help""")
+@rule("""acl|help client|help command|help commandlog|help config|help function|help hotkeys|help
+      latency|help memory|help module|help object|help pubsub|help script|help slowlog|help xgroup|help xinfo|help""")
 def _help(outcome):
     """The wording is Gossamer's own."""
     return outcome.equal(lambda frame: {line.kind for line in frame.value})
@@ -532,10 +537,21 @@ def _decimal_sum(outcome):
     return abs(ours - theirs) <= largest / 2**61 + Fraction(1, 10**17)
 
 
-def _by_name(frame):
+@rule("increx", needs_data=True)
+def _bounded_sum(outcome):
+    """The same for BYFLOAT, where the error of the sum is also that of the increment."""
+    if outcome.ours == outcome.theirs or not outcome.has("byfloat"):
+        return outcome.ours == outcome.theirs
+    ours, theirs = ([Fraction(number) for number in frame.plain()] for frame in (outcome.ours, outcome.theirs))
+    outcome.pair.discard(outcome.words[1])
+    error = sum(map(abs, theirs)) / 2**61 + Fraction(1, 10**17)
+    return outcome.equal(_shape) and all(abs(a - b) <= error for a, b in zip(ours, theirs))
+
+
+def _by_name(frame, left_out):
     """Rows of COMMAND INFO, and their subcommands, come in the order of a hash table."""
-    rows = [row.holding([*row.value[:9], _by_name(row.value[9])]) if row.is_aggregate else row
-            for row in frame.value if not row.is_aggregate or row.value[0].value not in ADDED_COMMANDS]
+    rows = [row.holding([*row.value[:9], _by_name(row.value[9], left_out)]) if row.is_aggregate else row
+            for row in frame.value if not row.is_aggregate or row.value[0].value not in left_out]
     return frame.holding(sorted(rows, key=lambda row: repr(row.plain() and row.plain()[0])))
 
 
@@ -547,7 +563,8 @@ def _command_rows(outcome):
             return frame
         items = frame.value[2:] if frame.value[:1] == [Frame("$", "notes")] else frame.value
         return frame.holding([without_notes(item) for item in items])
-    return outcome.equal(lambda frame: _by_name(without_notes(frame)))
+    left_out = outcome.pair.added | (known.ROWS_CHANGED_IN_9_2 if outcome.pair.version < (9, 2) else set())
+    return outcome.equal(lambda frame: _by_name(without_notes(frame), left_out))
 
 
 @rule("command|docs")
@@ -559,7 +576,7 @@ def _command_docs(outcome):
             fields = dict(zip(docs.plain()[::2], docs.value[1::2]))
             found[name] = (docs.kind, fields["summary"].kind, fields["group"], fields["since"],
                            "subcommands" in fields and facts(fields["subcommands"]))
-        for added in ADDED_COMMANDS:
+        for added in outcome.pair.added:
             found.pop(Frame("$", added), None)
         return found
     return outcome.equal(facts)

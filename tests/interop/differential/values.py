@@ -88,6 +88,8 @@ KEYS = {
 }
 MISSING_KEYS = ["new1", "new2", ""]
 ALL_KEYS = sorted({key for keys in KEYS.values() for key in keys})
+# FIXTURE cannot create these, as Valkey 9.1 lacks the type.
+KEYS["pathhash"] = words("p1 p2")
 
 # LONG keeps Valkey from using its compact encodings, which have their own code.
 FIXTURE = [words(line) for line in f"""
@@ -132,7 +134,7 @@ _BY_NAME = [
     ("field member member1 member2 pivot", MEMBERS, EDGE_TEXTS),
     ("unix-time-seconds", [*map(str, FUTURE_SECONDS), "1"], ["0", "-1", *EDGE_INTEGERS]),
     ("unix-time-milliseconds", [*map(str, FUTURE_MS), "1"], ["0", "-1", *EDGE_INTEGERS]),
-    ("seconds milliseconds ttl", words("1 1 10 100 100 0"), ["-1", *EDGE_INTEGERS]),
+    ("seconds milliseconds ttl ex px", words("1 1 10 100 100 0"), ["-1", *EDGE_INTEGERS]),
     ("count limit", words("0 1 1 2 2 3 10 -1 -3"), EDGE_INTEGERS),
     ("db destination-db select:index index1 index2", words("0 0 0 1 2"), ["4", "-1", *EDGE_INTEGERS]),
     ("cursor", ["0"], ["1", "-1", *EDGE_INTEGERS]),
@@ -142,6 +144,7 @@ _BY_NAME = [
     ("encoding", words("u1 u4 u8 i5 i8 i16 u63 i64"), words("u64 i65 i0 u0 I8 U8 i u i-1 i08 x8") + [""]),
     ("bitfield:offset bitfield_ro:offset", words("0 1 7 8 100 #0 #1 #3"), ["#", "#-1", "-1", f"#{2**62}", *EDGE_INTEGERS]),
     ("bitfield:value bitfield:increment", INTEGERS + words("127 128 255 -129") + LIMITS, NOT_NUMBERS),
+    ("lowerbound upperbound", INTEGERS, EDGE_DOUBLES + DOUBLES),
     ("zincrby:increment weight", DOUBLES, EDGE_DOUBLES),
     ("sorted-set:min sorted-set:max", *SCORE_BOUNDS),
     *((f"{name}:min {name}:max", *LEX_BOUNDS)
@@ -171,6 +174,7 @@ _BY_NAME = [
     ("engine", ["lua"], ["LUA", "nosuch"]),
     ("protover", ["2", "3"], ["1", "4", *EDGE_INTEGERS]),
     ("username not-username", words("alice alice bob"), ["", "a b", "ALICE"]),
+    ("rolename", words("reader writer"), ["", "a b"]),
     ("password", ["secret"], ["wrong", ""]),
     ("rule", ACL_RULES, BAD_ACL_RULES),
     ("category", words("string hash geo pubsub blocking transaction"), ["nosuch", "@read", "READ", ""]),
