@@ -49,7 +49,7 @@ def write(redis: Server, keys: range) -> None:
 
 def value(server: Server, key: str) -> Any:
     if key.startswith("v"):
-        return server("BITFIELD_RO", key, *["GET", "i64", "#0", "GET", "i64", "#1"]), server("STRLEN", key), server("PEXPIRETIME", key)
+        return server("BITFIELD_RO", key, *["GET", "i64", "#0", "GET", "i64", "#1"]), server("BITPOS", key, 0, -1), server("PEXPIRETIME", key)
     if key.startswith("p"):
         return server("PFCOUNT", key)
     if key.startswith("l"):

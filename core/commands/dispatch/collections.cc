@@ -1,7 +1,6 @@
 #include "core/commands/dispatch/collections.h"
 
 #include <algorithm>
-#include <cmath>
 #include <cstring>
 #include <set>
 #include <string>
@@ -55,19 +54,6 @@ void AddElements(ValueType type, std::span<const std::string_view> elements,
   }
 }
 
-static void DropSignsOfZeros(const DataOptions& options, SortedTable* set) {
-  if (!IsListpackSize(options, set->size(), set->longest())) return;
-  std::vector<std::string> members;
-  set->ForEach([&members](const Field& member) {
-    if (member.score == 0 && std::signbit(member.score)) members.emplace_back(member.name.view());
-  });
-  for (const std::string& member : members) {
-    // An equal score would be no change.
-    set->EraseMember(member);
-    set->PutScore(member, 0);
-  }
-}
-
 void StoreCollection(Call& call, const Key& key, ValueType type,
                      std::unique_ptr<Collection> value) {
   const DatabaseId database = call.session.database;
@@ -76,9 +62,6 @@ void StoreCollection(Call& call, const Key& key, ValueType type,
     if (old == nullptr) return;
     Remove(call, key, old);
   } else {
-    if (type == ValueType::kSortedSet) {
-      DropSignsOfZeros(call.data.options, static_cast<SortedTable*>(value.get()));
-    }
     NoteNew(call.data,
             call.data.keys.PutCollection(database, key, old, type, std::move(value), {}));
     if (old == nullptr) NoteKeyEvent(call, KeyEventKind::kNew, "new", key.text);

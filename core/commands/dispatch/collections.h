@@ -28,7 +28,7 @@ std::unique_ptr<Collection> MakeCollection(const Keyspace& keys, ValueType type,
 void AddElements(ValueType type, std::span<const std::string_view> elements,
                  std::span<const Expiry> field_expiries, Collection* collection);
 
-// Says whether Valkey would keep a sorted set in a listpack, which turns a score of -0 into 0.
+// Says whether Valkey would keep a sorted set in a listpack.
 inline bool IsListpackSize(const DataOptions& options, size_t members, size_t longest_bytes) {
   return members <= static_cast<size_t>(options.packed_sorted_members) &&
          longest_bytes <= static_cast<size_t>(options.packed_sorted_bytes);

@@ -284,7 +284,7 @@ std::string_view EncodingOfCollection(const DataOptions& options, const Entry& e
   const Collection& value = *CollectionOf(entry);
   const auto is_packed = [&value](int64_t elements, int64_t bytes) {
     const auto& table = static_cast<const FieldTable&>(value);
-    return !table.expires() && table.most() <= static_cast<size_t>(elements) &&
+    return table.most() <= static_cast<size_t>(elements) &&
            table.longest() <= static_cast<size_t>(bytes);
   };
   switch (entry.type()) {

@@ -158,7 +158,7 @@ void Scan(Call& call) {
   found.Reply(std::to_string(cursor == 0 ? 0 : cursor | high_bit));
 }
 
-// Valkey shows the scores of a skiplist with 17 digits here, unlike anywhere else.
+// Valkey shows the scores of a large sorted set with 17 digits here, unlike anywhere else.
 std::string ScannedScore(const Call& call, const FieldTable& set, double score) {
   const bool packed = IsListpackSize(call.data.options, set.most(), set.longest());
   return packed ? DoubleText(score) : absl::StrFormat("%.17g", score);

@@ -265,16 +265,8 @@ void ZRangeStore(Call& call) {
   FindSpan(call, set.value(), range, &span);
   Limit(range, &span);
   auto stored = call.data.keys.NewSorted();
-  // Valkey fills a listpack until a member does not fit. It knows the size of a range by position.
-  const size_t known_size = range.by == By::kPosition ? span.size() : 0;
-  VisitSpan(set.value(), span, range.reverse, [&](const Field& member) {
-    const std::string_view name = member.name.view();
-    const bool plain_zero =
-        member.score == 0 &&
-        IsListpackSize(call.data.options, std::max(known_size, stored->size() + 1),
-                       std::max(stored->longest(), name.size()));
-    stored->PutScore(name, plain_zero ? 0 : member.score);
-  });
+  VisitSpan(set.value(), span, range.reverse,
+            [&](const Field& member) { stored->PutScore(member.name.view(), member.score); });
   call.reply.Integer(static_cast<int64_t>(stored->size()));
   StoreCollection(call, call.keys[0], ValueType::kSortedSet, std::move(stored));
 }

@@ -67,9 +67,8 @@ struct Added {
 };
 
 // Returns nothing when the score would be no number.
-// `all_fit`: the command's members alone would fit into a listpack.
-std::optional<Added> AddMember(const Call& call, bool all_fit, SortedKey* set,
-                               const AddOptions& options, std::string_view member, double score) {
+std::optional<Added> AddMember(SortedKey* set, const AddOptions& options, std::string_view member,
+                               double score) {
   const auto place = set->value() == nullptr ? std::nullopt : set->value()->PlaceOf(member);
   const auto before = place ? std::optional(set->value()->ScoreAt(*place)) : std::nullopt;
   if (before ? options.only_new : options.only_present) return Added();
@@ -78,11 +77,8 @@ std::optional<Added> AddMember(const Call& call, bool all_fit, SortedKey* set,
   if (before && options.only_greater && score <= *before) return Added();
   if (before && options.only_less && score >= *before) return Added();
   if (before == score) return Added{score, false, false};
-  SortedTable& table = set->Change();
-  const size_t members = std::max(table.most(), table.size() + (before ? 0 : 1));
-  const bool plain_zero =
-      score == 0 && all_fit && IsListpackSize(call.data.options, members, table.longest());
-  table.PutScoreAt(place, member, plain_zero ? 0 : score);
+  // As in Valkey, -0 is stored as 0.
+  set->Change().PutScoreAt(place, member, score == 0 ? 0 : score);
   return Added{score, !before, true};
 }
 
@@ -258,14 +254,11 @@ constexpr Command kSortedSetCommands[] = {
 void AddMembers(Call& call, const AddOptions& options, std::span<const ScoredMember> members) {
   SortedKey set(call, call.keys[0]);
   if (!set.ok()) return;
-  const bool all_fit = std::ranges::all_of(members, [&](const ScoredMember& one) {
-    return IsListpackSize(call.data.options, members.size(), one.member.size());
-  });
   int64_t added = 0;
   int64_t changed = 0;
   Added last;
   for (const auto& [score, member] : members) {
-    const auto one = AddMember(call, all_fit, &set, options, member, score);
+    const auto one = AddMember(&set, options, member, score);
     if (!one) return call.reply.Error("ERR resulting score is not a number (NaN)");
     last = *one;
     added += one->is_new ? 1 : 0;

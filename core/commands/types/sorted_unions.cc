@@ -36,10 +36,10 @@ struct Source {
   double weight = 1;
 
   size_t size() const { return table == nullptr ? 0 : table->size(); }
-  // An infinite score has no product with the weight 0, and then counts as 0.
+  // An infinite score has no product with the weight 0, and then counts as 0. So does -0.
   double ScoreOf(const Field& member) const {
     const double score = (scored ? member.score : 1) * weight;
-    return std::isnan(score) ? 0 : score;
+    return std::isnan(score) || score == 0 ? 0 : score;
   }
 };
 

@@ -28,8 +28,7 @@ TEST(ValkeyReplies, ARefusedExecEndsTheTransaction) {
   ExpectExchanges({
       {"MULTI", "OK"},
       {"SET a 1", "QUEUED"},
-      {"EXEC now",
-       "EXECABORT Transaction discarded because of: wrong number of arguments for 'exec' command"},
+      {"EXEC now", "EXECABORT Transaction discarded because of: invalid check condition syntax"},
       {"GET a", "nil"},
   });
 }
@@ -112,7 +111,7 @@ TEST(ValkeyReplies, NumbersAtTheirLimits) {
       {"ZSCORE z a", R"("0")"},
       {"ZUNIONSTORE z 1 z WEIGHTS -1", "2"},
       {"ZRANGE z -1e999 1e-999 BYSCORE WITHSCORES", R"(["b", "-inf", "a", "0"])"},
-      {"ZCOUNT z \"\" \"\"", "1"},
+      {"ZCOUNT z \"\" \"\"", "ERR min or max is not a float"},
       {"ZINCRBY z 4611686018427387904 a", R"("4611686018427387904")"},
       {"ZADD z 1e999 c", "ERR value is not a valid float"},
       {"INCRBYFLOAT f 0x1p3", R"("8")"},
@@ -134,7 +133,7 @@ TEST(ValkeyReplies, WhichOfTwoErrorsIsReported) {
       {"SSCAN none 0 COUNT -1", R"(["0", []])"},
       {"HEXPIRE h 1 SOON FIELDS 0 f", "ERR Unsupported option SOON"},
       {"EVALSHA short -1", "NOSCRIPT No matching script."},
-      {"WAITAOF 1 -1 0", "ERR value is out of range, must be positive"},
+      {"WAITAOF 1 -1 0", "ERR value is out of range, value must between 0 and 2147483647"},
   });
 }
 

@@ -132,13 +132,14 @@ TEST(Streams, MemoryIsSmallCountedAndGivenBack) {
   EXPECT_EQ(rig.data.keys.memory_bytes(), 0u);
 }
 
-TEST(Streams, OnlyChangesOfEntriesEndAWatch) {
+TEST(Streams, OnlyChangesEndAWatch) {
   CommandRig rig;
   FillStream(rig);
   const auto after = [&rig](const char* line) {
     for (const char* command : {"WATCH s", line, "MULTI"}) rig(command);
     return rig("EXEC");
   };
+  EXPECT_EQ(after("XREADGROUP GROUP g ann STREAMS s >"), "nil");
   EXPECT_EQ(after("XREADGROUP GROUP g ann STREAMS s >"), "[]");
   EXPECT_EQ(after("XDEL s 9"), "[]");
   EXPECT_EQ(after("XDEL s 1"), "nil");

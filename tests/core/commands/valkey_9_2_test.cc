@@ -238,6 +238,8 @@ TEST(Valkey92, ScoresAndTheirBounds) {
   EXPECT_EQ(rig("ZRANGEBYSCORE z ' -3' (0x11 WITHSCORES"), R"(["b", "-3", "c", "0", "a", "16"])");
   EXPECT_EQ(rig("ZCOUNT z ( 1"), "ERR min or max is not a float");
   EXPECT_EQ(rig("ZREMRANGEBYSCORE z '' ''"), "ERR min or max is not a float");
+  rig("ZADD zero -0 " + std::string(100, 'x'));
+  EXPECT_EQ(rig("ZSCORE zero " + std::string(100, 'x')), "\"0\"");
   rig("ZADD one 5 d");
   EXPECT_EQ(rig("ZINTER 2 one z WEIGHTS 1 0 WITHSCORES"), R"(["d", "5"])");
   rig.session.from_primary = true;

@@ -141,6 +141,13 @@ def _library_order(outcome):
     return outcome.equal(lambda frame: unordered(with_fields(frame, {"functions": unordered})))
 
 
+def _unsigned_zeros(outcome, frame):
+    """Before 9.2, large sorted sets kept the sign of a score of -0."""
+    if frame.is_aggregate:
+        return frame.holding([_unsigned_zeros(outcome, item) for item in frame.value])
+    return frame.holding("0") if frame.value == "-0" and outcome.pair.version < (9, 2) else frame
+
+
 @rule("scan sscan hscan zscan", needs_data=True)
 def _scan(outcome):
     """Cursors and batches are the implementation's. A full iteration gives the same elements."""
@@ -154,7 +161,7 @@ def _scan(outcome):
             frame = outcome.pair.inspect(side, *words)
         found = set()
         while True:
-            found.update(map(repr, unordered(frame.value[1], 2 if paired else 1).value))
+            found.update(map(repr, unordered(_unsigned_zeros(outcome, frame.value[1]), 2 if paired else 1).value))
             words[at] = frame.value[0].value
             if words[at] == "0":
                 return [item.kind for item in first.value], found
@@ -216,7 +223,7 @@ def _range(outcome):
 def _same_scores(outcome):
     """Gossamer prints the fewest digits that give the same double. Valkey rarely needs more."""
     def same(ours, theirs):
-        if ours == theirs:
+        if ours in (theirs, _unsigned_zeros(outcome, theirs)):
             return True
         texts = [leaf.value for leaf in (ours, theirs) if leaf.kind in "$," and leaf.value]
         if len(texts) != 2 or not all(re.fullmatch(r"-?\d+(\.\d+)?(e[-+]\d+)?", text) for text in texts):
@@ -335,6 +342,23 @@ def _with_column(frame, column, change):
     return frame.holding(rows)
 
 
+def _lag_rule(outcome):
+    """Before 9.2, a group's lag counted the entries that were trimmed ahead of it. Now it is the length."""
+    def length():
+        return outcome.theirs.value[1].value if outcome.name == "xinfo|stream" else outcome.ask("XLEN", outcome.words[2])
+
+    class Lag(NamedTuple):
+        frame: Frame
+
+        def __eq__(self, other):
+            return self.frame == other.frame or (other.frame.kind == ":" and self.frame.value == length())
+
+        def __ne__(self, other):
+            return not self == other
+    return {"lag": Lag} if outcome.pair.version < (9, 2) else {}
+
+
+@rule("xinfo|groups", needs_data=True)
 @rule("xpending xinfo|consumers xinfo|stream")
 def _stream_times(outcome):
     """Idle and delivery times are clock readings. The radix tree is Valkey's own structure."""
@@ -349,7 +373,7 @@ def _stream_times(outcome):
     if outcome.name == "xpending":
         return outcome.equal(pending) if len(outcome.words) > 3 else outcome.ours == outcome.theirs
     changes = {**dict.fromkeys(("idle", "inactive", "seen-time", "active-time"), about),
-               "pending": pending, "radix-tree-keys": type_only, "radix-tree-nodes": type_only}
+               "pending": pending, "radix-tree-keys": type_only, "radix-tree-nodes": type_only, **_lag_rule(outcome)}
     return outcome.equal(lambda frame: with_fields(frame, changes))
 
 
@@ -404,7 +428,7 @@ def _comparable_errors(frame):
     return frame.holding(re.sub(r"(?<= script: )\w+, (?=on @)|\0", "", frame.value))
 
 
-_REPLY_WITH_MAPS = """xinfo|groups xread xreadgroup lcs acl|getuser function|stats
+_REPLY_WITH_MAPS = """xread xreadgroup lcs acl|getuser function|stats
                       command|getkeysandflags""".split()
 
 
