@@ -239,6 +239,12 @@ class Server:
         self.client.close()
         return self.process.wait(timeout=PATIENCE)
 
+    def restart_as(self, program):
+        """Stops, and starts another program with the same configuration and files."""
+        self.stop()
+        self._words[0] = program
+        self.start()
+
     def pause(self):
         """Returns when all of its threads have stopped."""
         self._answers = False
