@@ -68,6 +68,7 @@ gossamer_layer(commands
     types/keys.cc
     types/lists.cc
     types/scan.cc
+    types/set_expiry.cc
     types/sets.cc
     types/sort.cc
     types/sorted_ranges.cc

@@ -175,8 +175,9 @@ void FieldTable::PutAt(std::optional<Place> old, std::string_view name, std::str
                        Expiry expiry) {
   if (has_integers() ||
       (large_ == nullptr && packed_.count() == 0 && content() == Content::kNames)) {
-    if (old || AddInteger(name)) return;
+    if (!expiry.exists() && (old || AddInteger(name))) return;
     IntegersToTexts();
+    if (old) old = PlaceOf(name);
   }
   PutText(old, name, value, expiry);
 }
@@ -283,6 +284,10 @@ void FieldTable::Unpack() {
     }
   }
   packed.Free(&home_.slab);
+}
+
+void FieldTable::EraseOverAt(Expiry now) {
+  while (expires() && soonest().expiry.IsOverAt(now)) Erase(soonest().name.view());
 }
 
 bool FieldTable::Erase(std::string_view name) {

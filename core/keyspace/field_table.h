@@ -4,8 +4,8 @@
 // A small one is packed: it keeps the order in which fields came, or that of their scores, and is
 // searched one by one. With more than kMaxPacked fields or a text of more than kMaxPackedBytes
 // (unless its keyspace allows more), it has an Index, whose order is that of the hashes, and
-// remains so. A hash also gets an Index once a field has an expiry. The table has no clock, and
-// returns expired fields like any others.
+// remains so. A hash or set also gets an Index once a field has an expiry. The table has no clock,
+// and returns expired fields like any others.
 //
 // A set is a sorted array while it has only integers, and no more than its keyspace allows. Thread
 // safety: none.
@@ -31,7 +31,7 @@ namespace gossamer {
 struct Field {
   HeldText name;
   HeldText value;    // of a hash
-  Expiry expiry;     // in a hash
+  Expiry expiry;     // in a hash or set
   double score = 0;  // in a sorted set
 };
 
@@ -76,16 +76,18 @@ class FieldTable : public Collection {
   // The same without a search. REQUIRES: `old` is PlaceOf(name).
   void PutAt(std::optional<Place> old, std::string_view name, std::string_view value,
              Expiry expiry = {});
-  // REQUIRES: the field is there.
+  // REQUIRES: this is a hash, and the field is there.
   void SetExpiry(std::string_view name, Expiry expiry);
   // Returns whether the field was there.
   bool Erase(std::string_view name);
+  // Erases the fields that have expired at `now`.
+  void EraseOverAt(Expiry now);
   // Returns a uniformly random field. REQUIRES: the table is not empty.
   Place Random(Rng* rng) const;
   // True if Random takes time in proportion to the size.
   bool random_is_linear() const { return packed() && !has_integers(); }
 
-  // Says whether this is a hash with a field that has an expiry.
+  // Says whether this is a hash or set with a field that has an expiry.
   bool expires() const {
     return large_ != nullptr && !large_->order.empty() && large_->order.at(0).expires();
   }
@@ -205,6 +207,16 @@ class MemberTable final : public FieldTable {
  protected:
   Content content() const override { return Content::kNames; }
 };
+
+constexpr bool MayHaveExpiringFields(ValueType type) {
+  return type == ValueType::kHash || type == ValueType::kSet;
+}
+
+// Says whether a key is a hash or set in which something has an expiry.
+inline bool HasExpiringFields(const Entry& entry) {
+  return MayHaveExpiringFields(entry.type()) &&
+         static_cast<const FieldTable*>(CollectionOf(entry))->expires();
+}
 
 }  // namespace gossamer
 

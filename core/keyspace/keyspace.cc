@@ -213,7 +213,7 @@ Entry* Keyspace::PutCollection(DatabaseId database, const Key& key, Entry* old, 
   entry->set_type(type);
   std::memcpy(entry->mutable_value().data(), &collection, sizeof(collection));
   Place(&db, key, old, entry);
-  if (type == ValueType::kHash) Reschedule(database, *entry);
+  if (MayHaveExpiringFields(type)) Reschedule(database, *entry);
   if (old == nullptr) TellOfChange(database, key.text);
   return entry;
 }
@@ -342,7 +342,7 @@ void Keyspace::Erase(DatabaseId database, const Key& key, Entry* entry) {
 std::unique_ptr<Collection> Keyspace::TakeCollection(DatabaseId database, const Key& key,
                                                      Entry* entry) {
   Unlist(database, key, entry);
-  if (entry->type() == ValueType::kHash) Schedule(&at(database), *entry, {});
+  if (MayHaveExpiringFields(entry->type())) Schedule(&at(database), *entry, {});
   std::unique_ptr<Collection> collection(CollectionOf(*entry));
   home_->slab.Free(entry, entry->bytes());
   return collection;

@@ -60,7 +60,7 @@ struct KeyPosition {
 
 class Keyspace {
  public:
-  // The keys of hashes with expiring fields, ordered by their earliest field expiry.
+  // The keys of hashes and sets with expiring fields, ordered by their earliest expiry.
   using FieldSchedule = std::set<std::pair<Expiry, std::string>>;
 
   static constexpr size_t kMaxPrefetched = 32;
@@ -178,7 +178,7 @@ class Keyspace {
   void Touch(DatabaseId database, Entry* entry);
   // Like Touch, for a change that WATCH and client tracking ignore: OnChange is not called.
   void TouchQuietly(DatabaseId database, Entry* entry);
-  // To be called after a hash was changed in place.
+  // To be called after a hash or set was changed in place.
   void Reschedule(DatabaseId database, const Entry& hash);
   // Passes the entry to the barrier without notifying observers.
   void ShowBarrier(DatabaseId database, Entry* entry);

@@ -12,7 +12,7 @@ namespace {
 constexpr size_t kFreedAtOnce = 1000;
 
 bool IsScheduled(const Entry& entry) {
-  return entry.type() == ValueType::kHash &&
+  return MayHaveExpiringFields(entry.type()) &&
          static_cast<const FieldTable*>(CollectionOf(entry))->scheduled().exists();
 }
 
@@ -49,7 +49,7 @@ void Keyspace::LimitGarbage() {
 
 void Keyspace::Free(Database* database, Entry* entry) {
   if (entry->type() != ValueType::kString && IsFreedLater(*CollectionOf(*entry))) LimitGarbage();
-  if (entry->type() == ValueType::kHash) Schedule(database, *entry, {});
+  if (MayHaveExpiringFields(entry->type())) Schedule(database, *entry, {});
   FreeUnscheduled(entry);
 }
 
@@ -93,7 +93,7 @@ void Keyspace::ClearIndex(Database* database, Slot slot, Freeing freeing) {
   if (database->expiring.size() != 0) indexed_ -= database->expiring.Take(slot).size();
   if (!database->field_schedule.empty()) {
     index.Scan(0, SIZE_MAX, [&](Entry* entry) {
-      if (entry->type() == ValueType::kHash) Schedule(database, *entry, {});
+      if (MayHaveExpiringFields(entry->type())) Schedule(database, *entry, {});
     });
   }
   if (barrier_ != nullptr || freeing == Freeing::kLazy) {

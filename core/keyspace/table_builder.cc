@@ -195,7 +195,7 @@ void TableBuilder::Fill(Texts texts, std::span<const Expiry> expiries, FieldTabl
   TableBuilder builder(table, texts.size() / step);
   for (size_t i = 0; i < texts.size(); i += step)
     builder.Add(texts[i], step == 1 ? std::string_view() : texts[i + 1],
-                expiries.empty() ? Expiry{} : expiries[i / 2]);
+                expiries.empty() ? Expiry{} : expiries[i / step]);
   builder.Finish();
 }
 

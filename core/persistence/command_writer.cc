@@ -66,6 +66,11 @@ class ElementBatch {
     if (++elements_ == kMaxElements) Flush();
   }
   void Add(const Field& field) {
+    if (field.expiry.exists() && type_ == ValueType::kSet) {
+      return AppendCommand({"SADDEX", key_, "PXAT", IntegerText(field.expiry.unix_ms).view(),
+                            "MEMBERS", "1", field.name.view()},
+                           out_);
+    }
     if (field.expiry.exists()) {
       return AppendCommand({"HSETEX", key_, "PXAT", IntegerText(field.expiry.unix_ms).view(),
                             "FIELDS", "1", field.name.view(), field.value.view()},

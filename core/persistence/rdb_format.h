@@ -23,6 +23,8 @@ inline constexpr int kMaxValkeyVersion = 81;
 inline constexpr int kMostValkeyVersion = kMaxValkeyVersion;  // the name in 0.2.0
 
 enum Opcode : uint8_t {
+  kRedisNoEviction = 241,
+  kRedisHashTemplate = 242,
   kSlotImport = 243,
   kSlotInfo = 244,
   kFunction = 245,
@@ -66,7 +68,24 @@ enum Type : uint8_t {
   kRedisExpiringListpackType = 25,  // each value is followed by its expiry, or by 0
   kRedisStreamType4 = 26,           // ends with the state of idempotent producers
   kRedisStreamType5 = 27,           // and each group with the entries that XNACK has released
+  // Hashes whose field names are stored apart from the values; see rdb_templates.h.
+  kRedisNamesListpackType = 29,
+  kRedisTemplateListpackType = 30,
+  kRedisNamesHashType = 31,
+  kRedisTemplateHashType = 32,
+  kRedisBitmapType = 33,  // its length in bytes, and a string that roaring.h reads
+  // Sets whose members expire, in the forms of those hashes.
+  kRedisExpiringListpackSetType = 34,
+  kRedisExpiringSetType = 35,
+  // Of Gossamer alone, far from the numbers that the others will use next: such a set in the form
+  // of kExpiringHashType. Valkey has no type for it, and one file cannot have types of both
+  // servers.
+  kExpiringSetType = 200,
 };
+
+constexpr bool HasTemplate(uint8_t type) {
+  return type >= kRedisNamesListpackType && type <= kRedisTemplateHashType;
+}
 
 constexpr bool IsStream(uint8_t type) {
   return type == kStreamType || type == kStreamType2 || type == kStreamType3 ||

@@ -3,21 +3,26 @@
 #include <algorithm>
 #include <array>
 #include <charconv>
-#include <cmath>
 #include <cstring>
 #include <utility>
 
 #include "absl/strings/str_cat.h"
 #include "core/base/ids.h"
-#include "core/base/integer_text.h"
 #include "core/persistence/crc64.h"
 #include "core/persistence/packed_values.h"
 #include "core/persistence/rdb_cursor.h"
 #include "core/persistence/rdb_format.h"
+#include "core/persistence/rdb_forms.h"
 #include "core/persistence/rdb_stream.h"
+#include "core/persistence/rdb_templates.h"
+#include "core/persistence/roaring.h"
 
 namespace gossamer {
 namespace {
+
+using rdb::ExpiryPlace;
+using rdb::Form;
+using rdb::FormOf;
 
 // Says what a type holds that this build cannot.
 std::string TypeName(uint8_t type, bool of_redis) {
@@ -31,111 +36,8 @@ std::string TypeName(uint8_t type, bool of_redis) {
 // Redis and Valkey number their newer types independently. Says whether the constants of
 // rdb_format.h have the meaning that the writer of a file gave to `type`.
 bool IsOfDialect(uint8_t type, bool of_redis) {
-  return type < rdb::kExpiringHashType || of_redis == (type >= rdb::kRedisExpiringHashType);
-}
-
-struct Form {
-  ValueType type = ValueType::kString;
-  // Reads the elements where they stand in one string.
-  bool (*unpack)(std::string_view, RdbElements*) = nullptr;
-  size_t texts_each = 1;
-  bool nodes = false;  // there are several such strings
-};
-
-constexpr size_t kScoreBytes = 8;
-
-// Checks the second of each two texts. Those of a packed set are decimal numbers, and become the
-// bytes that the others are.
-bool AreScores(std::span<std::string_view> texts, bool decimal, std::vector<double>* room) {
-  if (decimal) room->resize(texts.size() / 2);
-  for (size_t i = 1; i < texts.size(); i += 2) {
-    std::string_view& text = texts[i];
-    if (decimal) {
-      double& parsed = (*room)[i / 2];
-      const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), parsed);
-      if (error != std::errc() || end != text.data() + text.size()) return false;
-      text = {reinterpret_cast<const char*>(&parsed), kScoreBytes};
-    }
-    double score = 0;
-    std::memcpy(&score, text.data(), kScoreBytes);
-    if (std::isnan(score)) return false;
-  }
-  return true;
-}
-
-// Before Redis 4 a score was a decimal number behind its length, or one of three marks.
-std::string_view TakeScore(uint8_t type, RdbCursor* at) {
-  if (type == rdb::kSortedSetType) return at->Take(kScoreBytes);
-  constexpr std::string_view kMarked[] = {"nan", "inf", "-inf"};
-  constexpr uint8_t kFirstMark = 253;
-  const uint8_t length = at->Byte();
-  return length < kFirstMark ? at->Take(length) : kMarked[length - kFirstMark];
-}
-
-Expiry TakeValkeyFieldExpiry(RdbCursor* at) {
-  const auto ms = at->Little<int64_t>();
-  if (ms < -1) at->Fail("a field whose expiry is negative");
-  return ms == -1 ? Expiry{} : Expiry{ms};
-}
-
-Expiry TakeRedisFieldExpiry(int64_t soonest_ms, RdbCursor* at) {
-  const uint64_t coded = at->Length();
-  if (coded == 0) return {};
-  // Redis subtracts without a sign, so the sum may wrap.
-  const auto ms = static_cast<int64_t>(static_cast<uint64_t>(soonest_ms) + coded - 1);
-  if (ms < 0) at->Fail("a field whose expiry is negative");
-  return {ms};
-}
-
-// Moves the third of each three texts to *expiries. Returns false if one is missing or invalid.
-bool SplitOffExpiries(std::vector<std::string_view>* texts, std::vector<Expiry>* expiries) {
-  const std::vector<std::string_view> all = std::exchange(*texts, {});
-  for (size_t i = 0; i + 2 < all.size(); i += 3) {
-    const int64_t ms = ParseInteger(all[i + 2]).value_or(-1);
-    if (ms < 0) return false;
-    texts->push_back(all[i]);
-    texts->push_back(all[i + 1]);
-    expiries->push_back(ms == 0 ? Expiry{} : Expiry{ms});
-  }
-  return all.size() % 3 == 0;
-}
-
-std::optional<Form> FormOf(uint8_t type) {
-  switch (type) {
-    case rdb::kListType:
-      return Form{ValueType::kList, nullptr, 1};
-    case rdb::kSetType:
-      return Form{ValueType::kSet, nullptr, 1};
-    case rdb::kHashType:
-    case rdb::kExpiringHashType:
-    case rdb::kRedisExpiringHashType:
-      return Form{ValueType::kHash, nullptr, 2};
-    case rdb::kIntsetSetType:
-      return Form{ValueType::kSet, ReadIntset, 1};
-    case rdb::kListpackSetType:
-      return Form{ValueType::kSet, ReadListpack, 1};
-    case rdb::kListpackHashType:
-    case rdb::kRedisExpiringListpackType:
-      return Form{ValueType::kHash, ReadListpack, 2};
-    case rdb::kSortedSetType:
-    case rdb::kDecimalSortedSetType:
-      return Form{ValueType::kSortedSet, nullptr, 2};
-    case rdb::kListpackSortedSetType:
-      return Form{ValueType::kSortedSet, ReadListpack, 2};
-    case rdb::kQuicklistType:
-      return Form{ValueType::kList, ReadListpack, 1, true};
-    case rdb::kZipmapHashType:
-      return Form{ValueType::kHash, ReadZipmap, 2};
-    case rdb::kZiplistHashType:
-      return Form{ValueType::kHash, ReadZiplist, 2};
-    case rdb::kZiplistSortedSetType:
-      return Form{ValueType::kSortedSet, ReadZiplist, 2};
-    case rdb::kZiplistType:
-    case rdb::kZiplistsType:
-      return Form{ValueType::kList, ReadZiplist, 1, type == rdb::kZiplistsType};
-    default:
-      return std::nullopt;
-  }
+  const bool redis_type = type >= rdb::kRedisExpiringHashType && type != rdb::kExpiringSetType;
+  return type < rdb::kExpiringHashType || of_redis == redis_type;
 }
 
 // A table is built much faster in one piece, so its first part is large.
@@ -221,6 +123,8 @@ RdbReader::RdbReader(RdbSink* sink, bool more_follows)
 
 RdbReader::~RdbReader() = default;
 
+bool RdbReader::reads_template() const { return templates_ != nullptr && templates_->reading(); }
+
 void RdbReader::Fail(std::string_view what, size_t ahead) {
   if (!error_.ok()) return;
   error_ =
@@ -264,11 +168,14 @@ size_t RdbReader::ReadItem(std::string_view bytes) {
   RdbCursor at(bytes);
   if (stream_ != nullptr) {
     ReadStreamPart(&at);
+  } else if (reads_template()) {
+    ReadTemplatePart(&at);
   } else {
     const uint8_t opcode = at.Byte();
     if (!MayBeOfString(opcode)) DeliverStrings();
     if (!error_.ok()) return 0;
-    opcode >= rdb::kSlotImport ? ReadOpcode(opcode, &at) : ReadKey(opcode, &at);
+    const uint8_t first_opcode = redis_only_ ? rdb::kRedisNoEviction : rdb::kSlotImport;
+    opcode >= first_opcode ? ReadOpcode(opcode, &at) : ReadKey(opcode, &at);
   }
   if (!at.fault().empty()) Fail(at.fault());
   wanted_ = at.wanted();
@@ -331,6 +238,11 @@ void RdbReader::ReadOpcode(uint8_t opcode, RdbCursor* at) {
       return;
     case rdb::kSlotImport:
       return ReadImport(at);
+    case rdb::kRedisNoEviction:
+      facts_.never_evicted = true;
+      return;
+    case rdb::kRedisHashTemplate:
+      return templates().BeginTemplate(at);
     case rdb::kSlotInfo:
       for (int i = 0; i < 3; ++i) at->Length();
       return;
@@ -401,6 +313,8 @@ void RdbReader::ReadKey(uint8_t type, RdbCursor* at) {
   if (!at->ok()) return;
   if (!IsOfDialect(type, redis_only_)) return Refuse(key, TypeName(type, redis_only_));
   if (FormOf(type)) return ReadElements(type, key, at);
+  if (rdb::HasTemplate(type)) return templates().BeginHash(type, key, at);
+  if (type == rdb::kRedisBitmapType) return ReadBitmap(key, at);
   if (rdb::IsStream(type)) {
     const uint64_t blocks = at->Length();
     if (at->ok()) stream_ = std::make_unique<RdbStreamReader>(type, key, blocks);
@@ -432,28 +346,53 @@ void RdbReader::DeliverStrings() {
 }
 
 void RdbReader::Refuse(std::string_view key, std::string_view what) {
-  error_ = absl::UnimplementedError("key '" + std::string(key.substr(0, 128)) + "' is a " +
-                                    std::string(what) + ", which this build does not support");
+  const std::string subject =
+      is_payload_ ? "this" : "key '" + std::string(key.substr(0, 128)) + "'";
+  error_ = absl::UnimplementedError(
+      absl::StrCat(subject, " is a ", std::string(what), ", which this build does not support"));
 }
 
 void RdbReader::ReadStreamPart(RdbCursor* at) {
   stream_->ReadPart(at);
-  if (!stream_->unsupported().empty()) return Refuse(stream_->key(), stream_->unsupported());
   if (!at->ok() || !stream_->done()) return;
   error_ = sink_.OnStream(database_, stream_->key(), stream_->Take(), std::exchange(facts_, {}));
   stream_.reset();
 }
 
+RdbTemplates& RdbReader::templates() {
+  if (templates_ == nullptr) templates_ = std::make_unique<RdbTemplates>();
+  return *templates_;
+}
+
+void RdbReader::ReadTemplatePart(RdbCursor* at) {
+  if (!templates_->ReadPart(at)) return;
+  error_ = sink_.OnElements(database_, templates_->key(), ValueType::kHash, templates_->Texts(),
+                            std::exchange(facts_, {}));
+}
+
+void RdbReader::ReadBitmap(std::string_view key, RdbCursor* at) {
+  // SETBIT cannot make a longer string by default, and a few bytes of input could ask for any size.
+  constexpr uint64_t kMaxBytes = uint64_t{512} << 20;
+  std::string room;
+  const uint64_t bytes = at->Length();
+  const std::string_view roaring = at->String(&room);
+  if (!at->ok()) return;
+  if (bytes > kMaxBytes) return Refuse(key, "native bitmap of more than 512 MiB");
+  std::string bitmap(bytes, '\0');
+  if (!ExpandRoaring(roaring, bitmap)) return Fail("a corrupt native bitmap");
+  error_ = sink_.OnString(database_, key, bitmap, std::exchange(facts_, {}));
+}
+
 // Reads the head of a collection, and all of it where that is one string.
 void RdbReader::ReadElements(uint8_t type, std::string_view key, RdbCursor* at) {
   const Form form = *FormOf(type);
-  const bool has_triples = type == rdb::kRedisExpiringListpackType;
-  const int64_t soonest_ms =
-      has_triples || type == rdb::kRedisExpiringHashType ? at->Little<int64_t>() : 0;
+  const bool has_soonest =
+      form.expiry == ExpiryPlace::kBefore || form.expiry == ExpiryPlace::kPacked;
+  const int64_t soonest_ms = has_soonest ? at->Little<int64_t>() : 0;
   // Small collections are read without a reallocation.
   constexpr size_t kFirstTexts = 64;
   texts_.views()->reserve(kFirstTexts);
-  if (type >= rdb::kExpiringHashType) facts_.field_expiries.reserve(kFirstTexts / 2);
+  if (form.expiry != ExpiryPlace::kNone) facts_.field_expiries.reserve(kFirstTexts / 2);
   if (form.unpack == nullptr || form.nodes) {
     const uint64_t parts = at->Length();
     if (!at->ok()) return;
@@ -505,14 +444,16 @@ void RdbReader::ReadElements(uint8_t type, std::string_view key, RdbCursor* at) 
       if (!error_.ok()) return 0;
     }
     std::optional<Expiry> expiry;
-    if (type == rdb::kRedisExpiringHashType && between_elements) {
-      expiry = TakeRedisFieldExpiry(collection_->soonest_ms, &at);
+    if (form.expiry == ExpiryPlace::kBefore && between_elements) {
+      expiry = rdb::TakeExpiryBefore(collection_->soonest_ms, &at);
     }
     const bool plain = type == rdb::kQuicklistType ? at.Length() == kPlainNode : !form.nodes;
     const bool score = form.type == ValueType::kSortedSet && !between_elements;
-    const std::string_view text = score ? TakeScore(type, &at) : TakeString(&at, &room, &texts_);
+    const std::string_view text =
+        score ? rdb::TakeScore(type, &at) : TakeString(&at, &room, &texts_);
     if (form.nodes && at.ok() && text.empty()) at.Fail("an empty list node");
-    if (type == rdb::kExpiringHashType && !between_elements) expiry = TakeValkeyFieldExpiry(&at);
+    const bool ends_element = form.texts_each == 1 || !between_elements;
+    if (form.expiry == ExpiryPlace::kBehind && ends_element) expiry = rdb::TakeExpiryBehind(&at);
     if (!at.ok()) break;
     if (expiry) facts_.field_expiries.push_back(*expiry);
     if (plain) {
@@ -532,12 +473,13 @@ void RdbReader::ReadElements(uint8_t type, std::string_view key, RdbCursor* at) 
   const uint8_t type = collection_->type;
   const Form form = *FormOf(type);
   std::vector<std::string_view>& texts = *texts_.views();
-  if (type == rdb::kRedisExpiringListpackType && !SplitOffExpiries(&texts, &facts_.field_expiries))
+  if (form.expiry == ExpiryPlace::kPacked &&
+      !rdb::SplitOffExpiries(form.texts_each, &texts, &facts_.field_expiries))
     return Fail("a field without a valid expiry");
   if (texts.size() % form.texts_each != 0) return Fail("a field without a value", ahead);
   std::vector<double> scores;
   if (form.type == ValueType::kSortedSet &&
-      !AreScores(texts, type != rdb::kSortedSetType, &scores)) {
+      !rdb::AreScores(texts, type != rdb::kSortedSetType, &scores)) {
     return Fail("a score that is not a number", ahead);
   }
   const std::string& key = collection_->key;
@@ -577,7 +519,8 @@ PayloadError ReadDumpPayload(std::string_view payload, RdbSink* sink, std::strin
   if (!TakePayloadFooter(&payload, sink->tries_any_version(), &version) || payload.empty())
     return PayloadError::kChecksum;
   const auto type = static_cast<uint8_t>(payload[0]);
-  if (type != rdb::kStringType && !FormOf(type) && !rdb::IsStream(type)) return PayloadError::kType;
+  // Without this, the reader would take the payload for other items of a file.
+  if (type >= rdb::kRedisNoEviction) return PayloadError::kFormat;
   RdbReader reader(sink);
   reader.redis_only_ =
       version >= rdb::kFirstRedisOnlyVersion && version < rdb::kFirstValkeyOnlyVersion;
@@ -585,6 +528,7 @@ PayloadError ReadDumpPayload(std::string_view payload, RdbSink* sink, std::strin
   reader.is_payload_ = true;
   const absl::Status read = reader.Feed(payload);
   if (why != nullptr) *why = std::string(read.message());
+  if (absl::IsUnimplemented(read)) return PayloadError::kType;
   return read.ok() && reader.between_items() ? PayloadError::kNone : PayloadError::kFormat;
 }
 

@@ -25,13 +25,15 @@ namespace gossamer {
 
 class RdbCursor;
 class RdbStreamReader;
+class RdbTemplates;
 
 // What an RDB file says of a key besides its value.
 struct RdbKeyFacts {
   Expiry expiry;
   std::optional<uint64_t> idle_s;
   std::optional<uint32_t> frequency;
-  std::vector<Expiry> field_expiries;  // of a hash: one for each field, or none at all
+  std::vector<Expiry> field_expiries;  // of a hash or set: one for each element, or none at all
+  bool never_evicted = false;          // by BLESS of Redis
 };
 
 struct RdbString {
@@ -105,7 +107,9 @@ class RdbReader {
   // Once done(): the bytes of the last Feed that followed the end of the RDB data.
   std::string_view rest() const { return rest_; }
   // No item is incomplete.
-  bool between_items() const { return rest_.empty() && !collection_ && stream_ == nullptr; }
+  bool between_items() const {
+    return rest_.empty() && !collection_ && stream_ == nullptr && !reads_template();
+  }
 
  private:
   friend PayloadError ReadDumpPayload(std::string_view payload, RdbSink* sink, std::string* why);
@@ -129,6 +133,10 @@ class RdbReader {
   // Ends with an error: the key holds `what`.
   void Refuse(std::string_view key, std::string_view what);
   void ReadStreamPart(RdbCursor* at);
+  RdbTemplates& templates();
+  bool reads_template() const;
+  void ReadTemplatePart(RdbCursor* at);
+  void ReadBitmap(std::string_view key, RdbCursor* at);
   size_t ReadParts(std::string_view bytes);
   // Adds the elements in a packed string, and returns false if it is malformed.
   bool AddUnpacked(uint8_t type, std::string_view packed);
@@ -141,7 +149,7 @@ class RdbReader {
     std::string key;
     uint64_t left = 0;       // texts, or nodes
     bool has_parts = false;  // the sink has got some of them
-    int64_t soonest_ms = 0;  // of a kRedisExpiringHashType
+    int64_t soonest_ms = 0;  // for rdb::ExpiryPlace::kBefore
   };
 
   // The elements at hand. They refer to the input where they can, and otherwise to chunks.
@@ -194,6 +202,7 @@ class RdbReader {
   std::optional<Unfinished> collection_;
   Texts texts_;
   std::unique_ptr<RdbStreamReader> stream_;
+  std::unique_ptr<RdbTemplates> templates_;
   absl::Status error_;
 };
 

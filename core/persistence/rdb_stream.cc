@@ -290,24 +290,41 @@ void RdbStreamReader::ReadOwned(RdbCursor* at) {
   --owned_left_;
 }
 
+// The entries that XNACK has released have no owner in Redis. Here they belong to the consumer with
+// the empty name, as they do after a replayed XNACK.
 void RdbStreamReader::ReadReleased(RdbCursor* at) {
   const uint64_t released = at->Length();
   if (!at->ok()) return;
-  released_follow_ = released != 0;
-  if (released != 0) unsupported_ = "stream with entries released by XNACK";
+  released_follow_ = false;
+  if (released == 0) return;
+  stream_.groups.AddConsumer(group_, "", 0);
+  consumer_ = &group_->consumers.find("")->second;
+  owned_left_ = released;
 }
 
-// Two limits, the producers, and two statistics. Without producers the others have no effect.
+// A stream of Redis ends with two limits, the IDs by which XADD IDMP recognizes each producer's
+// duplicates, and two statistics. Clients here cannot use that option, so all of it is skipped.
 void RdbStreamReader::ReadProducers(RdbCursor* at) {
-  at->Length();
-  at->Length();
-  if (at->Length() != 0 && at->ok()) {
-    unsupported_ = "stream with idempotent producers (XADD IDMP)";
-    return;
+  std::string room;
+  if (!producers_left_) {
+    at->Length();
+    at->Length();
+    if (const uint64_t producers = at->Length(); at->ok()) producers_left_ = producers;
+  } else if (produced_left_ != 0) {
+    at->String(&room);
+    TakeId(at);
+    if (at->ok()) --produced_left_;
+  } else if (*producers_left_ != 0) {
+    at->String(&room);
+    const uint64_t produced = at->Length();
+    if (!at->ok()) return;
+    produced_left_ = produced;
+    --*producers_left_;
+  } else {
+    at->Length();
+    at->Length();
+    if (at->ok()) producers_follow_ = false;
   }
-  at->Length();
-  at->Length();
-  if (at->ok()) producers_follow_ = false;
 }
 
 }  // namespace gossamer

@@ -52,8 +52,6 @@ class RdbStreamReader {
   // Reads the next part, or changes nothing if that is not whole. Faults are left in the cursor.
   void ReadPart(RdbCursor* at);
   bool done() const { return groups_left_ == 0u && between_groups() && !producers_follow_; }
-  // If not empty, the stream has something that a Stream cannot hold, and reading has to stop.
-  std::string_view unsupported() const { return unsupported_; }
   std::string_view key() const { return key_; }
   Stream Take() { return std::move(stream_); }
 
@@ -81,7 +79,8 @@ class RdbStreamReader {
   uint64_t owned_left_ = 0;
   bool released_follow_ = false;
   bool producers_follow_;
-  std::string_view unsupported_;
+  std::optional<uint64_t> producers_left_;
+  uint64_t produced_left_ = 0;
   ConsumerGroup* group_ = nullptr;
   StreamConsumer* consumer_ = nullptr;
   // The group's pending entries with no consumer yet.

@@ -56,15 +56,18 @@ bool AppendCompressed(std::string_view text, std::string* out) {
   return true;
 }
 
+bool HasExpiries(rdb::Type type) {
+  return type == rdb::kExpiringHashType || type == rdb::kExpiringSetType;
+}
+
 rdb::Type TypeOf(const Entry& entry) {
   switch (entry.type()) {
     case ValueType::kList:
       return rdb::kListType;
     case ValueType::kSet:
-      return rdb::kSetType;
+      return HasExpiringFields(entry) ? rdb::kExpiringSetType : rdb::kSetType;
     case ValueType::kHash:
-      return static_cast<const FieldTable*>(CollectionOf(entry))->expires() ? rdb::kExpiringHashType
-                                                                            : rdb::kHashType;
+      return HasExpiringFields(entry) ? rdb::kExpiringHashType : rdb::kHashType;
     case ValueType::kSortedSet:
       return rdb::kSortedSetType;
     case ValueType::kStream:
@@ -78,8 +81,8 @@ template <class AppendString>
 void AppendField(rdb::Type type, const Field& field, AppendString append_string, std::string* out) {
   append_string(field.name.view());
   if (type == rdb::kSortedSetType) return AppendLittle(field.score, out);
-  if (type != rdb::kSetType) append_string(field.value.view());
-  if (type != rdb::kExpiringHashType) return;
+  if (type == rdb::kHashType || type == rdb::kExpiringHashType) append_string(field.value.view());
+  if (!HasExpiries(type)) return;
   AppendLittle<int64_t>(field.expiry.exists() ? field.expiry.unix_ms : -1, out);
 }
 
@@ -219,7 +222,7 @@ void AppendDumpPayload(const Entry& entry, std::string* out) {
   out->push_back(static_cast<char>(TypeOf(entry)));
   AppendValue(
       entry, [out](std::string_view text) { AppendRdbString(text, true, out); }, [] {}, out);
-  const bool fields_expire = TypeOf(entry) == rdb::kExpiringHashType;
+  const bool fields_expire = HasExpiries(TypeOf(entry));
   AppendPayloadFooter(before, out, fields_expire ? rdb::kFieldExpiryVersion : rdb::kWrittenVersion);
 }
 

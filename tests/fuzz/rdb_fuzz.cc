@@ -32,7 +32,8 @@ struct Found final : RdbSink {
     }
     for (const Expiry expiry : facts.field_expiries) all += std::to_string(expiry.unix_ms);
     GOSSAMER_CHECK(facts.field_expiries.empty() ||
-                   2 * facts.field_expiries.size() == elements.size());
+                   (type == ValueType::kSet ? 1 : 2) * facts.field_expiries.size() ==
+                       elements.size());
     collections[{database.value, std::string(key)}] = {all, facts.expiry.unix_ms};
     return absl::OkStatus();
   }

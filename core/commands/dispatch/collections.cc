@@ -40,7 +40,8 @@ void AddElements(ValueType type, std::span<const std::string_view> elements,
         field_expiries, &table);
   }
   if (type == ValueType::kSet) {
-    for (const std::string_view member : elements) table.Put(member, "");
+    for (size_t i = 0; i < elements.size(); ++i)
+      table.Put(elements[i], "", field_expiries.empty() ? Expiry{} : field_expiries[i]);
     return;
   }
   for (size_t i = 0; i + 1 < elements.size(); i += 2) {
@@ -120,6 +121,23 @@ void CollectionKey::DropIfEmpty() {
   if (entry_ == nullptr || CollectionOf(*entry_)->size() != 0) return;
   Remove(call_, key_, entry_);
   entry_ = nullptr;
+}
+
+SetKey::~SetKey() {
+  if (changed_ && entry() != nullptr)
+    call().data.keys.Reschedule(call().session.database, *entry());
+}
+
+std::shared_ptr<const Collection> WithoutHiddenMembers(const Call& call, const Entry& entry) {
+  const Collection* const whole = CollectionOf(entry);
+  const Expiry now = ExpiryClock(call);
+  if (entry.type() != ValueType::kSet ||
+      static_cast<const FieldTable*>(whole)->CountOverAt(now) == 0) {
+    return {std::shared_ptr<void>(), whole};
+  }
+  std::unique_ptr<Collection> copy = whole->Copy();
+  static_cast<FieldTable&>(*copy).EraseOverAt(now);
+  return copy;
 }
 
 std::vector<FieldTable::Place> DrawFields(const FieldTable& table, int64_t count, Rng* rng,

@@ -84,8 +84,23 @@ class TypedKey : public CollectionKey {
   Value& Change() { return static_cast<Value&>(CollectionKey::Change()); }
 };
 
-struct SetKey : TypedKey<FieldTable> {
+// Members can have an expiry, which only Redis gives them. A primary removes expired members when
+// it looks a set up. A replica or a paused primary cannot, so commands that read must hide them.
+class SetKey : public TypedKey<FieldTable> {
+ public:
   SetKey(Call& call, const Key& key) : TypedKey(call, key, ValueType::kSet) {}
+  SetKey(const SetKey&) = delete;
+  SetKey& operator=(const SetKey&) = delete;
+  ~SetKey();
+
+  using TypedKey::entry;
+  FieldTable& Change() {
+    changed_ = true;
+    return TypedKey::Change();
+  }
+
+ private:
+  bool changed_ = false;
 };
 struct SortedKey : TypedKey<SortedTable> {
   SortedKey(Call& call, const Key& key) : TypedKey(call, key, ValueType::kSortedSet) {}
@@ -93,6 +108,10 @@ struct SortedKey : TypedKey<SortedTable> {
 struct ListKey : TypedKey<ElementList> {
   ListKey(Call& call, const Key& key) : TypedKey(call, key, ValueType::kList) {}
 };
+
+// Returns the collection of an entry without owning it, or for a set with expired members a copy
+// without those.
+std::shared_ptr<const Collection> WithoutHiddenMembers(const Call& call, const Entry& entry);
 
 // Returns what HRANDFIELD and SRANDMEMBER return for a count: distinct fields, or with a negative
 // one as many as asked for. Skips fields expired at `now`. REQUIRES: an unexpired field exists.

@@ -40,6 +40,11 @@ absl::StatusOr<bool> DumpLoader::IsLeftOut(DatabaseId database, const RdbKeyFact
                                       ", but this server has " + std::to_string(into_.databases()) +
                                       ": see the directives databases and cluster-databases");
   }
+  if (facts.never_evicted && data_.options.eviction.order != EvictionPolicy::Order::kNone) {
+    return absl::UnimplementedError(
+        "a key that BLESS protects from eviction, which this build supports only with "
+        "maxmemory-policy noeviction");
+  }
   const bool over = facts.expiry.exists() && facts.expiry.unix_ms <= data_.now.wall.ms();
   ++(over ? expired_keys_ : keys_);
   return over && !keeps_expired();
@@ -98,12 +103,9 @@ absl::Status DumpLoader::OnElements(DatabaseId database, std::string_view key, V
                                     const RdbKeyFacts& facts) {
   absl::Status added = OnPart(database, key, type, elements, facts);
   Entry* const entry = std::exchange(unfinished_, {}).value_or(nullptr);
-  if (entry == nullptr || type != ValueType::kHash) return added;
+  if (entry == nullptr || !MayHaveExpiringFields(type)) return added;
   auto& fields = static_cast<FieldTable&>(*CollectionOf(*entry));
-  const Expiry now = keeps_expired() ? Expiry{} : Expiry{data_.now.wall.ms()};
-  while (fields.expires() && fields.soonest().expiry.IsOverAt(now)) {
-    fields.Erase(fields.soonest().name.view());
-  }
+  if (!keeps_expired()) fields.EraseOverAt({data_.now.wall.ms()});
   into_.Reschedule(database, *entry);
   if (fields.size() == 0) {
     into_.Erase(database, into_.KeyOf(key), entry);

@@ -161,7 +161,7 @@ size_t ExpireOnReplica(DataState* data, ExpiryWalk* walk, size_t most) {
   return removed;
 }
 
-// Removes up to `most` fields whose time is over from a hash, and returns how many.
+// Removes up to `most` fields whose time is over from a hash or set, and returns how many.
 size_t ExpireFieldsOf(DataState* data, DatabaseId database, const std::string& name, size_t most) {
   const Key key = data->keys.KeyOf(name);
   Entry* const entry = data->keys.Find(database, key);
@@ -169,16 +169,17 @@ size_t ExpireFieldsOf(DataState* data, DatabaseId database, const std::string& n
     RemoveExpired(data, database, key, entry);
     return 1;
   }
+  const bool is_set = entry->type() == ValueType::kSet;
   data->keys.Touch(database, entry);
   auto& fields = static_cast<FieldTable&>(*CollectionOf(*entry));
   const size_t removed = std::min(most, fields.CountOverAt({data->now.wall.ms()}));
-  std::vector<std::string> words = {"HDEL", name};
+  std::vector<std::string> words = {is_set ? "SREM" : "HDEL", name};
   for (size_t i = 0; i < removed; ++i)
     fields.Erase(words.emplace_back(fields.soonest().name.view()));
   data->log.AppendAutomatic(database.value,
                             std::vector<std::string_view>(words.begin(), words.end()));
   data->stats.expired_fields += removed;
-  NoteKeyEvent(data, KeyEventKind::kExpired, "hexpired", database, name);
+  NoteKeyEvent(data, KeyEventKind::kExpired, is_set ? "sexpired" : "hexpired", database, name);
   if (fields.size() != 0) {
     data->keys.Reschedule(database, *entry);
   } else {
@@ -193,7 +194,7 @@ bool HasExpiredFields(DataState* data, DatabaseId database, const Key& key) {
   const Keyspace::FieldSchedule& schedule = data->keys.field_schedule(database);
   if (schedule.empty() || !schedule.begin()->first.IsOverAt(now)) return false;
   const Entry* const entry = data->keys.Find(database, key);
-  return entry != nullptr && entry->type() == ValueType::kHash &&
+  return entry != nullptr && MayHaveExpiringFields(entry->type()) &&
          static_cast<const FieldTable&>(*CollectionOf(*entry)).CountOverAt(now) != 0;
 }
 
@@ -235,8 +236,11 @@ bool HidesExpired(DataState* data, DatabaseId database, const Key& key) {
 }
 
 void RemoveExpiredFields(DataState* data, DatabaseId database, const Key& key) {
-  if (!HasExpiredFields(data, database, key)) return;
-  ExpireFieldsOf(data, database, std::string(key.text), SIZE_MAX);
+  // Replicas limit the size of a command.
+  constexpr size_t kMaxAtOnce = 1024;
+  while (HasExpiredFields(data, database, key)) {
+    ExpireFieldsOf(data, database, std::string(key.text), kMaxAtOnce);
+  }
 }
 
 bool FitsMaxMemory(const DataState& data) {

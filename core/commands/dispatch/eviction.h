@@ -49,7 +49,7 @@ size_t ExpireSome(DataState* data, ExpiryWalk* walk, size_t most);
 
 // Says whether the key, or a field of it, has expired and is not removed yet.
 bool HidesExpired(DataState* data, DatabaseId database, const Key& key);
-// Removes the expired fields of the key, if it is a hash. REQUIRES: the node may write.
+// Removes the expired fields of the key, if it is a hash or set. REQUIRES: the node may write.
 void RemoveExpiredFields(DataState* data, DatabaseId database, const Key& key);
 
 }  // namespace gossamer

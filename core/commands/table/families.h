@@ -31,6 +31,7 @@ std::span<const Command> ScanCommands();
 std::span<const Command> ScriptCommands();
 std::span<const Command> ServerCommands();
 std::span<const Command> SetCommands();
+std::span<const Command> SetExpiryCommands();
 std::span<const Command> SlotStatsCommands();
 std::span<const Command> SortCommands();
 std::span<const Command> SortedRangeCommands();

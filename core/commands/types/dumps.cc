@@ -145,7 +145,7 @@ bool ReadPayload(Call& call, Payload* payload) {
       call.reply.Error("ERR Bad data format");
       return false;
     case PayloadError::kType:
-      call.reply.Error("ERR Bad data format: this build does not support this value type");
+      call.reply.Error("ERR Bad data format: " + why);
       return false;
   }
   return false;

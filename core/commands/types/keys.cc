@@ -284,7 +284,7 @@ std::string_view EncodingOfCollection(const DataOptions& options, const Entry& e
     default:
       break;
   }
-  if (value.size() <= static_cast<size_t>(options.packed_integers)) {
+  if (!HasExpiringFields(entry) && value.size() <= static_cast<size_t>(options.packed_integers)) {
     bool whole = true;
     static_cast<const FieldTable&>(value).ForEach([&whole](const Field& member) {
       whole = whole && ParseInteger(member.name.view()).has_value();

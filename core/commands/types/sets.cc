@@ -19,6 +19,16 @@ bool Contains(const FieldTable* set, std::string_view member) {
   return set != nullptr && set->Contains(member);
 }
 
+bool IsVisibleMember(const Call& call, const FieldTable* set, std::string_view name) {
+  if (set == nullptr || !set->expires()) return Contains(set, name);
+  const std::optional<Field> member = set->Find(name);
+  return member && !member->expiry.IsOverAt(ExpiryClock(call));
+}
+
+size_t CountVisible(const Call& call, const FieldTable* set) {
+  return set == nullptr ? 0 : set->size() - set->CountOverAt(ExpiryClock(call));
+}
+
 // ---- Members ----
 
 void SAdd(Call& call) {
@@ -59,19 +69,19 @@ void SMove(Call& call) {
   if (!Contains(from.value(), member)) return call.reply.Integer(0);
   call.reply.Integer(1);
   if (call.keys[0].text == call.keys[1].text) return;
+  const Expiry expiry = from.value()->Find(member)->expiry;
   from.Change().Erase(member);
   from.Note(KeyEventKind::kSet, "srem");
   from.DropIfEmpty();
-  if (!Contains(to.value(), member)) {
-    to.Change().Put(member, "");
-    to.Note(KeyEventKind::kSet, "sadd");
-  }
+  const std::optional<Field> there = to.size() == 0 ? std::nullopt : to.value()->Find(member);
+  if (!there || there->expiry != expiry) to.Change().Put(member, "", expiry);
+  if (!there) to.Note(KeyEventKind::kSet, "sadd");
   Changed(call);
 }
 
 void SIsMember(Call& call) {
   const SetKey set(call, call.keys[0]);
-  if (set.ok()) call.reply.Integer(Contains(set.value(), call.words[2]) ? 1 : 0);
+  if (set.ok()) call.reply.Integer(IsVisibleMember(call, set.value(), call.words[2]) ? 1 : 0);
 }
 
 void SMIsMember(Call& call) {
@@ -79,21 +89,23 @@ void SMIsMember(Call& call) {
   if (!set.ok()) return;
   call.reply.Array(call.words.size() - 2);
   for (const std::string_view member : call.words.subspan(2)) {
-    call.reply.Integer(Contains(set.value(), member) ? 1 : 0);
+    call.reply.Integer(IsVisibleMember(call, set.value(), member) ? 1 : 0);
   }
 }
 
 void SCard(Call& call) {
   const SetKey set(call, call.keys[0]);
-  if (set.ok()) call.reply.Integer(static_cast<int64_t>(set.size()));
+  if (set.ok()) call.reply.Integer(static_cast<int64_t>(CountVisible(call, set.value())));
 }
 
 void SMembers(Call& call) {
   const SetKey set(call, call.keys[0]);
   if (!set.ok()) return;
-  call.reply.Set(set.size());
+  call.reply.Set(CountVisible(call, set.value()));
   if (set.size() == 0) return;
-  set.value()->ForEach([&call](const Field& member) { call.reply.Bulk(member.name.view()); });
+  set.value()->ForEach([&call, now = ExpiryClock(call)](const Field& member) {
+    if (!member.expiry.IsOverAt(now)) call.reply.Bulk(member.name.view());
+  });
 }
 
 // ---- Chance ----
@@ -141,17 +153,26 @@ void SPop(Call& call) {
 
 enum class Operation : uint8_t { kUnion, kIntersection, kDifference };
 
-// Returns the sets of the keys from `first` on, null for those that are not there; nothing after an
-// error reply.
-std::optional<std::vector<const FieldTable*>> ReadSets(Call& call, size_t first) {
+// The sets of a command, null for those that are not there.
+struct Operands {
   std::vector<const FieldTable*> sets;
+  std::vector<std::shared_ptr<const Collection>> copies;  // these keep some of the sets alive
+};
+
+// Returns the sets of the keys from `first` on, or nothing after an error reply.
+std::optional<Operands> ReadSets(Call& call, size_t first) {
+  Operands operands;
   for (const Key& key : call.keys.subspan(first)) {
     const SetKey set(call, key);
     set.CountAsRead();
     if (!set.ok()) return std::nullopt;
-    sets.push_back(set.value());
+    const Collection* visible = set.value();
+    if (visible != nullptr && set.value()->expires()) {
+      visible = operands.copies.emplace_back(WithoutHiddenMembers(call, *set.entry())).get();
+    }
+    operands.sets.push_back(static_cast<const FieldTable*>(visible));
   }
-  return sets;
+  return operands;
 }
 
 // Calls visit(member) for what the sets have in common, until it returns false.
@@ -233,18 +254,35 @@ Operation OperationOf(const Command& command) {
 
 // SUNION, SINTER, SDIFF.
 void Combined(Call& call) {
-  const auto sets = ReadSets(call, 0);
-  if (!sets) return;
-  const auto result = Combine(call.data.keys, OperationOf(call.command), *sets);
+  const auto operands = ReadSets(call, 0);
+  if (!operands) return;
+  const auto result = Combine(call.data.keys, OperationOf(call.command), operands->sets);
   call.reply.Set(result->size());
   result->ForEach([&call](const Field& member) { call.reply.Bulk(member.name.view()); });
 }
 
+// A stored member expires if it does in a source: in a union with the last of them, and otherwise
+// with the first. SOURCE: Redis 8.12, t_set.c setTypeAddMergeExpire().
+void InheritExpiries(Operation operation, const std::vector<const FieldTable*>& sets,
+                     FieldTable* result) {
+  for (const FieldTable* set : sets) {
+    if (set == nullptr || !set->expires()) continue;
+    set->ForEach([&](const Field& member) {
+      const auto stored = member.expiry.exists() ? result->Find(member.name.view()) : std::nullopt;
+      if (!stored) return;
+      const bool later = member.expiry > stored->expiry;
+      if (!stored->expiry.exists() || later == (operation == Operation::kUnion))
+        result->Put(member.name.view(), "", member.expiry);
+    });
+  }
+}
+
 // SUNIONSTORE, SINTERSTORE, SDIFFSTORE.
 void StoreCombined(Call& call) {
-  const auto sets = ReadSets(call, 1);
-  if (!sets) return;
-  auto result = Combine(call.data.keys, OperationOf(call.command), *sets);
+  const auto operands = ReadSets(call, 1);
+  if (!operands) return;
+  auto result = Combine(call.data.keys, OperationOf(call.command), operands->sets);
+  InheritExpiries(OperationOf(call.command), operands->sets, result.get());
   call.reply.Integer(static_cast<int64_t>(result->size()));
   StoreCollection(call, call.keys[0], ValueType::kSet, std::move(result));
 }
@@ -264,10 +302,11 @@ void SInterCard(Call& call) {
     if (!read) return;
     limit = *read;
   }
-  const auto sets = ReadSets(call, 0);
-  if (!sets) return;
+  const auto operands = ReadSets(call, 0);
+  if (!operands) return;
   int64_t common = 0;
-  ForCommon(*sets, [&common, limit](std::string_view /*member*/) { return ++common != limit; });
+  ForCommon(operands->sets,
+            [&common, limit](std::string_view /*member*/) { return ++common != limit; });
   call.reply.Integer(common);
 }
 

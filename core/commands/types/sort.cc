@@ -108,7 +108,8 @@ std::optional<std::vector<std::string>> ReadElements(Call& call, Options* option
     options->keeps_order = false;
     options->by_text = true;
   }
-  const Collection& value = *CollectionOf(*entry);
+  const std::shared_ptr<const Collection> visible = WithoutHiddenMembers(call, *entry);
+  const Collection& value = *visible;
   const Page page(options->keeps_order ? *options : Options(), value.size());
   if (page.count == 0) return elements;
   elements.reserve(page.count);

@@ -33,6 +33,7 @@ struct Source {
   const FieldTable* table = nullptr;
   bool scored = false;
   double weight = 1;
+  std::shared_ptr<const Collection> visible;  // keeps `table` alive
 
   size_t size() const { return table == nullptr ? 0 : table->size(); }
   // An infinite score has no product with the weight 0: then this is a NaN.
@@ -125,7 +126,8 @@ std::optional<std::vector<Source>> FindSources(Call& call) {
         call.reply.Error(kWrongType);
         return std::nullopt;
       }
-      source.table = static_cast<const FieldTable*>(CollectionOf(*entry));
+      source.visible = WithoutHiddenMembers(call, *entry);
+      source.table = static_cast<const FieldTable*>(source.visible.get());
       source.scored = entry->type() == ValueType::kSortedSet;
     }
     sources.push_back(source);

@@ -73,8 +73,7 @@ void AppendValue(const Entry& entry, Sha1Digest* digest) {
 
 bool HasMoreThanItsDigest(const Entry& entry) {
   if (entry.type() == ValueType::kStream) return !StreamOf(entry).groups.by_name().empty();
-  return entry.type() == ValueType::kHash &&
-         static_cast<const FieldTable&>(*CollectionOf(entry)).expires();
+  return HasExpiringFields(entry);
 }
 
 }  // namespace

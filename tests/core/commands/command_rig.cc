@@ -1,6 +1,8 @@
 #include "tests/core/commands/command_rig.h"
 
 #include <charconv>
+#include <fstream>
+#include <iterator>
 
 #include "core/base/quoted_words.h"
 #include "core/commands/dispatch/dump_loader.h"
@@ -104,6 +106,19 @@ CommandReply CommandRig::RunCluster(const ClusterCommand& /*command*/,
   counted = keys;
   ++cluster_commands;
   return CommandReply::Ok();
+}
+
+std::string LoadCorpusFile(const std::string& name, CommandRig* rig) {
+  std::ifstream file("tests/fuzz/corpus/rdb/" + name, std::ios::binary);
+  // The first byte is for the fuzz target.
+  file.ignore();
+  DumpLoader loader(&rig->data, &rig->data.keys, false);
+  RdbReader reader(&loader);
+  for (const char byte : std::string(std::istreambuf_iterator<char>(file), {})) {
+    const absl::Status read = reader.Feed({&byte, 1});
+    if (!read.ok()) return std::string(read.message());
+  }
+  return reader.done() ? "" : "truncated";
 }
 
 }  // namespace gossamer

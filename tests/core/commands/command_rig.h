@@ -76,6 +76,9 @@ class CommandRig : public CommandHost {
   int64_t log_read_ = 0;
 };
 
+// Loads a file of tests/fuzz/corpus/rdb a byte at a time, and returns the error.
+std::string LoadCorpusFile(const std::string& name, CommandRig* rig);
+
 }  // namespace gossamer
 
 #endif  // GOSSAMER_TESTS_CORE_COMMANDS_COMMAND_RIG_H_

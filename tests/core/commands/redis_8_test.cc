@@ -1,9 +1,6 @@
 // The files and the propagated commands here are those of Redis 8.8.
-#include <fstream>
-#include <iterator>
 #include <string>
 
-#include "core/commands/dispatch/dump_loader.h"
 #include "core/commands/transfer/aof_replay.h"
 #include "core/commands/transfer/primary_stream.h"
 #include "gmock/gmock.h"
@@ -13,23 +10,9 @@
 namespace gossamer {
 namespace {
 
-// Loads a byte at a time, and returns the error.
-std::string LoadRedisFile(const std::string& name, CommandRig* rig) {
-  std::ifstream file("tests/fuzz/corpus/rdb/" + name, std::ios::binary);
-  // The first byte is for the fuzz target.
-  file.ignore();
-  DumpLoader loader(&rig->data, &rig->data.keys, false);
-  RdbReader reader(&loader);
-  for (const char byte : std::string(std::istreambuf_iterator<char>(file), {})) {
-    const absl::Status read = reader.Feed({&byte, 1});
-    if (!read.ok()) return std::string(read.message());
-  }
-  return reader.done() ? "" : "truncated";
-}
-
 TEST(Redis8, StreamsAndFieldExpiryAreLoaded) {
   CommandRig rig;
-  ASSERT_EQ(LoadRedisFile("redis_8_8", &rig), "");
+  ASSERT_EQ(LoadCorpusFile("redis_8_8", &rig), "");
   for (const std::string key : {"small", "large"}) {
     EXPECT_EQ(rig("HMGET " + key + " a b c"), R"(["1", "x", "y"])");
     EXPECT_EQ(rig("HPEXPIRETIME " + key + " FIELDS 3 a b c"), "[4000000000000, 4000000000005, -1]");
@@ -38,11 +21,20 @@ TEST(Redis8, StreamsAndFieldExpiryAreLoaded) {
   EXPECT_EQ(rig("XPENDING jobs g"), R"([2, "1-0", "2-0", [["c", "2"]]])");
 }
 
-TEST(Redis8, ValuesWithoutACounterpartAreRefusedByName) {
-  for (const std::string kind : {"xnack", "idmp", "array"}) {
-    CommandRig rig;
-    EXPECT_THAT(LoadRedisFile("redis_8_8_" + kind, &rig), testing::StartsWith("key 'jobs' is a"));
-  }
+TEST(Redis8, ReleasedEntriesStayPendingAndProducersAreSkipped) {
+  CommandRig released;
+  ASSERT_EQ(LoadCorpusFile("redis_8_8_xnack", &released), "");
+  EXPECT_EQ(released("XPENDING jobs g"), R"([1, "1-0", "1-0", [["", "1"]]])");
+  EXPECT_EQ(released("XAUTOCLAIM jobs g c 60000 0 JUSTID"), R"(["0-0", ["1-0"], []])");
+  CommandRig produced;
+  ASSERT_EQ(LoadCorpusFile("redis_8_8_idmp", &produced), "");
+  EXPECT_EQ(produced("XLEN jobs"), "1");
+}
+
+TEST(Redis8, AnArrayIsRefusedByName) {
+  CommandRig rig;
+  EXPECT_THAT(LoadCorpusFile("redis_8_8_array", &rig),
+              testing::StartsWith("key 'jobs' is a Redis array"));
 }
 
 TEST(Redis8, ItsWritesAreReplayedButNotOfferedToClients) {
