@@ -71,6 +71,7 @@ gossamer_layer(commands
     types/lists.cc
     types/redis_writes.cc
     types/scan.cc
+    types/set_expiry.cc
     types/sets.cc
     types/sort.cc
     types/sorted_ranges.cc
