@@ -21,6 +21,7 @@ gossamer_layer(commands
     state/command_log.cc
     state/commit_gate.cc
     state/function_libraries.cc
+    state/hot_keys.cc
     state/key_events.cc
     state/key_tracking.cc
     state/latency_log.cc
@@ -88,6 +89,7 @@ gossamer_layer(commands
     server/connection.cc
     server/diagnosis.cc
     server/functions.cc
+    server/hotkeys.cc
     server/migration_commands.cc
     server/pubsub.cc
     server/scripts.cc
@@ -120,6 +122,7 @@ gossamer_layer(commands
     state/commit_gate.h
     state/data_state.h
     state/function_libraries.h
+    state/hot_keys.h
     state/key_events.h
     state/key_tracking.h
     state/latency_histogram.h

@@ -13,6 +13,7 @@ gossamer_layer(config
     server_config.cc server_config.h
     server_directives.cc server_directives.h
     shutdown_mode.cc shutdown_mode.h
+    subnets.cc subnets.h
     title_template.cc title_template.h
     tls_directives.cc tls_directives.h
     tls_settings.h

@@ -21,58 +21,71 @@ using Order = EvictionPolicy::Order;
 using SyncOptions = sync_replication::Options;
 constexpr std::array<std::string_view, 2> kSyncReadModes = {"lease", "confirmed"};
 
-struct PolicyName {
-  std::string_view name;
-  EvictionPolicy policy;
-};
-constexpr std::array<PolicyName, 9> kPolicies = {{
-    {"volatile-lru", {Order::kLeastRecent, true}},
-    {"volatile-lfu", {Order::kLeastFrequent, true}},
-    {"volatile-random", {Order::kRandom, true}},
-    {"volatile-ttl", {Order::kSoonestExpiry, true}},
-    {"allkeys-lru", {Order::kLeastRecent, false}},
-    {"allkeys-lfu", {Order::kLeastFrequent, false}},
-    {"allkeys-random", {Order::kRandom, false}},
-    {"noeviction", {Order::kNone, false}},
-    {"", {}},
+constexpr std::array<std::string_view, 10> kPolicyNames = {
+    "volatile-lru", "volatile-lfu",   "volatile-random", "volatile-ttl", "allkeys-lru",
+    "allkeys-lfu",  "allkeys-random", "noeviction",      "volatile-lrm", "allkeys-lrm"};
+// In the order of their names.
+constexpr std::array<EvictionPolicy, kPolicyNames.size()> kPolicies = {{
+    {Order::kLeastRecent, true},
+    {Order::kLeastFrequent, true},
+    {Order::kRandom, true},
+    {Order::kSoonestExpiry, true},
+    {Order::kLeastRecent, false},
+    {Order::kLeastFrequent, false},
+    {Order::kRandom, false},
+    {Order::kNone, false},
+    {.order = Order::kLeastRecent, .only_expiring = true, .ignores_reads = true},
+    {.order = Order::kLeastRecent, .only_expiring = false, .ignores_reads = true},
 }};
 
 absl::Status SetPolicy(const Words& words, C* config) {
-  const std::string name = Lower(words[0]);
-  for (const PolicyName& known : kPolicies) {
-    if (known.name != name || name.empty()) continue;
-    config->data.eviction = known.policy;
-    return absl::OkStatus();
-  }
-  const auto text = [](const PolicyName& known) { return std::string(known.name); };
-  const std::vector<PolicyName> named(kPolicies.begin(), kPolicies.end() - 1);
-  return absl::InvalidArgumentError("argument(s) must be one of the following: " +
-                                    JoinedOf(named, text));
+  const auto choice = ReadChoice(words[0], kPolicyNames);
+  if (choice.ok()) config->data.eviction = kPolicies[static_cast<size_t>(*choice)];
+  return choice.status();
 }
 
 std::string GetPolicy(const C& config) {
-  for (const PolicyName& known : kPolicies) {
-    if (known.policy == config.data.eviction) return std::string(known.name);
+  for (size_t i = 0; i < kPolicies.size(); ++i) {
+    if (kPolicies[i] == config.data.eviction) return std::string(kPolicyNames[i]);
   }
   return "noeviction";
 }
 
-absl::Status SetClientsMemory(const Words& words, C* config) {
-  const std::string& text = words[0];
-  MemoryShare share{0, text.ends_with('%')};
-  if (!ReadMemory(text.substr(0, text.size() - (share.percent ? 1 : 0)), &share.amount)) {
-    return absl::InvalidArgumentError("argument must be a memory or percent value");
+template <MemoryShare C::* field>
+constexpr Directive Share(std::string_view name) {
+  const auto set = [](const Words& words, C* config) {
+    const std::string& text = words[0];
+    MemoryShare share{0, text.ends_with('%')};
+    if (!ReadMemory(text.substr(0, text.size() - (share.percent ? 1 : 0)), &share.amount)) {
+      return absl::InvalidArgumentError("argument must be a memory or percent value");
+    }
+    if (share.percent && share.amount > 100) {
+      return absl::InvalidArgumentError("percentage argument must be less or equal to 100");
+    }
+    config->*field = share;
+    return absl::OkStatus();
+  };
+  const auto get = [](const C& config) {
+    return std::to_string((config.*field).amount) + ((config.*field).percent ? "%" : "");
+  };
+  // CONFIG INFO shows a percentage as a negative number, as in Valkey.
+  return Custom(name, "bytes or percentage", set, get).Between(-100, INT64_MAX);
+}
+
+// Redis also takes the names of single statistics.
+absl::Status SetSlotStats(const Words& words, C* config) {
+  constexpr std::array<std::string_view, 5> kWords = {"no", "yes", "cpu", "net", "mem"};
+  config->counts_slots = false;
+  for (const std::string& word : words) {
+    const auto choice = ReadChoice(word, kWords);
+    if (!choice.ok()) return choice.status();
+    if (*choice != 0) config->counts_slots = true;
   }
-  if (share.percent && share.amount > 100) {
-    return absl::InvalidArgumentError("percentage argument must be less or equal to 100");
-  }
-  config->clients_memory = share;
   return absl::OkStatus();
 }
 
-std::string GetClientsMemory(const C& config) {
-  return std::to_string(config.clients_memory.amount) + (config.clients_memory.percent ? "%" : "");
-}
+constexpr std::array<std::string_view, 7> kShutdownChoices = {"default", "save", "nosave",  "now",
+                                                              "force",   "safe", "failover"};
 
 template <ShutdownMode C::* field>
 absl::Status SetShutdown(const Words& words, C* config) {
@@ -86,16 +99,6 @@ absl::Status SetShutdown(const Words& words, C* config) {
         "failover");
   }
   config->*field = *mode;
-  return absl::OkStatus();
-}
-
-absl::Status SetMigrationLag(const Words& words, C* config) {
-  uint64_t bytes = 0;
-  if (words[0] != "-1" && (!ReadMemory(words[0], &bytes) || bytes > INT64_MAX)) {
-    return absl::InvalidArgumentError("argument must be between -1 and " +
-                                      std::to_string(INT64_MAX) + " bytes");
-  }
-  config->data.migration_lag_bytes = words[0] == "-1" ? -1 : static_cast<int64_t>(bytes);
   return absl::OkStatus();
 }
 
@@ -203,15 +206,19 @@ constexpr Directive kDataDirectives[] = {
     Integer<&C::cluster_databases>("cluster-databases", 1, INT32_MAX).Fixed(),
     Integer<&C::discard_backups>("cluster-discard-backups", 0, 1000),
     Integer<&C::data, &D::listed_migrations>("cluster-slot-migration-log-max-len", 0, INT64_MAX),
-    Flag<&C::counts_slots>("cluster-slot-stats-enabled"),
+    Flag<&C::counts_slots>("cluster-slot-stats-enabled")
+        .With(&Directive::set, &SetSlotStats)
+        .With(&Directive::syntax, std::string_view("yes, no, or some of cpu, net, mem"))
+        .Arguments(1, 3)
+        .Partly("Any value but no counts CPU time and traffic. Memory is not counted by slot."),
     Integer<&C::large_replies, &CommandLogLimit::kept>("commandlog-large-reply-max-len", 0,
                                                        INT64_MAX),
     Integer<&C::large_requests, &CommandLogLimit::kept>("commandlog-large-request-max-len", 0,
                                                         INT64_MAX),
-    Integer<&C::large_replies, &CommandLogLimit::least>("commandlog-reply-larger-than", -1,
+    Memory<&C::large_replies, &CommandLogLimit::least>("commandlog-reply-larger-than", -1,
+                                                       INT64_MAX),
+    Memory<&C::large_requests, &CommandLogLimit::least>("commandlog-request-larger-than", -1,
                                                         INT64_MAX),
-    Integer<&C::large_requests, &CommandLogLimit::least>("commandlog-request-larger-than", -1,
-                                                         INT64_MAX),
     Integer<&C::stall_timeout_ms>("data-plane-stall-timeout", 0, INT32_MAX),
     Integer<&C::databases>("databases", 1, INT32_MAX).Fixed(),
     Custom("dbfilename", "file name", SetFileName<&C::dump_file>, GetText<&C::dump_file>),
@@ -220,6 +227,9 @@ constexpr Directive kDataDirectives[] = {
     Memory<&C::data, &D::packed_hash_bytes>("hash-max-listpack-value", 0, INT64_MAX)
         .Partly("A value below 64 changes only the reply of OBJECT ENCODING."),
     Memory<&C::data, &D::sparse_hll_bytes>("hll-sparse-max-bytes", 0, INT64_MAX),
+    Integer<&C::hot_keys, &HotKeyOptions::sampled_percent>("hotkeys-sampling-percentage", 1, 100),
+    Integer<&C::hot_keys, &HotKeyOptions::most_keys>("hotkeys-top-k", 0, 1000),
+    Integer<&C::hot_keys, &HotKeyOptions::window_s>("hotkeys-window-seconds", 1, 300),
     Flag<&C::data, &D::import_mode>("import-mode"),
     Integer<&C::key_load_delay_us>("key-load-delay", INT32_MIN, INT32_MAX)
         .Hidden()
@@ -239,10 +249,11 @@ constexpr Directive kDataDirectives[] = {
         .Partly(kOnlyEncoding),
     Flag<&C::data, &D::insecure_scripts>("lua-enable-insecure-api").Hidden(),
     Memory<&C::data, &D::max_memory>("maxmemory"),
-    Custom("maxmemory-clients", "bytes or percentage", SetClientsMemory, GetClientsMemory),
+    Share<&C::clients_memory>("maxmemory-clients"),
     Integer<&C::data, &D::eviction_tenacity>("maxmemory-eviction-tenacity", 0, 100).Lenient(),
-    Custom("maxmemory-policy", "an eviction policy", SetPolicy, GetPolicy),
+    Custom("maxmemory-policy", "an eviction policy", SetPolicy, GetPolicy).Among(kPolicyNames),
     Integer<&C::data, &D::eviction_samples>("maxmemory-samples", 1, 64),
+    Share<&C::scripts_memory>("maxmemory-scripts"),
     Integer<&C::data, &D::min_replicas_max_lag_s>("min-replicas-max-lag", 0, INT32_MAX),
     Integer<&C::data, &D::min_replicas>("min-replicas-to-write", 0, INT32_MAX),
     Integer<&C::sync, &SyncOptions::min_replicas>("min-sync-replicas", 0, INT32_MAX),
@@ -270,6 +281,7 @@ constexpr Directive kDataDirectives[] = {
     Integer<&C::sync_delay_s>("repl-diskless-sync-delay", 0, INT32_MAX),
     Integer<&C::sync_replicas>("repl-diskless-sync-max-replicas", 0, INT32_MAX),
     Integer<&C::replication_timeout_s>("repl-timeout", 1, INT32_MAX),
+    Memory<&C::sync_buffer_bytes>("replica-full-sync-buffer-limit", 0, INT64_MAX).Hidden(),
     Flag<&C::data, &D::replica_ignores_max_memory>("replica-ignore-maxmemory").Lenient(),
     Flag<&C::data, &D::replica_read_only>("replica-read-only"),
     Flag<&C::data, &D::replica_serves_stale_data>("replica-serve-stale-data"),
@@ -281,13 +293,20 @@ constexpr Directive kDataDirectives[] = {
         .Partly(kOnlyEncoding),
     Custom("shutdown-on-sigint", "options of SHUTDOWN", SetShutdown<&C::on_sigint>,
            [](const C& c) { return ShutdownModeText(c.on_sigint); })
+        .Among(kShutdownChoices)
         .Arguments(0, 6),
     Custom("shutdown-on-sigterm", "options of SHUTDOWN", SetShutdown<&C::on_sigterm>,
            [](const C& c) { return ShutdownModeText(c.on_sigterm); })
+        .Among(kShutdownChoices)
         .Arguments(0, 6),
     Integer<&C::shutdown_timeout_s>("shutdown-timeout", 0, INT32_MAX),
-    Custom("slot-migration-max-failover-repl-bytes", "bytes or -1", SetMigrationLag,
-           [](const C& c) { return std::to_string(c.data.migration_lag_bytes); }),
+    Memory<&C::data, &D::migration_lag_bytes>("slot-migration-max-failover-repl-bytes", -1,
+                                              INT64_MAX),
+    Integer<&C::logged_words, &LoggedWords::most_words>("slowlog-entry-max-argc", 2, INT32_MAX)
+        .Hidden(),
+    Integer<&C::logged_words, &LoggedWords::most_bytes>("slowlog-entry-max-string-len", 1,
+                                                        INT64_MAX)
+        .Hidden(),
     Integer<&C::slow_commands, &CommandLogLimit::least>("slowlog-log-slower-than", -1, INT64_MAX),
     Integer<&C::slow_commands, &CommandLogLimit::kept>("slowlog-max-len", 0, INT64_MAX),
     Flag<&C::stop_writes_unsaved>("stop-writes-on-bgsave-error"),

@@ -26,6 +26,14 @@ void ApplyDataOptions(const ServerConfig& config, DataState* data) {
   const uint64_t client_bytes = config.clients_memory.BytesOf(config.data.max_memory);
   data->tracking.set_most_bytes(client_bytes == 0 ? SIZE_MAX : client_bytes / 2);
   data->tracking.Limit(static_cast<size_t>(data->options.most_tracked_keys));
+  // A smaller cache would make clients send their scripts again and again.
+  constexpr uint64_t kLeastScriptBytes = uint64_t{128} << 10;
+  const uint64_t script_bytes = config.scripts_memory.BytesOf(config.data.max_memory);
+  if (data->scripting.running == nullptr) {
+    data->scripting.scripts.Limit(script_bytes == 0 ? SIZE_MAX
+                                                    : std::max(script_bytes, kLeastScriptBytes));
+  }
+  data->hot_keys.Configure(config.hot_keys, data->now.mono);
   data->slot_stats.resize(config.cluster_enabled && config.counts_slots ? kSlots : 0);
   MigrationOptions& migrations = data->migrations.options();
   migrations.silence = Seconds(config.replication_timeout_s);

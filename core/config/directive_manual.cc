@@ -14,12 +14,14 @@ std::string RangeText(int64_t min, int64_t max) {
 }
 
 std::string ValuesOf(const Directive& directive) {
+  if (directive.set != nullptr) return std::string(directive.syntax);
   switch (directive.type) {
     case Directive::Type::kYesNo:
       return "yes, no";
     case Directive::Type::kInteger:
       return RangeText(directive.min, directive.max);
     case Directive::Type::kMemory:
+      if (directive.min < 0) return "bytes or -1";
       return directive.min == 0 ? "bytes" : "bytes, " + RangeText(directive.min, INT64_MAX);
     case Directive::Type::kChoice:
       return Joined(directive.choices);
@@ -48,6 +50,8 @@ std::string SupportOf(const Directive* directive) {
   if (directive->support == Support::kObeyed) {
     return "obeyed **in part.** " + std::string(directive->reason);
   }
+  if (directive->support == Support::kRefused)
+    return "**refused.** " + std::string(directive->reason);
   const char* const state =
       directive->support == Support::kMeaningless ? "**no effect.** " : "**not implemented.** ";
   return state + std::string(directive->reason);

@@ -49,7 +49,11 @@ constexpr DirectiveAlias kAliases[] = {
 
 absl::StatusOr<int64_t> ReadBytes(const Directive& directive, const std::string& text) {
   uint64_t bytes = 0;
-  if (ReadMemory(text, &bytes) && bytes >= static_cast<uint64_t>(directive.min) &&
+  const bool is_memory = ReadMemory(text, &bytes);
+  if (directive.min < 0 && (is_memory || text.starts_with('-'))) {
+    return ReadInteger(is_memory ? std::to_string(bytes) : text, directive.min, directive.max);
+  }
+  if (is_memory && bytes >= static_cast<uint64_t>(directive.min) &&
       bytes <= static_cast<uint64_t>(directive.max)) {
     return static_cast<int64_t>(bytes);
   }
@@ -78,7 +82,8 @@ std::string NumberText(const Directive& directive, int64_t number) {
     case Directive::Type::kInteger:
       return std::to_string(number);
     case Directive::Type::kMemory:
-      return std::to_string(static_cast<uint64_t>(number));
+      return directive.min < 0 ? std::to_string(number)
+                               : std::to_string(static_cast<uint64_t>(number));
     case Directive::Type::kChoice:
       return std::string(directive.choices[static_cast<size_t>(number)]);
     default:
@@ -106,6 +111,10 @@ absl::Status Directive::Apply(Words words, ServerConfig* config) const {
     if (store != nullptr) store(*number, config);
     text = NumberText(*this, *number);
   }
+  if (support == Support::kRefused && text != fallback) {
+    return absl::UnimplementedError("'" + std::string(name) + "' is not implemented. " +
+                                    std::string(reason));
+  }
   config->inactive.erase(std::string(name));
   if (support != Support::kObeyed && text != fallback) config->inactive.emplace(name, text);
   return absl::OkStatus();
@@ -121,8 +130,8 @@ std::string Directive::Text(const ServerConfig& config) const {
 const std::vector<Directive>& Directives() {
   static const std::vector<Directive> kAll = [] {
     std::vector<Directive> all;
-    for (const auto part :
-         {ServerDirectives(), DataDirectives(), TlsDirectives(), InactiveDirectives()}) {
+    for (const auto part : {ServerDirectives(), DataDirectives(), TlsDirectives(),
+                            InactiveDirectives(), InactiveRedisDirectives()}) {
       all.insert(all.end(), part.begin(), part.end());
     }
     std::ranges::sort(all, {}, &Directive::name);

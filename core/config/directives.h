@@ -1,7 +1,7 @@
 // The table of directives: for each one the values that it takes, and whether this server obeys it.
 //
 // The options of the cluster protocol are in core/cluster/settings/config_options.h, which the
-// simulator shares. SOURCE: Valkey 9.1, config.c. Thread safety: constants and pure functions.
+// simulator shares. SOURCE: Valkey 9.2, config.c. Thread safety: constants and pure functions.
 #ifndef GOSSAMER_CORE_CONFIG_DIRECTIVES_H_
 #define GOSSAMER_CORE_CONFIG_DIRECTIVES_H_
 
@@ -21,6 +21,7 @@ enum class Support : uint8_t {
   kObeyed,
   kMeaningless,     // it tunes something that this server does differently
   kNotImplemented,  // it belongs to a feature that this server lacks
+  kRefused,         // the same, but to go on without it would do harm, so it takes only its default
 };
 
 struct Directive {
@@ -43,6 +44,15 @@ struct Directive {
   constexpr Directive Hidden() const { return With(&Directive::hidden, true); }
   constexpr Directive Lenient() const { return With(&Directive::lenient, true); }
   constexpr Directive Partly(std::string_view how) const { return With(&Directive::reason, how); }
+  // These say what a row that reads its value itself accepts, for CONFIG INFO.
+  constexpr Directive Between(int64_t least, int64_t most) const {
+    return With(&Directive::type, Type::kInteger)
+        .With(&Directive::min, least)
+        .With(&Directive::max, most);
+  }
+  constexpr Directive Among(std::span<const std::string_view> words) const {
+    return With(&Directive::type, Type::kChoice).With(&Directive::choices, words);
+  }
   constexpr Directive Arguments(size_t least, size_t most) const {
     return With(&Directive::least_words, least).With(&Directive::most_words, most);
   }
@@ -50,9 +60,9 @@ struct Directive {
   std::string_view name;
   Type type = Type::kText;
   int64_t min = 0;
-  int64_t max = 0;  // for kMemory it is unsigned
+  int64_t max = 0;  // for kMemory it is unsigned, unless `min` is -1
   std::span<const std::string_view> choices = {};
-  std::string_view syntax = "text";  // of kText, for the manual
+  std::string_view syntax = "text";  // of a row with `set`, for the manual
   size_t least_words = 1;
   size_t most_words = 1;
   bool settable = true;  // by CONFIG SET
@@ -60,7 +70,7 @@ struct Directive {
   // Release 0.2.0 started with any value, so an invalid one costs only a warning at startup.
   bool lenient = false;
 
-  // An obeyed directive has one of these pairs; the first is for kText.
+  // An obeyed directive has one of these pairs; the first reads its value itself.
   absl::Status (*set)(const Words& words, ServerConfig* config) = nullptr;
   std::string (*get)(const ServerConfig& config) = nullptr;
   void (*store)(int64_t value, ServerConfig* config) = nullptr;

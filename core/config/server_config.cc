@@ -9,6 +9,7 @@
 #include "core/cluster/settings/config_options.h"
 #include "core/cluster/text/ip_literal.h"
 #include "core/commands/table/command_table.h"
+#include "core/config/directive_rows.h"
 #include "core/config/directives.h"
 #include "core/resp/request_parser.h"
 
@@ -115,6 +116,11 @@ absl::Status ApplyFileAt(const std::string& path, Nesting nesting, ServerConfig*
   return ApplyText(*text, path, nesting, config);
 }
 
+// Says whether an address has a colon although it is not one of IPv6, which may have a zone.
+bool HasStrayColon(std::string_view address) {
+  return address.contains(':') && !IpBytes(address.substr(0, address.find('%')));
+}
+
 // The cluster core knows neither how addresses are written nor on which ports the server listens.
 absl::Status ApplyClusterOption(const std::string& name, const std::string& value,
                                 ServerConfig* config) {
@@ -122,6 +128,11 @@ absl::Status ApplyClusterOption(const std::string& name, const std::string& valu
   if ((ipv6 || name == "cluster-announce-client-ipv4") && !value.empty() &&
       IpBytes(value).value_or("").size() != (ipv6 ? 16 : 4)) {
     return absl::InvalidArgumentError(ipv6 ? "Invalid IPv6 address" : "Invalid IPv4 address");
+  }
+  // DEVIATION: Valkey also refuses an underscore, which the names of containers often have.
+  if (name == "cluster-announce-ip" && HasStrayColon(value)) {
+    return absl::InvalidArgumentError(
+        Quoted(value) + " is not a valid IP address or host name; expected one without a port");
   }
   if (name == "cluster-announce-port" && value == "0") config->cluster.port = 0;
   if (name == "cluster-announce-tls-port" && value == "0") config->cluster.tls_port = 0;
@@ -140,6 +151,11 @@ absl::Status ApplyStrictly(const std::vector<std::string>& words, ServerConfig* 
   const std::string given = Lower(words[0]);
   const std::string name(CanonicalName(given));
   Words values(words.begin() + 1, words.end());
+  // In Redis this directive takes a level of Zstandard.
+  if (name == "repl-compression" && values.size() == 1) {
+    const auto level = ReadInteger(values[0], 0, 22);
+    if (level.ok()) values[0] = *level == 0 ? "no" : "zstd";
+  }
   if (const Directive* directive = FindDirective(name)) {
     return directive->Apply(std::move(values), config);
   }
@@ -207,9 +223,12 @@ void AnnounceOwnPorts(ServerConfig* config) {
 }
 
 absl::Status FinishConfig(ServerConfig* config) {
-  if (!config->acl_file.empty() && !config->users.empty()) {
+  if (!config->acl_file.empty() && !(config->users.empty() && config->roles.empty())) {
     return absl::InvalidArgumentError(
-        "both aclfile and user directives define users; expected only one of the two");
+        "both aclfile and user or role directives are given; expected only one of the two");
+  }
+  if (config->bus_needs_tls && config->cluster_enabled && !config->cluster.tls_cluster) {
+    return absl::InvalidArgumentError("cluster-bus-port-protected-mode yes needs tls-cluster yes");
   }
   if (config->cluster_enabled && !config->replica_of.empty()) {
     return absl::InvalidArgumentError(
@@ -279,6 +298,10 @@ bool IsSettable(std::string_view name) {
   if (const Directive* directive = FindDirective(name)) return directive->settable;
   const OptionInfo* const option = FindOption(name);
   return option != nullptr && !option->fixed;
+}
+
+bool IsProtected(std::string_view name) {
+  return name == "dir" || name == "dbfilename" || CanonicalName(name) == "lua-enable-insecure-api";
 }
 
 std::vector<std::string> DirectiveNames() {

@@ -27,6 +27,7 @@
 #include "core/config/file_reader.h"
 #include "core/config/log_options.h"
 #include "core/config/shutdown_mode.h"
+#include "core/config/subnets.h"
 #include "core/config/tls_settings.h"
 #include "core/storage/storage_options.h"
 #include "core/sync/state/options.h"
@@ -65,7 +66,7 @@ inline bool Admits(Access access, bool local) {
 // The words of repl-diskless-load. All but the last keep the old data until the new ones are whole.
 enum class SyncLoad : uint8_t { kDisabled, kOnEmptyDb, kSwapDb, kFlushBeforeLoad };
 
-// By a user's name, the rules of its `user` directive.
+// By the name of a user or a role, the rules of its directive.
 using UserDirectives = std::map<std::string, std::vector<std::string>>;
 
 // A MemoryShare is a number of bytes, or a percentage of another one.
@@ -127,11 +128,14 @@ struct ServerConfig : StorageOptions {
   std::string hash_seed;  // servers with the same one have their keys in one order; empty: drawn
   std::string requirepass;
   UserDirectives users;
+  UserDirectives roles;
   std::string acl_file;           // in `directory`; empty: none
   bool acl_all_channels = false;  // directive acl-pubsub-default
   std::string primary_user;
   std::string primary_auth;
   int64_t max_clients = 10000;
+  uint32_t reserved_clients = 0;  // of max_clients, for those from priority_subnets
+  Subnets priority_subnets;
   int64_t accepts_per_turn = 10;     // directive max-new-connections-per-cycle
   int64_t tls_accepts_per_turn = 1;  // directive max-new-tls-connections-per-cycle
   int64_t tcp_backlog = 511;
@@ -142,6 +146,7 @@ struct ServerConfig : StorageOptions {
   int64_t io_threads = 1;      // that serve clients, the data's own among them
   uint64_t query_limit_bytes = uint64_t{1} << 30;
   MemoryShare clients_memory;  // of maxmemory, for all clients together; 0: no limit
+  MemoryShare scripts_memory;  // the same for the scripts that EVAL has cached
   ShutdownMode on_sigint;
   ShutdownMode on_sigterm;
   int64_t shutdown_timeout_s = 10;  // that replicas have to catch up
@@ -179,6 +184,9 @@ struct ServerConfig : StorageOptions {
   int64_t replica_priority = 100;
   // Without a password only this machine may connect.
   bool protected_mode = false;
+  bool bus_needs_tls = false;  // directive cluster-bus-port-protected-mode
+  HotKeyOptions hot_keys;
+  LoggedWords logged_words;
   CommandLogLimit slow_commands = {10000, 128};              // microseconds
   CommandLogLimit large_requests = {1 << 20, 128};           // bytes
   CommandLogLimit large_replies = {1 << 20, 128};            // bytes
@@ -193,6 +201,8 @@ struct ServerConfig : StorageOptions {
   uint64_t backlog_bytes = uint64_t{10} << 20;  // that replicas can be behind and go on
   int64_t backlog_ttl_s = 3600;  // a primary without replicas keeps it for so long; 0: for ever
   int64_t replication_timeout_s = 60;
+  // What a replica buffers during a dual-channel sync; 0: the hard output limit of replicas.
+  uint64_t sync_buffer_bytes = 0;
   // Before a dump for replicas begins, so long, or for so many of them, it waits for more.
   int64_t sync_delay_s = 0;
   int64_t sync_replicas = 0;  // 0: any number
@@ -280,6 +290,9 @@ bool DirectiveText(std::string_view name, const ServerConfig& config, std::strin
 std::string_view CanonicalName(std::string_view name);
 // Says whether CONFIG SET may change it.
 bool IsSettable(std::string_view name);
+// Says whether a client could use the directive to overwrite any file of the server's user, or to
+// weaken the sandbox of scripts.
+bool IsProtected(std::string_view name);
 // Returns all directives with a value, without other names of them, in alphabetical order.
 std::vector<std::string> DirectiveNames();
 

@@ -198,6 +198,7 @@ constexpr std::array<std::string_view, 3> kLogStamps = {"legacy", "iso8601", "mi
 constexpr std::array<std::string_view, 4> kSyncLoads = {"disabled", "on-empty-db", "swapdb",
                                                         "flush-before-load"};
 constexpr std::array<std::string_view, 3> kOomAdjustments = {"no", "yes", "absolute"};
+constexpr std::array<std::string_view, 4> kOomWords = {"no", "yes", "relative", "absolute"};
 constexpr std::array<std::string_view, 4> kSupervisors = {"no", "upstart", "systemd", "auto"};
 constexpr std::array<std::string_view, 9> kSyslogFacilities = {
     "local0", "local1", "local2", "local3", "local4", "local5", "local6", "local7", "user"};
@@ -263,6 +264,12 @@ absl::Status SetPingInterval(const Words& words, ServerConfig* config) {
   return ms.status();
 }
 
+absl::Status SetPrioritySubnets(const Words& words, ServerConfig* config) {
+  absl::StatusOr<Subnets> subnets = Subnets::Read(words[0]);
+  if (subnets.ok()) config->priority_subnets = *subnets;
+  return subnets.status();
+}
+
 // A row takes precedence over the cluster option of the same name, so it must set that option.
 constexpr Directive kServerDirectives[] = {
     Choice<&C::acl_all_channels>("acl-pubsub-default", kChannelDefaults),
@@ -288,6 +295,7 @@ constexpr Directive kServerDirectives[] = {
            GetOutputLimits)
         .Arguments(1, kWordsPerClass* kClientClasses),
     Memory<&C::query_limit_bytes>("client-query-buffer-limit", 1 << 20),
+    Flag<&C::bus_needs_tls>("cluster-bus-port-protected-mode").Hidden(),
     AnyText<&C::nodes_conf>("cluster-config-file").Fixed(),
     Flag<&C::cluster_enabled>("cluster-enabled").Fixed(),
     Integer<&C::cluster, &ClusterOptions::gossip_percent>("cluster-message-gossip-perc", 1, 100)
@@ -295,6 +303,7 @@ constexpr Directive kServerDirectives[] = {
         .Lenient(),
     Custom("cluster-ping-interval", "0 or more", SetPingInterval,
            [](const C& c) { return std::to_string(c.cluster.ping_interval.ms()); })
+        .Between(0, INT64_MAX)
         .Hidden()
         .Lenient(),
     Integer<&C::bus_port>("cluster-port", 0, UINT16_MAX).Fixed(),
@@ -308,6 +317,7 @@ constexpr Directive kServerDirectives[] = {
     AnyText<&C::record_inputs>("gossamer-record-inputs").Fixed(),
     Custom("gossamer-record-megabytes", "1 to 1000000", SetMegabytes,
            [](const C& c) { return std::to_string(c.record_bytes >> 20); })
+        .Between(1, 1'000'000)
         .Fixed(),
     Custom("gossamer-rules", "a rule set", SetRules, GetText<&C::rules>).Fixed(),
     AnyText<&C::hash_seed>("hash-seed").Fixed(),
@@ -315,6 +325,7 @@ constexpr Directive kServerDirectives[] = {
         .Partly("An error in loading or replicating data can still name a key."),
     Custom("hz", "0 or more; kept within 1 to 500", SetHz,
            [](const C& c) { return std::to_string(c.hz); })
+        .Between(0, INT32_MAX)
         .Partly("A value below 10 slows only active expiry.")
         .Lenient(),
     Integer<&C::io_threads>("io-threads", 1, kMaxThreads),
@@ -326,8 +337,10 @@ constexpr Directive kServerDirectives[] = {
     Integer<&C::accepts_per_turn>("max-new-connections-per-cycle", 1, 1000).Lenient(),
     Integer<&C::tls_accepts_per_turn>("max-new-tls-connections-per-cycle", 1, 1000).Lenient(),
     Integer<&C::max_clients>("maxclients", 1, UINT32_MAX),
+    Integer<&C::reserved_clients>("maxclients-reserved", 0, UINT32_MAX),
     Flag<&C::multipath>("mptcp").Fixed(),
-    Custom("oom-score-adj", "no, yes, relative, absolute", SetOomAdjustment, GetOomAdjustment),
+    Custom("oom-score-adj", "no, yes, relative, absolute", SetOomAdjustment, GetOomAdjustment)
+        .Among(kOomWords),
     Custom("oom-score-adj-values", "three integers, -2000 to 2000", SetOomScores, GetOomScores)
         .Partly("The third value is unused, as there are no child processes.")
         .Arguments(1, 3),
@@ -335,6 +348,9 @@ constexpr Directive kServerDirectives[] = {
     Integer<&C::port>("port", 0, UINT16_MAX),
     AnyText<&C::primary_auth>("primaryauth"),
     AnyText<&C::primary_user>("primaryuser"),
+    Custom("priority-subnets", "addresses and CIDR ranges", SetPrioritySubnets,
+           [](const C& c) { return c.priority_subnets.text(); })
+        .Partly("Their clients may use maxclients-reserved, but are not served sooner."),
     Custom("proc-title-template", "template", SetTitleTemplate, GetTitleTemplate),
     Flag<&C::protected_mode>("protected-mode"),
     Custom("rename-command", "old name, new name", SetRenamedCommands, GetRenamedCommands)
@@ -350,6 +366,10 @@ constexpr Directive kServerDirectives[] = {
     Integer<&C::replica_priority>("replica-priority", 0, INT32_MAX).Lenient(),
     Custom("replicaof", "host, port", SetReplicaOf, GetReplicaOf).Arguments(1, 2).Fixed(),
     AnyText<&C::requirepass>("requirepass"),
+    Custom("role", "name, ACL rules", AddRoleDirective, [](const C&) { return std::string(); })
+        .Arguments(1, SIZE_MAX)
+        .Fixed()
+        .Hidden(),
     Custom("server-cpulist", "CPU numbers and ranges", SetCpuList, GetText<&C::cpu_list>)
         .Fixed()
         .Lenient(),
@@ -369,7 +389,7 @@ constexpr Directive kServerDirectives[] = {
     Integer<&C::idle_timeout_s>("timeout", 0, kMaxSeconds),
     AnyText<&C::unix_socket>("unixsocket").Fixed(),
     AnyText<&C::unix_socket_group>("unixsocketgroup").Fixed(),
-    Custom("unixsocketperm", "octal mode", SetSocketMode, GetSocketMode).Fixed(),
+    Custom("unixsocketperm", "octal mode", SetSocketMode, GetSocketMode).Between(0, 0777).Fixed(),
     Custom("user", "name, ACL rules", AddUserDirective, [](const C&) { return std::string(); })
         .Arguments(1, SIZE_MAX)
         .Fixed(),

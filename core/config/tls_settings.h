@@ -19,6 +19,9 @@ struct TlsSettings {
   std::string cert_file;
   std::string key_file;
   std::string key_file_pass;
+  std::string alt_cert_file;  // a second certificate, with another kind of key
+  std::string alt_key_file;
+  std::string alt_key_file_pass;
   std::string client_cert_file;  // shown to other servers; empty: cert_file
   std::string client_key_file;
   std::string client_key_file_pass;
@@ -30,6 +33,9 @@ struct TlsSettings {
   std::string protocols;
   std::string ciphers;
   std::string ciphersuites;
+  std::string groups;
+  // Of Redis: DNS names, of which the certificate of another server must have one; empty: any.
+  std::string expected_peer_name;
   bool prefer_server_ciphers = false;
   bool session_caching = true;
   int64_t session_cache_size = 20480;
@@ -44,6 +50,7 @@ struct CertificateFacts {
 
 struct TlsFacts {
   CertificateFacts server;
+  CertificateFacts alternative;
   CertificateFacts client;
   CertificateFacts authority;  // the one that expires first
 };

@@ -20,10 +20,24 @@ absl::Status DefineUser(const std::string& name, const std::vector<std::string>&
   return absl::InvalidArgumentError("user " + Quoted(name) + ": " + error->SafeText());
 }
 
+absl::Status DefineRole(const std::string& name, const std::vector<std::string>& rules,
+                        AclUsers* users) {
+  const auto error =
+      users->DefineRole(name, std::vector<std::string_view>(rules.begin(), rules.end()));
+  return error ? absl::InvalidArgumentError(error->reason) : absl::OkStatus();
+}
+
+// Adds a line of ACL LIST.
+void AddAclLine(const std::string& line, UserDirectives* directives) {
+  const std::vector<std::string_view> words = SplitWords(line);
+  (*directives)[std::string(words[1])].assign(words.begin() + 2, words.end());
+}
+
 absl::Status DefineUsers(const ServerConfig& config, AclUsers* users) {
   users->set_all_channels(config.acl_all_channels);
   users->SetDefaultPassword(config.requirepass);
   absl::Status defined;
+  for (const auto& [name, rules] : config.roles) defined.Update(DefineRole(name, rules, users));
   for (const auto& [name, rules] : config.users) defined.Update(DefineUser(name, rules, users));
   return defined;
 }
@@ -57,24 +71,36 @@ absl::Status AddUserDirective(const std::vector<std::string>& words, ServerConfi
   // The rules are tried here, where an error still has its line.
   AclUsers trial(&PlainTable());
   if (config->users.contains(name)) trial.Define(name, {});
-  absl::Status defined = DefineUser(name, rules, &trial);
+  // Its roles may be defined further down, so only LoadUsers can look for them.
+  std::vector<std::string> tried = rules;
+  std::erase_if(tried, [](const std::string& rule) { return Lower(rule).starts_with("role="); });
+  absl::Status defined = DefineUser(name, tried, &trial);
   if (defined.ok()) config->users[name] = rules;
   return defined;
 }
 
-UserDirectives DirectivesOf(const AclUsers& users, const ServerConfig& config) {
-  if (!config.acl_file.empty()) return {};
+absl::Status AddRoleDirective(const std::vector<std::string>& words, ServerConfig* config) {
+  const std::string& name = words[0];
+  const std::vector<std::string> rules(words.begin() + 1, words.end());
+  AclUsers trial(&PlainTable());
+  if (config->roles.contains(name)) trial.DefineRole(name, {});
+  absl::Status defined = DefineRole(name, rules, &trial);
+  if (defined.ok()) config->roles[name] = rules;
+  return defined;
+}
+
+void StoreUsers(const AclUsers& users, ServerConfig* config) {
+  config->roles.clear();
+  config->users.clear();
+  if (!config->acl_file.empty()) return;
+  for (const auto& [name, role] : users.roles()) AddAclLine(role->Line(), &config->roles);
   // A needless line for the default user would override a requirepass that is added later.
   AclUsers implied(&PlainTable());
-  implied.SetDefaultPassword(config.requirepass);
-  UserDirectives directives;
+  implied.SetDefaultPassword(config->requirepass);
   for (const auto& [name, user] : users.all()) {
     const std::string line = user->Line();
-    if (line == implied.default_user().Line()) continue;
-    const std::vector<std::string_view> words = SplitWords(line);
-    directives[name].assign(words.begin() + 2, words.end());
+    if (line != implied.default_user().Line()) AddAclLine(line, &config->users);
   }
-  return directives;
 }
 
 bool HaveSameUsers(const ServerConfig& a, const ServerConfig& b) {

@@ -1,4 +1,5 @@
-// Users as the server stores them: in the file that `aclfile` names, or in `user` directives.
+// Users and roles as the server stores them: in the file that `aclfile` names, or in `user` and
+// `role` directives.
 //
 // DEVIATION: where neither defines the default user, `requirepass` is its password. With an ACL
 // file Valkey lets everybody in then. Thread safety: that of the users.
@@ -21,9 +22,11 @@ absl::Status LoadUsers(const ServerConfig& config, const FileReader& files,
 
 // Records the arguments of a `user` directive if they define a user that is not yet configured.
 absl::Status AddUserDirective(const std::vector<std::string>& words, ServerConfig* config);
-// Returns the `user` directives by which the configuration would make these users.
-UserDirectives DirectivesOf(const AclUsers& users, const ServerConfig& config);
-// Says whether the directives of both make the same users.
+// The same for a `role` directive.
+absl::Status AddRoleDirective(const std::vector<std::string>& words, ServerConfig* config);
+// Gives *config the `user` and `role` directives by which it would make these users.
+void StoreUsers(const AclUsers& users, ServerConfig* config);
+// Says whether the directives of both make the same users and roles.
 bool HaveSameUsers(const ServerConfig& a, const ServerConfig& b);
 
 }  // namespace gossamer::server

@@ -2,6 +2,7 @@ gossamer_layer(node
   SOURCES
     admin/acl_file_commands.cc admin/acl_file_commands.h
     admin/config_command.cc
+    admin/config_info.cc admin/config_info.h
     admin/debug_commands.cc admin/debug_commands.h
     admin/host_commands.cc admin/host_commands.h
     admin/info_text.cc admin/info_text.h

@@ -17,6 +17,7 @@ void CheckUsers(std::string_view text) {
   AclUsers users(&kTable);
   users.ReadFile(text, "input");
   // The rules of ACL SETUSER may hold blanks.
+  users.SetRole("set", SplitWords(text, "\n"));
   users.Set("set", SplitWords(text, "\n"));
   AclUsers again(&kTable);
   GOSSAMER_CHECK(again.ReadFile(users.FileText(), "saved").empty());

@@ -37,6 +37,7 @@ target_link_libraries(machine_faults PRIVATE gossamer_flags ${CMAKE_DL_LIBS})
 set_target_properties(machine_faults PROPERTIES LIBRARY_OUTPUT_DIRECTORY "${PROJECT_BINARY_DIR}/lib")
 
 gossamer_interop(acl 2)
+gossamer_interop(admin 4)
 gossamer_interop(append_only 14)
 gossamer_interop(backup 28)
 gossamer_interop(bus 42)

@@ -79,6 +79,25 @@ class AclTest(case.Case):
         server("ACL", "SETUSER", "included", "off")
         self.assertRaisesRegex(Reply, "included file", server, "CONFIG", "REWRITE")
 
+    def test_roles_survive_a_restart(self):
+        stored = {"config_file": self.file("server.conf", "user old on >pw role=gone\nrole gone +get\n")}
+        saved = {"aclfile": self.file("users.acl", "user old on >pw role=gone\nrole gone +get\n")}
+        for options, command in ((stored, ("CONFIG", "REWRITE")), (saved, ("ACL", "SAVE"))):
+            server = self.fleet.ours(cluster_enabled="no", **options)
+            server("ACL", "SETROLE", "#app", *RULES[2:])
+            server("ACL", "SETUSER", "old", "role=#app")
+            self.assertEqual(server("ACL", "DELROLE", "gone"), 1)
+            digest = server("ACL", "DIGEST")
+            server(*command)
+            server.kill()
+            server.start()
+            self.assertEqual(server("ACL", "DIGEST"), digest)
+            client = self.log_in(server, "old", "pw")
+            self.assertEqual(client("SET", "app:1", 1), "OK")
+            client("SUBSCRIBE", "news.1")
+            server("ACL", "SETROLE", "#app", "resetchannels")
+            until(client.ended, "the subscriber to be closed")
+
     def test_servers_authenticate_to_each_other(self):
         for starts in ((self.fleet.ours, self.fleet.redis), (self.fleet.redis, self.fleet.ours)):
             guarded, other = (start(cluster_enabled="no") for start in starts)

@@ -276,7 +276,7 @@ class Replicas(DropIn):
         self.assertEqual([info(replica)[field] for field in ("slave_priority", "replica_announced", "server_mode")],
                          ["7", "0", "standalone"])
         until(lambda: info(replica)["master_link_status"] == "up", "the link")
-        self.assertRegex(replica("CLIENT", "LIST", "TYPE", "master"), f"addr=127.0.0.1:{primary.port} .* flags=M ")
+        self.assertRegex(replica("CLIENT", "LIST", "TYPE", "master"), f"addr=127.0.0.1:{primary.port} .* flags=MH ")
         primary("SET", "k", 1, "EX", 1000)
         self.assertRegex(info(primary)["db0"], r"avg_ttl=(1000000|9\d{5}),")
 

@@ -211,7 +211,8 @@ class RenamedCommands(Process):
             self.assertRaisesRegex(Reply, "protected config", self.renamed, "CONFIG", "SET", name, "yes")
         monitor = self.connect(starts=1)
         monitor("my-MONITOR")
-        for name in ("primaryuser", "masteruser", "primaryauth", "masterauth", "tls-key-file-pass", "tls-client-key-file-pass"):
+        for name in ("primaryuser", "masteruser", "primaryauth", "masterauth", "tls-key-file-pass", "tls-alt-key-file-pass",
+                     "tls-client-key-file-pass"):
             self.renamed("CONFIG", "SET", name, "secret")
         self.renamed("ACL", "SETUSER", "ann", "on", ">secret", "+@all", "~*")
         self.renamed("HELLO", 2, "SETNAME", "auth", "AUTH", "ann", "secret")

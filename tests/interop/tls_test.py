@@ -25,7 +25,7 @@ class TlsTest(case.Case):
         for serial, name in enumerate(("ca", "stranger", "node", "renewed", "app"), 1):
             signed = [] if name in ("ca", "stranger") else ["-CA", "ca.crt", "-CAkey", "ca.key"]
             subprocess.run(["openssl", "req", "-x509", "-newkey", "ec", "-pkeyopt", "ec_paramgen_curve:P-256", "-noenc", *signed,
-                            "-subj", f"/CN={name}", "-addext", f"subjectAltName=URI:urn:{name}", "-set_serial", str(serial),
+                            "-subj", f"/CN={name}", "-addext", f"subjectAltName=URI:urn:{name},DNS:{name}.example", "-set_serial", str(serial),
                             "-keyout", f"{name}.key", "-out", f"{name}.crt"], cwd=cls.files, check=True, capture_output=True)
 
     def context(self, name):
@@ -180,6 +180,49 @@ class TlsTest(case.Case):
         install("node")
         until(lambda: "tls_server_cert_serial:03" in server("INFO", "tls"), "the reload")
         self.assertEqual(shown(), {"03"})
+
+    def test_a_second_certificate_serves_clients_that_need_its_algorithm(self):
+        self.run_program("openssl", "req", "-x509", "-newkey", "rsa:2048", "-CA", "ca.crt", "-CAkey", "ca.key", "-subj", "/CN=rsa",
+                         "-set_serial", 9, "-passout", "pass:word", "-keyout", "rsa.key", "-out", "rsa.crt", cwd=self.files)
+        server = self.start(self.fleet.ours, tls_alt_cert_file=self.files / "rsa.crt", tls_alt_key_file=self.files / "rsa.key",
+                            tls_alt_key_file_pass="word")
+        for ciphers, serial in (("aECDSA", "03"), ("aRSA", "09")):
+            context = self.context("app")
+            context.maximum_version = ssl.TLSVersion.TLSv1_2
+            context.set_ciphers(ciphers)
+            self.assertEqual(self.raw(server.port, context).getpeercert()["serialNumber"], serial)
+        self.assertRegex(server("INFO", "tls"), "(?s)tls_server_cert_serial:03.*tls_server_alt_cert_serial:09")
+        self.assertRaisesRegex(Reply, "needs tls-alt-cert-file and tls-alt-key-file", server, "CONFIG", "SET", "tls-alt-key-file", "")
+        for name in ("node", "renewed"):
+            self.assertRaisesRegex(Reply, "another key algorithm", server, "CONFIG", "SET", "tls-alt-cert-file",
+                                   self.files / f"{name}.crt", "tls-alt-key-file", self.files / f"{name}.key")
+
+    def test_only_the_listed_groups_exchange_keys(self):
+        server = self.start(self.fleet.ours, cluster_enabled="no")
+        self.assertRaisesRegex(Reply, "tls-groups 'nosuch'", server, "CONFIG", "SET", "tls-groups", "nosuch")
+        server("CONFIG", "SET", "tls-groups", "prime256v1")
+        context = self.context("app")
+        context.set_ecdh_curve("secp384r1")
+        self.assertRaises(OSError, self.raw, server.port, context)
+        self.assertEqual(self.connect(server.port)("PING"), "PONG")
+
+    def test_other_servers_need_the_expected_name_but_clients_do_not(self):
+        def bus_accepts(name):
+            context = self.context(name)
+            # Only before TLS 1.3 does a client learn of a refusal within the handshake.
+            context.maximum_version = ssl.TLSVersion.TLSv1_2
+            try:
+                self.raw(node.port + 10000, context)
+            except OSError:
+                return False
+            return True
+        node = self.start(self.fleet.ours, tls_expected_peer_name="node.example")
+        self.assertEqual([bus_accepts("node"), bus_accepts("app"), node("PING")], [True, False, "PONG"])
+        primary, replica = (self.start(self.fleet.ours, cluster_enabled="no", tls_expected_peer_name="other.example") for _ in range(2))
+        replica("REPLICAOF", "127.0.0.1", primary.port)
+        until(lambda: "certificate verify failed" in replica.log(), "the refusal")
+        replica("CONFIG", "SET", "tls-expected-peer-name", "other.example node.example")
+        until(lambda: replica.replication()["master_link_status"] == "up", "the replica to be in step")
 
     def test_records_may_come_in_any_pieces(self):
         server = self.start(self.fleet.ours, cluster_enabled="no")

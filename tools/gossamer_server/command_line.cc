@@ -33,6 +33,7 @@ std::string DirectiveShown(const std::vector<std::string>& directive) {
 // Applies the directives of the command line. Each is `--name word...`, up to the next `--`.
 absl::Status ApplyArguments(const std::vector<std::string>& words, HostConfig* config) {
   UserDirectives users_of_file = config->users;
+  UserDirectives roles_of_file = config->roles;
   for (size_t at = 0; at < words.size();) {
     if (!words[at].starts_with("--")) {
       return absl::InvalidArgumentError("unexpected argument '" + words[at] +
@@ -49,9 +50,10 @@ absl::Status ApplyArguments(const std::vector<std::string>& words, HostConfig* c
     for (++at; at < words.size() && !words[at].starts_with("--"); ++at) {
       directive.push_back(Unquoted(words[at]));
     }
-    // CONFIG REWRITE puts the users of the command line into the file, too.
-    const bool user = directive.size() > 1 && Lower(directive[0]) == "user";
-    if (user && users_of_file.erase(directive[1]) != 0) config->users.erase(directive[1]);
+    // CONFIG REWRITE puts the users and roles of the command line into the file, too.
+    const std::string name = directive.size() > 1 ? Lower(directive[0]) : "";
+    if (name == "user" && users_of_file.erase(directive[1]) != 0) config->users.erase(directive[1]);
+    if (name == "role" && roles_of_file.erase(directive[1]) != 0) config->roles.erase(directive[1]);
     if (const absl::Status applied = ApplyDirective(directive, config); !applied.ok()) {
       return absl::InvalidArgumentError("command line, " + DirectiveShown(directive) + ": " +
                                         std::string(applied.message()));

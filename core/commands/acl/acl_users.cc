@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <utility>
 
+#include "absl/strings/escaping.h"
+#include "core/base/check.h"
 #include "core/base/quoted_words.h"
 #include "core/base/sha256.h"
 #include "core/base/strings.h"
@@ -12,6 +14,7 @@ namespace gossamer {
 namespace {
 
 constexpr size_t kPasswordDigits = 64;
+constexpr std::string_view kUnknownRole = "The specified ACL role does not exist";
 
 // Takes as long whichever digit is wrong, so that the time tells nothing of the password.
 bool SameDigest(std::string_view a, std::string_view b) {
@@ -40,7 +43,54 @@ std::string_view ApplyPasswordRule(std::string_view rule, AclUser* user) {
   return "";
 }
 
+// Calls `apply`, which returns why it refuses a rule, for each of them up to the first error.
+template <class Apply>
+std::optional<AclRuleError> ApplyAclRules(std::span<const std::string_view> rules, Apply apply) {
+  std::vector<std::string> joined;
+  for (size_t at = 0; at < rules.size(); ++at) {
+    const std::string_view first = rules[at];
+    std::string rule(first);
+    // A selector may come as one word or as several.
+    while (rule.starts_with('(') && !rule.ends_with(')')) {
+      if (++at == rules.size()) {
+        return AclRuleError{
+            "", "Unmatched parenthesis in acl selector starting at " + Quoted(first) + "."};
+      }
+      rule.append(" ").append(rules[at]);
+    }
+    if (!rule.empty()) joined.push_back(std::move(rule));
+  }
+  for (const std::string& rule : joined) {
+    const std::string_view reason = apply(rule);
+    if (!reason.empty()) return AclRuleError{rule, std::string(reason)};
+  }
+  return std::nullopt;
+}
+
+// A name has to survive the list of a `role=` rule, and a line of a configuration file.
+std::string_view RoleNameError(std::string_view name) {
+  if (name.empty()) return "Role names can't be empty";
+  for (const char c : name) {
+    if (c < '!' || c > '~') return "Role names can only contain printable ASCII characters";
+    if (c == ',') return "Role names can't contain commas";
+    if (c == '"' || c == '\'' || c == '\\') return "Role names can't contain quotes or backslashes";
+  }
+  return "";
+}
+
+std::string SelectorsText(const std::vector<AclSelector>& selectors) {
+  std::string text = selectors[0].Text();
+  for (size_t i = 1; i < selectors.size(); ++i) text += " (" + selectors[i].Text() + ")";
+  return text;
+}
+
+void NoteRights(AclUser* user) {
+  user->unrestricted = user->AnySelector(std::mem_fn(&AclSelector::AllowsEverything));
+}
+
 }  // namespace
+
+std::string AclRole::Line() const { return "role " + name + " " + SelectorsText(selectors); }
 
 bool AclUser::Accepts(std::string_view password) const {
   const std::string digest = Sha256Text(password);
@@ -51,13 +101,13 @@ bool AclUser::Accepts(std::string_view password) const {
 std::string AclUser::Line() const {
   std::string line = "user " + name + (enabled ? " on" : " off") + (any_password ? " nopass" : "");
   for (const std::string& digest : passwords) line += " #" + digest;
-  line += " " + selectors[0].Text();
-  for (size_t i = 1; i < selectors.size(); ++i) line += " (" + selectors[i].Text() + ")";
-  return line;
+  line += " " + SelectorsText(selectors);
+  const auto name_of = [](const auto& role) { return role->name; };
+  return roles.empty() ? line : line + " role=" + JoinedOf(roles, name_of, ",");
 }
 
 std::string AclRuleError::SafeText() const {
-  if (reason == kUnknownAclName)
+  if (reason == kUnknownAclName || reason == kUnknownRole)
     return "Error in applying operation " + Quoted(rule) + ": " + reason;
   if (reason != kBadAclRule) return reason;
   return reason +
@@ -115,26 +165,9 @@ std::optional<AclRuleError> AclUsers::Change(AclUser user,
   if (!IsAclWord(user.name)) {
     return AclRuleError{"", "Usernames can't contain spaces or null characters"};
   }
-  std::vector<std::string> joined;
-  for (size_t at = 0; at < rules.size(); ++at) {
-    const std::string_view first = rules[at];
-    std::string rule(first);
-    // A selector may come as one word or as several.
-    while (rule.starts_with('(') && !rule.ends_with(')')) {
-      if (++at == rules.size()) {
-        return AclRuleError{
-            "", "Unmatched parenthesis in acl selector starting at " + Quoted(first) + "."};
-      }
-      rule.append(" ").append(rules[at]);
-    }
-    joined.push_back(std::move(rule));
-  }
-  for (const std::string& rule : joined) {
-    const std::string_view reason = Apply(rule, &user);
-    if (!reason.empty()) return AclRuleError{rule, std::string(reason)};
-  }
-  user.unrestricted = std::any_of(user.selectors.begin(), user.selectors.end(),
-                                  std::mem_fn(&AclSelector::AllowsEverything));
+  const auto apply = [&](std::string_view rule) { return Apply(rule, &user); };
+  if (auto error = ApplyAclRules(rules, apply)) return error;
+  NoteRights(&user);
   Store(std::move(user));
   return std::nullopt;
 }
@@ -142,28 +175,47 @@ std::optional<AclRuleError> AclUsers::Change(AclUser user,
 std::string_view AclUsers::Apply(std::string_view rule, AclUser* user) const {
   const std::string word = Lower(rule);
   // Payloads are always checked, whoever sends them.
-  if (word.empty() || word == "sanitize-payload" || word == "skip-sanitize-payload") return "";
+  if (word == "sanitize-payload" || word == "skip-sanitize-payload") return "";
   if (rule.find_first_of("><#!") == 0) return ApplyPasswordRule(rule, user);
-  if (rule[0] == '(') return AddSelector(rule.substr(1, rule.size() - 2), user);
+  if (word.starts_with("role=")) return GiveRoles(rule.substr(rule.find('=') + 1), user);
   if (word == "on" || word == "off") {
     user->enabled = word == "on";
   } else if (word == "nopass" || word == "resetpass") {
     user->any_password = word == "nopass";
     user->passwords.clear();
-  } else if (word == "clearselectors") {
-    user->selectors.erase(user->selectors.begin() + 1, user->selectors.end());
+  } else if (word == "resetroles") {
+    user->roles.clear();
   } else if (word == "reset") {
     *user = Blank(user->name);
   } else {
-    return user->selectors[0].Apply(rule);
+    return ApplyToSelectors(rule, &user->selectors);
   }
   return "";
 }
 
-std::string_view AclUsers::AddSelector(std::string_view rules, AclUser* user) const {
+std::string_view AclUsers::GiveRoles(std::string_view names, AclUser* user) const {
+  user->roles.clear();
+  for (size_t at = 0; at <= names.size();) {
+    const size_t end = std::min(names.find(',', at), names.size());
+    if (at == end) return kBadAclRule;
+    const auto role = roles_.find(names.substr(at, end - at));
+    if (role == roles_.end()) return kUnknownRole;
+    if (!std::ranges::contains(user->roles, role->second)) user->roles.push_back(role->second);
+    at = end + 1;
+  }
+  return "";
+}
+
+std::string_view AclUsers::ApplyToSelectors(std::string_view text,
+                                            std::vector<AclSelector>* selectors) const {
+  if (IsWord(text, "clearselectors")) {
+    selectors->erase(selectors->begin() + 1, selectors->end());
+    return "";
+  }
+  if (text[0] != '(') return selectors->front().Apply(text);
   std::vector<std::string> words;
-  if (!SplitQuotedWords(rules, &words)) return kBadAclRule;
-  AclSelector& selector = user->selectors.emplace_back(table_, all_channels_);
+  if (!SplitQuotedWords(text.substr(1, text.size() - 2), &words)) return kBadAclRule;
+  AclSelector& selector = selectors->emplace_back(table_, all_channels_);
   for (const std::string& rule : words) {
     if (const std::string_view reason = selector.Apply(rule); !reason.empty()) return reason;
     if (rule.ends_with(')') || rule.find_first_of("\"'") != std::string::npos) return kBadAclRule;
@@ -186,30 +238,108 @@ void AclUsers::Replace(const AclUsers& others) {
     if (!others.users_.contains(name)) Remove(name);
   }
   for (const auto& [name, user] : others.users_) Store(*user);
+  roles_ = others.roles_;
 }
+
+// ---- Roles ----
+
+std::optional<AclRuleError> AclUsers::SetRole(std::string_view name,
+                                              std::span<const std::string_view> rules) {
+  if (const std::string_view error = RoleNameError(name); !error.empty()) {
+    return AclRuleError{"", std::string(error)};
+  }
+  const auto known = roles_.find(name);
+  const auto role = std::make_shared<AclRole>(
+      known == roles_.end() ? AclRole{std::string(name), Blank(name).selectors} : *known->second);
+  const auto apply = [&](std::string_view rule) {
+    return ApplyToSelectors(rule, &role->selectors);
+  };
+  if (auto error = ApplyAclRules(rules, apply)) return error;
+  const auto old = std::exchange(roles_[role->name], role);
+  for (const auto& [user_name, user] : users_) {
+    const auto held = std::ranges::find(user->roles, old);
+    if (held == user->roles.end()) continue;
+    *held = role;
+    NoteRights(user.get());
+  }
+  return std::nullopt;
+}
+
+std::optional<AclRuleError> AclUsers::DefineRole(std::string_view name,
+                                                 std::span<const std::string_view> rules) {
+  if (roles_.contains(name)) {
+    return AclRuleError{"",
+                        "Duplicate role " + Quoted(name) + " found; expected one line for each"};
+  }
+  if (const std::string_view error = RoleNameError(name); !error.empty()) {
+    return AclRuleError{"", "invalid role name " + Quoted(name) + ": " + std::string(error)};
+  }
+  const std::optional<AclRuleError> error = SetRole(name, rules);
+  if (!error) return std::nullopt;
+  const std::string why =
+      error->reason == kBadAclRule
+          ? error->reason + "; expected rules such as ~key*, &channel*, db=0, +command, -@category"
+          : error->SafeText();
+  return AclRuleError{"", "Error in role declaration " + Quoted(name) + ": " + why};
+}
+
+std::vector<std::string_view> AclUsers::UsersOf(std::string_view role) const {
+  std::vector<std::string_view> names;
+  for (const auto& [name, user] : users_) {
+    if (std::ranges::contains(user->roles, role, &AclRole::name)) names.push_back(name);
+  }
+  return names;
+}
+
+bool AclUsers::RemoveRole(std::string_view name) {
+  GOSSAMER_CHECK(UsersOf(name).empty());
+  return roles_.erase(std::string(name)) != 0;
+}
+
+// ---- Files ----
 
 std::string AclUsers::ReadFile(std::string_view text, std::string_view file) {
   constexpr std::string_view kByteOrderMark = "\xef\xbb\xbf";
   if (text.starts_with(kByteOrderMark)) text.remove_prefix(kByteOrderMark.size());
+  const std::string error = ReadLines(text, file, /*of_roles=*/true);
+  return error.empty() ? ReadLines(text, file, /*of_roles=*/false) : error;
+}
+
+std::string AclUsers::ReadLines(std::string_view text, std::string_view file, bool of_roles) {
   for (size_t number = 1; !text.empty(); ++number) {
     const std::string_view line = text.substr(0, text.find('\n'));
     text.remove_prefix(std::min(line.size() + 1, text.size()));
     const std::vector<std::string_view> words = SplitWords(line, " \t\r");
-    if (words.empty() || words[0].starts_with('#')) continue;
+    if (words.empty() || words[0].starts_with('#') || (words[0] == "role") != of_roles) continue;
     const std::string place = std::string(file) + ":" + std::to_string(number) + ": ";
-    if (words[0] != "user" || words.size() < 2) {
-      return place + "should start with user keyword followed by the username";
+    if (!of_roles && words[0] != "user") return place + "should start with user or role keyword";
+    if (words.size() < 2) {
+      return place + (of_roles ? "the line requires a role name"
+                               : "should start with user keyword followed by the username");
     }
-    const std::optional<AclRuleError> error = Define(words[1], std::span(words).subspan(2));
+    const auto rules = std::span(words).subspan(2);
+    const auto error = of_roles ? DefineRole(words[1], rules) : Define(words[1], rules);
     if (error) return place + error->SafeText();
   }
   return "";
 }
 
-std::string AclUsers::FileText() const {
-  std::string text;
-  for (const auto& [name, user] : users_) text += user->Line() + "\n";
-  return text;
+std::vector<std::string> AclUsers::Lines() const {
+  std::vector<std::string> lines;
+  for (const auto& [name, role] : roles_) lines.push_back(role->Line());
+  for (const auto& [name, user] : users_) lines.push_back(user->Line());
+  return lines;
 }
+
+std::string AclUsers::Digest() const {
+  std::string sum(kPasswordDigits / 2, '\0');
+  for (const std::string& line : Lines()) {
+    const std::string digest = absl::HexStringToBytes(Sha256Text(line));
+    std::ranges::transform(sum, digest, sum.begin(), std::bit_xor<char>());
+  }
+  return absl::BytesToHexString(sum);
+}
+
+std::string AclUsers::FileText() const { return Joined(Lines(), "\n") + "\n"; }
 
 }  // namespace gossamer

@@ -88,6 +88,7 @@ void CountRead(Call& call, const Key& key, bool found) {
 }
 
 const Entry* FindToRead(Call& call, const Key& key) {
+  if (call.data.options.eviction.ignores_reads) return PeekToRead(call, key);
   const Entry* entry = FindToWrite(call, key);
   CountRead(call, key, entry != nullptr);
   return entry;

@@ -14,7 +14,7 @@ namespace gossamer {
 namespace {
 
 constexpr std::string_view kNot = "not-";
-constexpr std::string_view kKnownFlags = "OSMPxbtRBdcuAUreTIiEN";
+constexpr std::string_view kKnownFlags = "OSMPxbtRBdcuAUreTIiEHN";
 
 // The class of the client.
 std::string TypeOfClient(const Session& s) {
@@ -79,6 +79,7 @@ std::string FlagLetters(const Session& s, bool watched_key_changed) {
   if (s.import_source) flags += 'I';
   if (s.imports_slots) flags += 'i';
   if (s.exports_slots) flags += 'E';
+  if (s.priority || s.replica || s.from_primary || s.exports_slots) flags += 'H';
   return flags.empty() ? "N" : flags;
 }
 

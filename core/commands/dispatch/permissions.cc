@@ -123,7 +123,7 @@ bool MayKeepSubscriptions(const AclUser& user, const Session& session) {
     const bool patterns = kind == static_cast<size_t>(SubscriptionKind::kPattern);
     for (const std::string& name : session.subscriptions[kind]) {
       const auto allows = [&](const AclSelector& one) { return one.AllowsChannel(name, patterns); };
-      if (std::none_of(user.selectors.begin(), user.selectors.end(), allows)) return false;
+      if (!user.AnySelector(allows)) return false;
     }
   }
   return true;
@@ -178,14 +178,14 @@ std::optional<Denial> FindDenial(const DataState& data, const AclUser& user, Dat
   const PermissionCheck check(data, database, command, words);
   // The selector that came furthest tells best what is missing.
   Denial furthest;
-  for (const AclSelector& selector : user.selectors) {
+  const bool allowed = user.AnySelector([&](const AclSelector& selector) {
     const std::optional<Denial> denial = check.Against(selector);
-    if (!denial) return std::nullopt;
-    if (std::tie(denial->reason, denial->at) > std::tie(furthest.reason, furthest.at)) {
+    if (denial && std::tie(denial->reason, denial->at) > std::tie(furthest.reason, furthest.at)) {
       furthest = *denial;
     }
-  }
-  return furthest;
+    return !denial;
+  });
+  return allowed ? std::nullopt : std::optional(furthest);
 }
 
 std::string DenialText(DenialReason reason, const AclUser& user, const Command& command,
@@ -218,8 +218,7 @@ std::string CheckPermissions(DataState* data, const Session& session, const Comm
 bool MayReadAnyKey(const Call& call) {
   if (!IsRestricted(call.data, call.session)) return true;
   const PermissionCheck check(call.data, call.session.database, call.command, call.words);
-  const std::vector<AclSelector>& selectors = UserOf(call.data, call.session).selectors;
-  return std::any_of(selectors.begin(), selectors.end(), [&check](const AclSelector& selector) {
+  return UserOf(call.data, call.session).AnySelector([&check](const AclSelector& selector) {
     return selector.AllowsAllKeys({.read = true}) && !check.Against(selector);
   });
 }

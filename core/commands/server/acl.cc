@@ -1,7 +1,8 @@
-// ACL makes users, shows them, and tells what they were denied. SOURCE: Valkey 9.1, acl.c
-// aclCommand().
+// ACL makes users and roles, shows them, and tells what users were denied. SOURCE: Valkey 9.2,
+// acl.c aclCommand().
 #include <algorithm>
 #include <optional>
+#include <ranges>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -19,14 +20,19 @@ namespace {
 
 // ---- Users ----
 
-void AclSetUser(Call& call) {
-  if (const auto error = call.data.users.Set(call.words[2], call.words.subspan(3))) {
-    const std::string where =
-        error->rule.empty() ? "" : "Error in ACL SETUSER modifier '" + error->rule + "': ";
-    return call.reply.Error("ERR " + where + error->reason);
+void EndAclChange(Call& call, std::string_view subcommand,
+                  const std::optional<AclRuleError>& error) {
+  if (!error) {
+    EndRevokedSessions(call);
+    return call.reply.Simple("OK");
   }
-  EndRevokedSessions(call);
-  call.reply.Simple("OK");
+  const std::string where =
+      "Error in ACL " + std::string(subcommand) + " modifier '" + error->rule + "': ";
+  call.reply.Error("ERR " + (error->rule.empty() ? "" : where) + error->reason);
+}
+
+void AclSetUser(Call& call) {
+  EndAclChange(call, "SETUSER", call.data.users.Set(call.words[2], call.words.subspan(3)));
 }
 
 void AclDelUser(Call& call) {
@@ -64,36 +70,74 @@ void WriteSelectorFields(const AclSelector& selector, ReplyWriter* w) {
   WriteAclField("databases", selector.DatabasesText(), w);
 }
 
+// Writes the fields of the root selector, and one more with the other selectors.
+void WriteSelectors(const std::vector<AclSelector>& selectors, ReplyWriter* w) {
+  WriteSelectorFields(selectors[0], w);
+  w->Bulk("selectors");
+  w->Array(selectors.size() - 1);
+  for (size_t i = 1; i < selectors.size(); ++i) {
+    w->Map(kSelectorFields);
+    WriteSelectorFields(selectors[i], w);
+  }
+}
+
 void AclGetUser(Call& call) {
   const auto user = call.data.users.Find(call.words[2]);
   ReplyWriter& w = call.reply;
   if (user == nullptr) return w.Null();
-  w.Map(3 + kSelectorFields);
+  w.Map(4 + kSelectorFields);
   w.Bulk("flags");
   w.Set(user->any_password ? 2 : 1);
   w.Bulk(user->enabled ? "on" : "off");
   if (user->any_password) w.Bulk("nopass");
   w.Bulk("passwords");
   WriteAclTexts(user->passwords, &w);
-  WriteSelectorFields(user->selectors[0], &w);
-  w.Bulk("selectors");
-  w.Array(user->selectors.size() - 1);
-  for (size_t i = 1; i < user->selectors.size(); ++i) {
-    w.Map(kSelectorFields);
-    WriteSelectorFields(user->selectors[i], &w);
-  }
+  WriteSelectors(user->selectors, &w);
+  w.Bulk("roles");
+  WriteAclTexts(user->roles | std::views::transform(&AclRole::name), &w);
 }
 
-// ACL LIST and ACL USERS.
-void AclList(Call& call) {
-  const bool lines = call.command.name == "acl|list";
-  call.reply.Array(call.data.users.all().size());
-  for (const auto& [name, user] : call.data.users.all()) {
-    call.reply.Bulk(lines ? user->Line() : name);
-  }
+void AclList(Call& call) { WriteAclTexts(call.data.users.Lines(), &call.reply); }
+
+void AclUserNames(Call& call) {
+  WriteAclTexts(std::views::keys(call.data.users.all()), &call.reply);
 }
+
+void AclDigest(Call& call) { call.reply.Bulk(call.data.users.Digest()); }
 
 void AclWhoAmI(Call& call) { call.reply.Bulk(UserOf(call.data, call.session).name); }
+
+// ---- Roles ----
+
+void AclSetRole(Call& call) {
+  EndAclChange(call, "SETROLE", call.data.users.SetRole(call.words[2], call.words.subspan(3)));
+}
+
+void AclDelRole(Call& call) {
+  const auto names = call.words.subspan(2);
+  for (const std::string_view name : names) {
+    if (call.data.users.UsersOf(name).empty()) continue;
+    return call.reply.Error("ERR Role '" + std::string(name) +
+                            "' is assigned to one or more users. Remove it from them first.");
+  }
+  int64_t removed = 0;
+  for (const std::string_view name : names) removed += call.data.users.RemoveRole(name) ? 1 : 0;
+  call.reply.Integer(removed);
+}
+
+void AclGetRole(Call& call) {
+  const AclUsers& users = call.data.users;
+  const auto role = users.roles().find(call.words[2]);
+  if (role == users.roles().end()) return call.reply.Null();
+  call.reply.Map(2 + kSelectorFields);
+  WriteSelectors(role->second->selectors, &call.reply);
+  call.reply.Bulk("users");
+  WriteAclTexts(users.UsersOf(role->first), &call.reply);
+}
+
+void AclRoleNames(Call& call) {
+  WriteAclTexts(std::views::keys(call.data.users.roles()), &call.reply);
+}
 
 // ---- What is allowed, and what was not ----
 
@@ -180,26 +224,36 @@ constexpr Command kAclCommands[] = {
     {"acl", -2, kNoFlags, kNone, "6.0.0", WriteHelp, "Manages ACL users and their permissions."},
     {"acl|cat", -2, kAclFlags, kNone, "6.0.0", AclCat,
      "List the ACL categories, or the commands in one category.", {}, "CAT [<category>]"},
+    {"acl|delrole", -3, kAdmin | kAclFlags, kNone, "9.2.0", AclDelRole,
+     "Delete roles that no user has.", {}, "DELROLE <role> ...", kAclOnAllNodes},
     {"acl|deluser", -3, kAdmin | kAclFlags, kNone, "6.0.0", AclDelUser,
      "Delete users and close their connections.", {}, "DELUSER <user> ...", kAclOnAllNodes},
+    {"acl|digest", 2, kAdmin | kAclFlags, kNone, "9.2.0", AclDigest,
+     "Return a hash of all users and roles.", {}, "DIGEST"},
     {"acl|dryrun", -4, kAdmin | kAclFlags, kNone, "7.0.0", AclDryRun,
      "Check whether a user may run a command, without running it.", {}, "DRYRUN <user> <command> [<arg> ...]"},
     {"acl|genpass", -2, kAclFlags, kNone, "6.0.0", AclOnHost,
      "Generate a random password, 256 bits long by default.", {}, "GENPASS [<bits>]"},
+    {"acl|getrole", 3, kAdmin | kAclFlags, kNone, "9.2.0", AclGetRole,
+     "Return a role's permissions and users.", {}, "GETROLE <role>"},
     {"acl|getuser", 3, kAdmin | kAclFlags, kNone, "6.0.0", AclGetUser,
      "Return a user's flags, password hashes and permissions.", {}, "GETUSER <user>"},
     {"acl|help", 2, kLoading | kStale, kNone, "6.0.0", WriteHelp, "Print this help.", {}, "HELP"},
     {"acl|list", 2, kAdmin | kAclFlags, kNone, "6.0.0", AclList,
-     "List all users with their rules, one per line.", {}, "LIST"},
+     "List all roles and users with their rules, one per line.", {}, "LIST"},
     {"acl|load", 2, kAdmin | kAclFlags, kNone, "6.0.0", AclOnHost,
-     "Replace all users with those in the ACL file.", {}, "LOAD"},
+     "Replace all users and roles with those in the ACL file.", {}, "LOAD"},
     {"acl|log", -2, kAdmin | kAclFlags, kNone, "6.0.0", AclShowLog,
      "List recently denied commands and logins; RESET clears the log.", {}, "LOG [<count>|RESET]"},
+    {"acl|roles", 2, kAdmin | kAclFlags, kNone, "9.2.0", AclRoleNames, "List all role names.", {},
+     "ROLES"},
     {"acl|save", 2, kAdmin | kAclFlags, kNone, "6.0.0", AclOnHost,
-     "Write all users to the ACL file.", {}, "SAVE", kAclOnAllNodes},
+     "Write all users and roles to the ACL file.", {}, "SAVE", kAclOnAllNodes},
+    {"acl|setrole", -3, kAdmin | kAclFlags, kNone, "9.2.0", AclSetRole,
+     "Create a role or change its rules.", {}, "SETROLE <role> [<rule> ...]", kAclOnAllNodes},
     {"acl|setuser", -3, kAdmin | kAclFlags, kNone, "6.0.0", AclSetUser,
      "Create a user or change its rules.", {}, "SETUSER <user> [<rule> ...]", kAclOnAllNodes},
-    {"acl|users", 2, kAdmin | kAclFlags, kNone, "6.0.0", AclList, "List all user names.", {},
+    {"acl|users", 2, kAdmin | kAclFlags, kNone, "6.0.0", AclUserNames, "List all user names.", {},
      "USERS"},
     {"acl|whoami", 2, kAclFlags, kNone, "6.0.0", AclWhoAmI, "Return the user of this connection.", {},
      "WHOAMI"},

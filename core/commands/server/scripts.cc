@@ -51,7 +51,7 @@ void ScriptLoad(Call& call) {
   ScriptCache& scripts = call.data.scripting.scripts;
   const std::string digest = TextOf(Sha1(call.words[2]));
   if (scripts.Find(digest) == nullptr) {
-    const auto added = scripts.Add(digest, call.words[2]);
+    const auto added = scripts.Add(digest, call.words[2], /*keep=*/true);
     if (!added.ok()) return call.reply.Error("ERR " + std::string(added.status().message()));
   }
   scripts.Keep(digest);
@@ -121,7 +121,7 @@ constexpr Command kScriptCommands[] = {
     {"script|kill", 2, kNoScript | kAllowBusy, kScripting, "2.6.0", KillScript,
      "Stops the running script, unless it has already written.", {}, "KILL",
      "request_policy:all_shards response_policy:one_succeeded"},
-    {"script|load", 3, kNoScript | kStale, kScripting, "2.6.0", ScriptLoad,
+    {"script|load", 3, kDenyOom | kNoScript | kStale, kScripting, "2.6.0", ScriptLoad,
      "Adds a script to the cache without running it.", {}, "LOAD <script>",
      "request_policy:all_nodes response_policy:all_succeeded"},
     {"script|show", 3, kNoScript | kStale, kScripting, "8.0.0", ScriptShow,

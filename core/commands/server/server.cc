@@ -136,6 +136,8 @@ constexpr Command kServerCommands[] = {
     {"config|get", -3, kAdmin | kNoScript | kLoading | kStale, kNone, "2.0.0", Config,
      "Return the directives that match the patterns, with their values.", {}, "GET <pattern> ..."},
     {"config|help", 2, kLoading | kStale, kNone, "5.0.0", WriteHelp, "Print this help.", {}, "HELP"},
+    {"config|info", -3, kAdmin | kNoScript | kLoading | kStale, kNone, "9.2.0", Config,
+     "Describe the directives that match the patterns: type, flags and possible values.", {}, "INFO <pattern> ..."},
     {"config|resetstat", 2, kAdmin | kNoScript | kLoading | kStale, kNone, "2.0.0", Config,
      "Reset the statistics that INFO reports.", {}, "RESETSTAT",
      "request_policy:all_nodes response_policy:all_succeeded"},

@@ -6,24 +6,19 @@
 #include "core/commands/util/secrets.h"
 
 namespace gossamer {
-namespace {
-
-constexpr size_t kMaxWords = 32;
-constexpr size_t kMaxBytes = 128;  // of a word
-
-}  // namespace
 
 void CommandLog::Add(LoggedCommand entry, std::span<const std::string_view> words, size_t most,
-                     std::string_view name) {
+                     std::string_view name, LoggedWords limits) {
+  const auto [most_words, most_bytes] = limits;
   if (most == 0) return Clear();
   entry.id = ++last_id_;
-  const size_t kept = words.size() > kMaxWords ? kMaxWords - 1 : words.size();
+  const size_t kept = words.size() > most_words ? most_words - 1 : words.size();
   std::vector<std::string_view> words_shown = WithoutSecrets(words, name);
   words_shown.resize(kept);
   for (const std::string_view word : words_shown) {
-    std::string& shown = entry.words.emplace_back(word.substr(0, kMaxBytes));
-    if (word.size() > kMaxBytes) {
-      shown += "... (" + std::to_string(word.size() - kMaxBytes) + " more bytes)";
+    std::string& shown = entry.words.emplace_back(word.substr(0, most_bytes));
+    if (word.size() > most_bytes) {
+      shown += "... (" + std::to_string(word.size() - most_bytes) + " more bytes)";
     }
   }
   if (kept < words.size()) {

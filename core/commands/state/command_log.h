@@ -22,13 +22,19 @@ struct LoggedCommand {
   std::string client_name;
 };
 
+// How much of a command is logged.
+struct LoggedWords {
+  size_t most_words = 32;   // at least 2
+  size_t most_bytes = 128;  // of a word
+};
+
 class CommandLog {
  public:
   const std::deque<LoggedCommand>& entries() const { return entries_; }
   // Adds an entry with the words of the command, and drops those above `most`. `name` is as for
   // WithoutSecrets.
   void Add(LoggedCommand entry, std::span<const std::string_view> words, size_t most,
-           std::string_view name = {});
+           std::string_view name = {}, LoggedWords limits = {});
   void Clear() { entries_.clear(); }
 
  private:

@@ -27,6 +27,7 @@
 #include "core/commands/acl/acl_users.h"
 #include "core/commands/state/command_log.h"
 #include "core/commands/state/commit_gate.h"
+#include "core/commands/state/hot_keys.h"
 #include "core/commands/state/key_events.h"
 #include "core/commands/state/key_tracking.h"
 #include "core/commands/state/latency_histogram.h"
@@ -50,6 +51,7 @@ struct EvictionPolicy {
   enum class Order : uint8_t { kNone, kLeastRecent, kLeastFrequent, kRandom, kSoonestExpiry };
   Order order = Order::kNone;
   bool only_expiring = false;
+  bool ignores_reads = false;  // only a write makes a key recent
   friend bool operator==(const EvictionPolicy&, const EvictionPolicy&) = default;
 };
 
@@ -247,7 +249,7 @@ struct ClusterView {
 struct DataState {
   DataState(const Keyspace::Shape& shape, const Renames& renamed, std::string history,
             uint64_t seed)
-      : keys(shape), commands(renamed), log(std::move(history)), rng(seed, "data") {
+      : keys(shape), commands(renamed), log(std::move(history)), rng(seed, "data"), hot_keys(seed) {
     stats_by_command.resize(commands.rows().size());
   }
 
@@ -360,6 +362,7 @@ struct DataState {
   // is.
   uint64_t reroutes = 0;
   LogTerm log_term;
+  HotKeys hot_keys;
 };
 
 // An empty replica loads a full sync while it arrives, and the keys appear at its end.

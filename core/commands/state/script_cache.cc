@@ -6,6 +6,13 @@
 #include "core/commands/util/names.h"
 
 namespace gossamer {
+namespace {
+
+size_t BytesOfScript(const std::pair<const std::string, CachedScript>& script) {
+  return script.first.size() + script.second.body.size() + sizeof(CachedScript);
+}
+
+}  // namespace
 
 const CachedScript* ScriptCache::Find(std::string_view digest) const {
   constexpr size_t kDigits = 40;
@@ -22,8 +29,8 @@ const CachedScript* ScriptCache::Use(std::string_view digest) {
   return script;
 }
 
-absl::StatusOr<const CachedScript*> ScriptCache::Add(std::string_view digest,
-                                                     std::string_view body) {
+absl::StatusOr<const CachedScript*> ScriptCache::Add(std::string_view digest, std::string_view body,
+                                                     bool keep) {
   CachedScript script;
   if (const std::string wrong = ReadScriptFlags(body, &script.flags); !wrong.empty()) {
     return absl::InvalidArgumentError(wrong);
@@ -36,33 +43,45 @@ absl::StatusOr<const CachedScript*> ScriptCache::Add(std::string_view digest,
   if (!reference.ok()) return reference.status();
   script.reference = *reference;
   script.body = std::string(body);
-  if (evaluated_.size() >= kMaxEvaluated) {
-    Remove(scripts_.find(evaluated_.front()));
-    ++evicted_;
-  }
-  bytes_ += digest.size() + body.size() + sizeof(CachedScript);
   const auto added = scripts_.emplace(digest, std::move(script)).first;
+  bytes_ += BytesOfScript(*added);
+  evaluated_bytes_ += BytesOfScript(*added);
+  if (!keep) EvictDownTo(kMaxEvaluated - 1);
   added->second.place = evaluated_.insert(evaluated_.end(), std::string(digest));
+  if (keep) Keep(digest);
   return &added->second;
 }
 
 void ScriptCache::Keep(std::string_view digest) {
-  CachedScript& script = scripts_.find(digest)->second;
-  if (!std::exchange(script.loaded, true)) evaluated_.erase(script.place);
+  auto& script = *scripts_.find(digest);
+  if (std::exchange(script.second.loaded, true)) return;
+  evaluated_.erase(script.second.place);
+  evaluated_bytes_ -= BytesOfScript(script);
 }
 
-void ScriptCache::Remove(Scripts::iterator script) {
-  engine_->Forget(script->second.reference);
-  if (!script->second.loaded) evaluated_.erase(script->second.place);
-  bytes_ -= script->first.size() + script->second.body.size() + sizeof(CachedScript);
-  scripts_.erase(script);
+void ScriptCache::Limit(size_t most_bytes) {
+  most_evaluated_bytes_ = most_bytes;
+  EvictDownTo(kMaxEvaluated);
+}
+
+void ScriptCache::EvictDownTo(size_t scripts) {
+  while (!evaluated_.empty() &&
+         (evaluated_.size() > scripts || evaluated_bytes_ > most_evaluated_bytes_)) {
+    const auto oldest = scripts_.find(evaluated_.front());
+    engine_->Forget(oldest->second.reference);
+    bytes_ -= BytesOfScript(*oldest);
+    evaluated_bytes_ -= BytesOfScript(*oldest);
+    evaluated_.pop_front();
+    scripts_.erase(oldest);
+    ++evicted_;
+  }
 }
 
 void ScriptCache::Clear() {
   scripts_.clear();
   evaluated_.clear();
   engine_ = nullptr;
-  bytes_ = 0;
+  bytes_ = evaluated_bytes_ = 0;
 }
 
 }  // namespace gossamer

@@ -1,7 +1,7 @@
 // The ScriptCache keeps the scripts that clients run again by their digest.
 //
 // Scripts cached by EVAL are evicted in LRU order; those from SCRIPT LOAD stay until SCRIPT FLUSH.
-// SOURCE: Valkey 9.1, eval.c. Thread safety: none.
+// SOURCE: Valkey 9.2, eval.c. Thread safety: none.
 #ifndef GOSSAMER_CORE_COMMANDS_STATE_SCRIPT_CACHE_H_
 #define GOSSAMER_CORE_COMMANDS_STATE_SCRIPT_CACHE_H_
 
@@ -36,11 +36,15 @@ class ScriptCache {
   const CachedScript* Find(std::string_view digest) const;
   // Like Find, but marks the script as recently used, which delays its eviction.
   const CachedScript* Use(std::string_view digest);
-  // Adds a script. `digest` is that of the body, in lower case.
-  absl::StatusOr<const CachedScript*> Add(std::string_view digest, std::string_view body);
+  // Adds a script. `digest` is that of the body, in lower case. One to `keep` evicts no other.
+  absl::StatusOr<const CachedScript*> Add(std::string_view digest, std::string_view body,
+                                          bool keep = false);
   // Exempts a cached script from eviction until Clear.
   void Keep(std::string_view digest);
   void Clear();
+  // Sets how much memory the scripts of EVAL may have, and evicts down to that. A script that is
+  // added stays even if it alone has more. REQUIRES: no script runs.
+  void Limit(size_t most_bytes);
 
   // Scripts are run by this. REQUIRES: one was added since the last Clear.
   ScriptEngine& engine() { return *engine_; }
@@ -54,12 +58,14 @@ class ScriptCache {
  private:
   using Scripts = std::map<std::string, CachedScript, std::less<>>;
 
-  void Remove(Scripts::iterator script);
+  void EvictDownTo(size_t scripts);
 
   std::unique_ptr<ScriptEngine> engine_;  // made when it is needed
   Scripts scripts_;                       // by digest
   std::list<std::string> evaluated_;      // digests, by the last use
   size_t bytes_ = 0;
+  size_t evaluated_bytes_ = 0;
+  size_t most_evaluated_bytes_ = SIZE_MAX;
   uint64_t evicted_ = 0;
 };
 

@@ -220,6 +220,7 @@ struct Session {
   // What the host keeps of a request besides input_bytes: the positions of the words of an
   // incomplete one, or the copy of a blocked one and its places in the queues of keys.
   size_t request_bytes = 0;
+  bool priority = false;  // it came from one of priority-subnets
 
   size_t memory_bytes() const {
     return sizeof(Session) + input_bytes + awaited_bytes + output_bytes + name_bytes +

@@ -22,6 +22,7 @@ std::span<const Command> FunctionCommands();
 std::span<const Command> GeoCommands();
 std::span<const Command> HashCommands();
 std::span<const Command> HashExpiryCommands();
+std::span<const Command> HotKeyCommands();
 std::span<const Command> HyperLogLogCommands();
 std::span<const Command> KeyCommands();
 std::span<const Command> ListCommands();

@@ -356,6 +356,7 @@ void FlushDb(Call& call) {
   if (!ReadFlushMode(call)) return;
   const uint64_t removed = call.data.keys.size(call.session.database);
   call.data.migrations.OnFlush(SlotSet::All());
+  call.data.hot_keys.Forget(call.session.database.value);
   if (removed == call.data.keys.size() && !call.data.keys.has_barrier()) {
     DropAllKeys(call);
   } else {
@@ -373,6 +374,7 @@ void FlushAll(Call& call) {
   call.host.BeforeFlush();
   call.data.migrations.OnFlush(SlotSet::All());
   DropAllKeys(call);
+  call.data.hot_keys.Reset(call.data.now.mono);
   call.host.AfterFlushAll();
   Changed(call, std::max<uint64_t>(removed, 1));
   call.reply.Simple("OK");

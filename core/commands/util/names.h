@@ -14,7 +14,7 @@ namespace gossamer {
 inline constexpr std::string_view kRedisVersion = "7.2.4";
 
 // The names and versions that scripts see.
-inline constexpr ServerNames kServerNames = {"gossamer", "9.1.0", kRedisVersion};
+inline constexpr ServerNames kServerNames = {"gossamer", "9.2.0", kRedisVersion};
 // All scripts together, and all functions together, may use so much memory.
 inline constexpr size_t kMaxScriptBytes = size_t{1} << 30;
 inline constexpr size_t kMostScriptBytes = kMaxScriptBytes;  // the name in 0.2.0

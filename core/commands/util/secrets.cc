@@ -6,7 +6,6 @@
 #include "core/base/strings.h"
 
 namespace gossamer {
-namespace {
 
 bool IsSecretDirective(std::string_view name) {
   constexpr std::string_view kSecret[] = {"requirepass",
@@ -15,12 +14,11 @@ bool IsSecretDirective(std::string_view name) {
                                           "primaryuser",
                                           "masteruser",
                                           "tls-key-file-pass",
+                                          "tls-alt-key-file-pass",
                                           "tls-client-key-file-pass"};
   return std::any_of(std::begin(kSecret), std::end(kSecret),
                      [name](std::string_view secret) { return IsWord(name, secret); });
 }
-
-}  // namespace
 
 std::vector<std::string_view> WithoutSecrets(std::span<const std::string_view> words,
                                              std::string_view name) {

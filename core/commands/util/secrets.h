@@ -9,6 +9,9 @@
 
 namespace gossamer {
 
+// Says whether the value of a directive is a credential.
+bool IsSecretDirective(std::string_view name);
+
 // `name` is the command's original name, if that may differ from the first argument.
 // REQUIRES: `words` is not empty.
 std::vector<std::string_view> WithoutSecrets(std::span<const std::string_view> words,

@@ -7,18 +7,19 @@
 
 #include "absl/status/status.h"
 #include "core/base/strings.h"
-#include "core/commands/util/glob.h"
 #include "core/config/config_rewrite.h"
 #include "core/config/data_options.h"
 #include "core/config/directives.h"
 #include "core/config/user_directives.h"
+#include "core/node/admin/config_info.h"
 #include "core/node/admin/host_commands.h"
 #include "core/storage/aof_files.h"
 
 namespace gossamer::server {
 
 void HostCommands::RunConfig(Call& call) {
-  if (IsWord(call.words[1], "get")) return ConfigGet(call);
+  if (IsWord(call.words[1], "get")) return ConfigGet(call, config_);
+  if (IsWord(call.words[1], "info")) return ConfigInfo(call);
   if (IsWord(call.words[1], "set")) return ConfigSet(call);
   if (IsWord(call.words[1], "rewrite")) {
     if (ConfigRewrite(call, /*all=*/false)) call.reply.Simple("OK");
@@ -43,7 +44,7 @@ bool HostCommands::ConfigRewrite(Call& call, bool all) {
   if (config_.file.empty()) {
     return Reject(call, "ERR The server is running without a config file");
   }
-  config_.users = DirectivesOf(call.data.users, config_);
+  StoreUsers(call.data.users, &config_);
   const absl::StatusOr<std::string> text = RewrittenConfigFile(env_.disk.reader(), config_, all);
   const absl::Status rewritten =
       text.ok() ? env_.disk.WriteAtomically(config_.file, *text) : text.status();
@@ -56,40 +57,15 @@ bool HostCommands::ConfigRewrite(Call& call, bool all) {
   return Reject(call, "ERR Rewriting config file: " + error);
 }
 
-// Shows a directive under each of its names that a pattern matches.
-void HostCommands::ConfigGet(Call& call) {
-  std::vector<std::string> names = DirectiveNames();
-  for (const DirectiveAlias& alias : DirectiveAliases()) names.emplace_back(alias.alias);
-  const auto patterns = call.words.subspan(2);
-  std::vector<std::pair<std::string, std::string>> found;
-  for (const std::string& name : names) {
-    const Directive* const directive = FindDirective(name);
-    const bool hidden = directive != nullptr && directive->hidden;
-    const bool wanted = std::any_of(patterns.begin(), patterns.end(), [&](std::string_view p) {
-      return hidden ? Lower(p) == name : GlobMatches(Lower(p), name);
-    });
-    std::string text;
-    if (wanted && DirectiveText(name, config_, &text)) found.emplace_back(name, text);
-  }
-  std::sort(found.begin(), found.end());
-  call.reply.Map(found.size());
-  for (const auto& [name, text] : found) {
-    call.reply.Bulk(name);
-    call.reply.Bulk(text);
-  }
-}
-
 namespace {
 
 void RefuseSet(Call& call, const std::string& name, const std::string& why) {
   call.reply.Error("ERR CONFIG SET failed (possibly related to argument '" + name + "') - " + why);
 }
 
-// Says whether a client could use the directive to overwrite any file of the server's user, or to
-// weaken the sandbox of scripts.
-bool IsProtected(std::string_view name, std::string_view value) {
-  return name == "dir" || name == "dbfilename" ||
-         (CanonicalName(name) == "lua-enable-insecure-api" && !IsWord(value, "no"));
+// Anybody may turn the insecure functions of scripts off.
+bool IsProtectedChange(std::string_view name, std::string_view value) {
+  return IsProtected(name) && !(name.starts_with("lua-") && IsWord(value, "no"));
 }
 
 // Tools that write back what CONFIG GET * showed leave out what Valkey cannot set. They do not know
@@ -146,9 +122,10 @@ bool HostCommands::ReadSettings(Call& call, ServerConfig* next, std::set<std::st
     absl::Status applied;
     if (!IsSettable(name)) {
       applied = absl::InvalidArgumentError("can't set immutable config");
-    } else if (IsProtected(name, value) && !Admits(config_.protected_access, call.session.local)) {
+    } else if (IsProtectedChange(name, value) &&
+               !Admits(config_.protected_access, call.session.local)) {
       applied = absl::PermissionDeniedError("can't set protected config");
-    } else if (IsProtected(name, value) && call.data.loading) {
+    } else if (IsProtectedChange(name, value) && call.data.loading) {
       return Reject(call, kLoadingError);
     } else if (!seen->insert(std::string(CanonicalName(name))).second) {
       applied = absl::InvalidArgumentError("duplicate parameter");
@@ -172,14 +149,12 @@ void HostCommands::ConfigSet(Call& call) {
   std::set<std::string> seen;
   if (!ReadSettings(call, &next, &seen)) return;
   FollowPorts(config_, seen, &next);
-  // Of what can be set, only these directives can contradict others.
   if (const absl::Status whole = FinishConfig(&next); !whole.ok()) {
-    if (next.sync.enabled && !next.cluster_enabled) {
-      return RefuseSet(call, "sync-replication", std::string(whole.message()));
-    }
-    const char* const port = next.port != config_.port ? "port" : "tls-port";
-    const bool unbound = next.bind.empty() && seen.contains("bind");
-    return RefuseSet(call, unbound ? "bind" : port, std::string(whole.message()));
+    const std::string why(whole.message());
+    // The error names the directives that contradict each other.
+    const auto named =
+        std::ranges::find_if(seen, [&](const auto& name) { return why.contains(name); });
+    return RefuseSet(call, named == seen.end() ? std::string(call.words[2]) : *named, why);
   }
   // The first rewrite would be retried until the owner of the files stops, and then replace them.
   if (next.append_only && !config_.append_only) {

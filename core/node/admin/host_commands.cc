@@ -124,6 +124,7 @@ void HostCommands::RunInfo(Call& call) {
     facts.most_input = std::max<uint64_t>(facts.most_input, session->input_bytes);
     facts.most_output = std::max<uint64_t>(facts.most_output, session->output_bytes);
   }
+  facts.priority_clients = parts_.clients->priority_clients();
   facts.client_bytes = parts_.clients->CountBytes();
   for (const Session* session : exports()) {
     if (session->exports_slots) facts.export_bytes += session->memory_bytes();

@@ -107,7 +107,6 @@ class HostCommands final : public CommandHost {
   // DEBUG RESTART.
   void Restart(Call& call);
   void ReplicaOf(Call& call);
-  void ConfigGet(Call& call);
   void ConfigSet(Call& call);
   // Applies the words of CONFIG SET to *next. Returns false after an error reply.
   bool ReadSettings(Call& call, ServerConfig* next, std::set<std::string>* seen);

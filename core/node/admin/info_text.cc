@@ -119,6 +119,7 @@ void AddServer(const ServerFacts& facts, const ServerConfig& config, Sections* o
 void AddClients(const ServerFacts& facts, const ServerConfig& config, const DataState& data,
                 Sections* out) {
   out->Count("connected_clients", facts.clients);
+  out->Count("connected_priority_clients", facts.priority_clients);
   out->Count("cluster_connections", facts.bus.links);
   out->Add("maxclients", config.max_clients);
   out->Count("client_recent_max_input_buffer", facts.most_input);
@@ -339,6 +340,7 @@ void AddStats(const ServerStats& port, const DataState& state, Sections* out) {
   out->Add("instantaneous_input_repl_kbps", Ratio(port.replication_in_bytes_per_s.value(), 1024));
   out->Add("instantaneous_output_repl_kbps", Ratio(port.replication_out_bytes_per_s.value(), 1024));
   out->Count("rejected_connections", port.rejected);
+  out->Count("rejected_priority_connections", port.rejected_priority);
   out->Count("expired_keys", data.expired);
   out->Count("expired_fields", data.expired_fields);
   AddStaleShares(state, out);
@@ -511,6 +513,7 @@ void AddTls(const TlsFacts& facts, int64_t now_s, Sections* out) {
     out->Add(name + "_expires_in_seconds", std::max<int64_t>(certificate.expires_s - now_s, 0));
   };
   add("tls_server_cert", facts.server);
+  add("tls_server_alt_cert", facts.alternative);
   add("tls_client_cert", facts.client);
   add("tls_ca_cert", facts.authority);
 }

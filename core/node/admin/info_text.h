@@ -1,5 +1,5 @@
 // InfoText() is the text of INFO.
-// SOURCE: Valkey 9.1, server.c genValkeyInfoString().
+// SOURCE: Valkey 9.2, server.c genValkeyInfoString().
 #ifndef GOSSAMER_CORE_NODE_ADMIN_INFO_TEXT_H_
 #define GOSSAMER_CORE_NODE_ADMIN_INFO_TEXT_H_
 
@@ -37,6 +37,7 @@ struct ServerFacts {
   int64_t uptime_s = 0;
   Instant shutdown_at = kNever;  // at the latest
   size_t clients = 0;
+  size_t priority_clients = 0;
   size_t blocked_clients = 0;
   size_t awaited_keys = 0;
   size_t keys_awaited_by_groups = 0;

@@ -38,8 +38,14 @@ std::optional<std::string_view> ClientTable::Refusal(const PeerInfo& peer, size_
     return kProtected;
   }
   const size_t most = std::min(room, static_cast<size_t>(config_.max_clients));
-  if (connections_.size() < most) return std::nullopt;
+  const bool priority = config_.priority_subnets.Contain(peer.address);
+  const size_t reserved =
+      priority || config_.priority_subnets.empty() ? 0 : config_.reserved_clients;
+  // The clients from priority-subnets use up the reserve first.
+  if (connections_.size() + reserved - std::min(reserved, priority_clients_) < most)
+    return std::nullopt;
   ++stats_.rejected;
+  if (priority) ++stats_.rejected_priority;
   return peer.tls ? "" : kTooMany;
 }
 

@@ -97,6 +97,7 @@ class ClientTable {
   // Releases all held replies, because synchronous replication is off.
   void DropConditions();
   size_t held_clients() const { return at_gate_.size(); }
+  size_t priority_clients() const { return priority_clients_; }
   // Returns the memory of all clients but replicas. What they share counts once.
   size_t CountBytes() const;
 
@@ -152,6 +153,7 @@ class ClientTable {
   size_t own_bytes_ = 0;                     // of all clients but replicas, without shared_
   SharedBlocks shared_;
   uint64_t last_id_ = 0;
+  size_t priority_clients_ = 0;  // the connections from priority-subnets
 };
 
 }  // namespace gossamer::server

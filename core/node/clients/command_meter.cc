@@ -85,7 +85,8 @@ inline void CommandMeter::CountForCommand(uint64_t ticks, const Command& command
 void CommandMeter::Note(int64_t size, const Request& request, const Session& session,
                         const CommandLogLimit& limit, CommandLog* log) {
   log->Add({0, data_.now.wall.ms() / 1000, size, {}, session.address, session.name}, request.words,
-           static_cast<size_t>(limit.kept), data_.commands.OriginalName(request.words[0]));
+           static_cast<size_t>(limit.kept), data_.commands.OriginalName(request.words[0]),
+           config_.logged_words);
 }
 
 }  // namespace gossamer::server

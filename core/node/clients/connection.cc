@@ -42,6 +42,8 @@ Connection::Connection(ClientTable* table, ClientSocket* socket, const PeerInfo&
   session_.ipv6 = peer.ipv6;
   session_.local = peer.loopback;
   session_.tls = peer.tls;
+  session_.priority = table_.config_.priority_subnets.Contain(peer.address);
+  if (session_.priority) ++table_.priority_clients_;
   session_.buffer = &out_;
   // A client that came before there was a password stays.
   session_.authenticated = data_.users.open();
@@ -60,6 +62,7 @@ void Connection::Close() {
   if (std::exchange(at_gate_, false)) std::erase(table_.at_gate_, this);
   EndSession(&data_, &session_);
   table_.connections_.erase(session_.id);
+  if (session_.priority) --table_.priority_clients_;
   table_.monitors_.erase(session_.id);
   socket_.Close();
 }

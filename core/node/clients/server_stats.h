@@ -37,8 +37,9 @@ struct ServerStats {
   }
 
   uint64_t connections = 0;
-  uint64_t rejected = 0;  // above maxclients
-  uint64_t net_in = 0;    // bytes
+  uint64_t rejected = 0;           // above maxclients
+  uint64_t rejected_priority = 0;  // those among them from priority-subnets
+  uint64_t net_in = 0;             // bytes
   uint64_t net_out = 0;
   uint64_t reads = 0;
   uint64_t writes = 0;

@@ -35,6 +35,7 @@ void PrimaryLink::OnChannelLost(const std::string& why) {
 size_t PrimaryLink::MaxHeldBytes() const {
   constexpr size_t kWhilePausedBytes = size_t{16} << 20;
   if (!buffers_) return kWhilePausedBytes;
+  if (config_.sync_buffer_bytes != 0) return config_.sync_buffer_bytes;
   const uint64_t limit_bytes = config_.output_limits[1].hard_bytes;
   return limit_bytes == 0 ? SIZE_MAX : limit_bytes;
 }

@@ -94,7 +94,7 @@ std::optional<ServerFields> ReadUsers(const resp::Reply& reply, const SecretNumb
   ServerFields users;
   for (const resp::Reply& line : reply.items) {
     const std::vector<std::string_view> parts = SplitWords(line.text);
-    if (parts.size() < 2 || parts[0] != "user") return std::nullopt;
+    if (parts.size() < 2 || (parts[0] != "user" && parts[0] != "role")) return std::nullopt;
     std::vector<std::string> rules;
     for (size_t i = 2; i < parts.size(); ++i) {
       if (IsImpliedRule(parts[i])) continue;
@@ -105,7 +105,9 @@ std::optional<ServerFields> ReadUsers(const resp::Reply& reply, const SecretNumb
     // The Helm chart's jobs leave such a user until a restart.
     if (parts[1].starts_with("gossamer-job-") && std::ranges::contains(parts, "off")) continue;
     SortRunsOfRules(&rules);
-    users.emplace(parts[1], absl::StrJoin(rules, " "));
+    // A role may have the name of a user.
+    users.emplace(std::string(parts[1]) + (parts[0] == "role" ? " (a role)" : ""),
+                  absl::StrJoin(rules, " "));
   }
   return users.empty() ? std::nullopt : std::optional(users);
 }

@@ -175,5 +175,69 @@ TEST(Acl, AFileNamesTheLineOfAnErrorAndNoPassword) {
   EXPECT_THAT(error, ::testing::Not(HasSubstr("s3cret")));
 }
 
+// The replies are those of Valkey 9.2.2.
+TEST(AclRoles, AreShownAndHashedAsByValkey) {
+  CommandRig rig;
+  EXPECT_EQ(rig("ACL DIGEST"),
+            "\"19566a9119379147926cb177af97ea4c8cc6cd5ef252ae6e6a0c587ae174e731\"");
+  EXPECT_EQ(rig("ACL SETROLE r ~a* +get (+set ~b)"), "OK");
+  EXPECT_EQ(rig("ACL SETUSER u on >pw role=r,r"), "OK");
+  EXPECT_EQ(rig("ACL DIGEST"),
+            "\"e7aebb1d72cb2886886eac9167defce58fa93f4e2581e707a42626ba1d9c4a1a\"");
+  EXPECT_EQ(rig("ACL GETROLE r"),
+            R"(["commands", "-@all +get", "keys", "~a*", "channels", "", "databases", "alldbs", )"
+            R"("selectors", [["commands", "-@all +set", "keys", "~b", "channels", "", )"
+            R"("databases", "alldbs"]], "users", ["u"]])");
+  EXPECT_THAT(rig("ACL GETUSER u"), ::testing::EndsWith(R"("roles", ["r"]])"));
+  EXPECT_EQ(rig("ACL ROLES"), R"(["r"])");
+  EXPECT_EQ(rig("ACL GETROLE u"), "nil");
+}
+
+TEST(AclRoles, AChangeReachesTheSessionsOfItsUsers) {
+  UserRig rig("+acl");
+  rig("ACL SETROLE reader +get ~a");
+  rig("ACL SETROLE writer +set ~b");
+  rig("ACL SETUSER u role=reader,writer");
+  EXPECT_EQ(rig("GET a"), "nil");
+  EXPECT_EQ(rig("SET b 1"), "OK");
+  EXPECT_EQ(rig("SET a 1"), kKeyDenied);
+  rig("ACL SETROLE reader +@all allkeys allchannels");
+  EXPECT_EQ(rig("SET a 1"), "OK");
+  rig("ACL SETROLE reader -set");
+  EXPECT_EQ(rig("SET a 1"), kKeyDenied);
+  rig("ACL SETUSER u resetroles");
+  EXPECT_THAT(rig("GET a"), HasSubstr("NOPERM"));
+}
+
+TEST(AclRoles, ARefusedCommandChangesNothing) {
+  CommandRig rig;
+  rig("ACL SETROLE held +get");
+  rig("ACL SETROLE free +get");
+  rig("ACL SETUSER u role=held");
+  const std::string before = rig("ACL LIST");
+  for (const std::string bad :
+       {"SETROLE held +set on", "SETROLE held >pw", "SETROLE held reset", "SETROLE held role=free",
+        "SETROLE new (+get", "SETROLE a,b", "SETROLE ''", "SETROLE 'a b'", "SETROLE 'a\"'",
+        "SETUSER u role=", "SETUSER u role=free,", "SETUSER u role=free,none",
+        "SETUSER u (role=free)", "DELROLE free held"}) {
+    EXPECT_THAT(rig("ACL " + bad), ::testing::StartsWith("ERR ")) << bad;
+    EXPECT_EQ(rig("ACL LIST"), before) << bad;
+  }
+  rig("ACL DELUSER u");
+  EXPECT_EQ(rig("ACL DELROLE free held none"), "2");
+}
+
+TEST(AclRoles, AFileMayDefineThemBelowTheirUsers) {
+  const CommandTable table({});
+  AclUsers users(&table);
+  EXPECT_EQ(users.ReadFile("user a role=r\nrole r +get\n", "f"), "");
+  EXPECT_EQ(users.FileText(),
+            "role r resetchannels -@all +get\nuser a off resetchannels -@all role=r\n"
+            "user default on nopass ~* &* +@all\n");
+  EXPECT_THAT(users.ReadFile("\nrole r\n", "f"), HasSubstr("f:2: Duplicate role 'r'"));
+  EXPECT_THAT(users.ReadFile("user b role=none\n", "f"), HasSubstr("'role=none'"));
+  EXPECT_THAT(users.ReadFile("role s >s3cret\n", "f"), ::testing::Not(HasSubstr("s3cret")));
+}
+
 }  // namespace
 }  // namespace gossamer

@@ -177,5 +177,17 @@ TEST_F(Eviction, FlushedKeysThatASnapshotKeepsLeaveRoomForNewOnes) {
   }
 }
 
+TEST(Eviction, WithAnLrmPolicyOnlyWritesMakeAKeyRecent) {
+  CommandRig rig;
+  rig.data.options.eviction = {.order = EvictionPolicy::Order::kLeastRecent, .ignores_reads = true};
+  rig("SET s 1");
+  rig("HSET h f 1");
+  rig.Advance(Seconds(9));
+  for (const char* line : {"GET s", "HGET h f", "COPY s other"}) rig(line);
+  EXPECT_EQ(rig("OBJECT IDLETIME s") + rig("OBJECT IDLETIME h"), "99");
+  for (const char* line : {"INCR s", "HSET h f 2"}) rig(line);
+  EXPECT_EQ(rig("OBJECT IDLETIME s") + rig("OBJECT IDLETIME h"), "00");
+}
+
 }  // namespace
 }  // namespace gossamer

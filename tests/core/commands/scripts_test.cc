@@ -5,6 +5,7 @@
 #include <vector>
 
 #include "core/base/quoted_words.h"
+#include "core/base/sha1.h"
 #include "core/commands/dispatch/dump_loader.h"
 #include "core/commands/state/script_cache.h"
 #include "tests/core/commands/command_rig.h"
@@ -296,6 +297,27 @@ TEST(ReadOnlyTablesTest, RawAccessSeesTheirContents) {
              "return {type(rawget(_G, 'KEYS')), type(rawget(_G, 'none')), type((next(math)))}",
              "0"}),
       R"(["table", "nil", "string"])");
+}
+
+TEST(Scripts, AMemoryLimitEvictsOnlyThoseOfEval) {
+  CommandRig rig;
+  ScriptCache& scripts = rig.data.scripting.scripts;
+  const auto body = [](int number) {
+    return "return " + std::to_string(number) + " --" + std::string(10'000, 'x');
+  };
+  const auto cached = [&](int number) {
+    return scripts.Find(TextOf(Sha1(body(number)))) != nullptr;
+  };
+  scripts.Limit(25'000);
+  for (const int number : {1, 2}) rig.Run({"EVAL", body(number), "0"});
+  for (const int number : {7, 8, 9}) rig.Run({"SCRIPT", "LOAD", body(number)});
+  EXPECT_EQ(scripts.evicted(), 0U);
+  for (const int number : {1, 3}) rig.Run({"EVAL", body(number), "0"});
+  EXPECT_TRUE(cached(1) && !cached(2) && cached(3));
+  scripts.Limit(1);
+  EXPECT_EQ(scripts.size(), 3U);
+  EXPECT_EQ(rig.Run({"EVAL", body(4), "0"}), "4");
+  EXPECT_TRUE(cached(4) && cached(7) && cached(8) && cached(9));
 }
 
 }  // namespace

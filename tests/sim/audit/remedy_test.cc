@@ -374,6 +374,7 @@ TEST(CopiesTest, SecretsAreComparedButNotKept) {
   EXPECT_NE(rules("on #abc"), rules("on #def"));
   EXPECT_EQ(ReadUsers(ListReply({"user a on", "user gossamer-job-1-x off +@all"}), number)->size(),
             1U);
+  EXPECT_EQ(ReadUsers(ListReply({"role a +get", "user a on role=a"}), number).value().size(), 2U);
   EXPECT_NE(rules("+@read -get"), rules("-get +@read"));
   for (const char* name :
        {"requirepass", "masterauth", "tls-key-file-pass", "ldap.bind_key", "hz"}) {

@@ -34,14 +34,14 @@ constexpr Exclusion kCommandsNotDrawn[] = {
      "cluster|replicas cluster|slaves cluster|getslotmigrations commandlog|get commandlog|len "
      "commandlog|reset config|get config|resetstat latency|doctor latency|graph latency|histogram "
      "latency|history latency|latest latency|reset module|list monitor slowlog|get slowlog|len "
-     "slowlog|reset"},
+     "slowlog|reset acl|digest acl|getrole acl|roles config|info hotkeys|get hotkeys|reset"},
     {"it affects only one client's connection", "client|no-evict client|unblock"},
     {"the server has no modules", "module|load module|loadex module|unload"},
     {"nodes send it to each other", "cluster|syncslots psync replconf sync"},
     {"it is refused in cluster mode", "failover replicaof slaveof"},
     {"it is for tests, and promises nothing", "debug pfdebug pfselftest"},
     {"simulated nodes have only the default user, and edit-config stands for their files",
-     "acl|deluser acl|load acl|save config|rewrite"},
+     "acl|delrole acl|deluser acl|load acl|save acl|setrole config|rewrite"},
     {"it works only on an empty node, before the cluster is created",
      "cluster|flushslots cluster|set-config-epoch"},
     {"nodes save every change by themselves", "cluster|saveconfig"},
@@ -53,7 +53,11 @@ constexpr Exclusion kDirectivesNotDrawn[] = {
      "cluster-announce-bus-port cluster-announce-client-ipv4 cluster-announce-client-ipv6 "
      "cluster-announce-client-port cluster-announce-client-tls-port cluster-announce-ip "
      "cluster-announce-port cluster-announce-tls-port cluster-config-file cluster-enabled "
-     "cluster-port tls-cluster"},
+     "cluster-port tls-cluster cluster-bus-port-protected-mode"},
+    {"it is a directive of Redis that the server does not obey",
+     "cluster-compatibility-sample-ratio cluster-slot-migration-handoff-max-lag-bytes "
+     "cluster-slot-migration-max-archived-tasks cluster-slot-migration-sync-buffer-drain-timeout "
+     "cluster-slot-migration-write-pause-timeout"},
     {"it changes only what a node reports",
      "cluster-announce-human-nodename cluster-slot-migration-log-max-len "
      "cluster-slot-stats-enabled"},

@@ -192,6 +192,73 @@ TEST(ServerConfig, StockFilesOfEveryReleaseAreTaken) {
   }
 }
 
+// The files named "all" have every directive of that server, with its default.
+TEST(ServerConfig, FilesOfTheCurrentReleasesAreTaken) {
+  for (const std::string name :
+       {"valkey-9.2", "valkey-9.2-all", "redis-8.10", "redis-8.12", "redis-8.12-all"}) {
+    const std::string path =
+        GOSSAMER_SOURCE_DIR "/tests/tools/gossamer_server/conf/" + name + ".conf";
+    ServerConfig config(Origin{.valkey_defaults = true});
+    EXPECT_EQ(ApplyConfigFile(path, LocalFiles(), &config), absl::OkStatus());
+    EXPECT_EQ(FinishConfig(&config), absl::OkStatus());
+    if (!name.starts_with("valkey")) continue;
+    EXPECT_EQ(IgnoredDirectives(config, ServerConfig()), std::vector<std::string>()) << name;
+  }
+}
+
+TEST(ServerConfig, WhatWouldDropAProtectionOrDataIsRefused) {
+  for (const char* text :
+       {"preload-file rdb:/backup.rdb\n", "cluster-bus-port-protected-mode yes\n",
+        "tls-expected-peer-name 10.0.0.1\n", "tls-expected-peer-name \" \"\n",
+        "aclfile users.acl\nrole r +get\n", "cluster-announce-ip 10.0.0.1:6380\n"}) {
+    ServerConfig config;
+    absl::Status read = ApplyConfigText(text, "x", LocalFiles(), &config);
+    read.Update(FinishConfig(&config));
+    EXPECT_NE(read, absl::OkStatus()) << text;
+  }
+  ServerConfig config;
+  EXPECT_EQ(ApplyConfigText("cluster-bus-port-protected-mode yes\ntls-cluster yes\ntls-port 7000\n"
+                            "cluster-announce-ip fe80::1%eth0\n",
+                            "x", LocalFiles(), &config),
+            absl::OkStatus());
+  EXPECT_EQ(FinishConfig(&config), absl::OkStatus());
+}
+
+TEST(ServerConfig, ValuesOfTheCurrentReleases) {
+  const auto shown = [](const std::string& name, const std::string& value) {
+    ServerConfig config;
+    std::string text = "refused";
+    if (SetDirective(name, value, &config).ok()) DirectiveText(name, config, &text);
+    return text;
+  };
+  EXPECT_EQ(shown("commandlog-reply-larger-than", "10mb"), "10485760");
+  EXPECT_EQ(shown("commandlog-request-larger-than", "-1"), "-1");
+  EXPECT_EQ(shown("commandlog-request-larger-than", "-2"), "refused");
+  EXPECT_EQ(shown("commandlog-request-larger-than", "9223372036854775808"), "refused");
+  EXPECT_EQ(shown("notify-keyspace-events", "KEAn"), "AKEn");
+  EXPECT_EQ(shown("maxmemory-scripts", "5%"), "5%");
+  EXPECT_EQ(shown("maxmemory-policy", "allkeys-lrm"), "allkeys-lrm");
+  EXPECT_EQ(shown("cluster-slot-stats-enabled", "cpu net"), "yes");
+  EXPECT_EQ(shown("repl-compression", "3"), "zstd");
+}
+
+TEST(ServerConfig, SubnetsMatchByPrefix) {
+  const Subnets subnets =
+      Subnets::Read("10.0.0.0/9,192.0.2.7\t2001:db8::/33 ::ffff:172.16.0.0/108").value();
+  for (const char* inside : {"10.127.255.255:1", "192.0.2.7:1", "[2001:db8:7fff::1]:1",
+                             "172.31.0.1:1", "[::ffff:10.0.0.1]:1"}) {
+    EXPECT_TRUE(subnets.Contain(inside)) << inside;
+  }
+  for (const char* outside : {"10.128.0.0:1", "192.0.2.6:1", "[2001:db8:8000::]:1", "172.32.0.1:1",
+                              "[a00::]:1", "/run/socket:0", "[", ""}) {
+    EXPECT_FALSE(subnets.Contain(outside)) << outside;
+  }
+  EXPECT_FALSE(Subnets::Read("::/0").value().Contain("10.0.0.1:1"));
+  for (const char* bad : {"10.0.0.0/33", "::/129", "10.0.0.0/", "10.0.0.0/-1", "/8", "host"}) {
+    EXPECT_FALSE(Subnets::Read(bad).ok()) << bad;
+  }
+}
+
 TEST(ServerConfig, TheArrayDirectivesOfRedisWarnUnlessTheyHaveTheirStockValues) {
   ServerConfig config(Origin{.valkey_defaults = true});
   ASSERT_EQ(ApplyConfigText("array-slice-size 4096\narray-sparse-kmax 10\narray-sparse-kmin 5\n",

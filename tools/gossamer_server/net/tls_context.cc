@@ -3,6 +3,7 @@
 #include <openssl/err.h>
 #include <openssl/pem.h>
 #include <openssl/ssl.h>
+#include <openssl/x509v3.h>
 #include <sys/stat.h>
 
 #include <algorithm>
@@ -26,10 +27,10 @@ absl::Status TlsRefusal(std::string_view directive, const std::string& value,
 
 // ---- Files ----
 
-constexpr std::array kTlsPaths = {&TlsSettings::cert_file,        &TlsSettings::key_file,
-                                  &TlsSettings::client_cert_file, &TlsSettings::client_key_file,
-                                  &TlsSettings::ca_cert_file,     &TlsSettings::ca_cert_dir,
-                                  &TlsSettings::dh_params_file};
+constexpr std::array kTlsPaths = {
+    &TlsSettings::cert_file,       &TlsSettings::key_file,      &TlsSettings::client_cert_file,
+    &TlsSettings::client_key_file, &TlsSettings::ca_cert_file,  &TlsSettings::ca_cert_dir,
+    &TlsSettings::dh_params_file,  &TlsSettings::alt_cert_file, &TlsSettings::alt_key_file};
 
 std::vector<std::string> AuthorityFiles(const TlsSettings& settings) {
   std::vector<std::string> paths;
@@ -114,6 +115,36 @@ absl::Status UseCertificate(const std::string& prefix, const std::string& certif
   return fits ? absl::OkStatus() : TlsRefusal(prefix + "key-file", key);
 }
 
+// OpenSSL keeps one certificate for each kind of key, and shows the one that suits the peer. The
+// first certificate remains the context's current one.
+absl::Status UseAlternative(const TlsSettings& s, SSL_CTX* context, CertificateFacts* facts) {
+  if (s.alt_cert_file.empty() && s.alt_key_file.empty()) return absl::OkStatus();
+  const std::shared_ptr<X509> first(X509_dup(SSL_CTX_get0_certificate(context)), X509_free);
+  absl::Status used =
+      UseCertificate("tls-alt-", s.alt_cert_file, s.alt_key_file, s.alt_key_file_pass, context);
+  if (!used.ok()) return used;
+  const X509* const second = SSL_CTX_get0_certificate(context);
+  *facts = FactsOf(second);
+  // A certificate with the same kind of key has replaced the first one.
+  if (first == nullptr || SSL_CTX_select_current_cert(context, first.get()) != 1 ||
+      SSL_CTX_get0_certificate(context) == second) {
+    return TlsRefusal("tls-alt-cert-file", s.alt_cert_file,
+                      "expected another key algorithm than that of tls-cert-file");
+  }
+  return absl::OkStatus();
+}
+
+absl::Status ExpectPeerNames(const std::string& names, SSL_CTX* context) {
+  X509_VERIFY_PARAM* const checks = SSL_CTX_get0_param(context);
+  X509_VERIFY_PARAM_set_hostflags(checks, X509_CHECK_FLAG_NO_PARTIAL_WILDCARDS);
+  for (const std::string_view name : SplitWords(names)) {
+    if (X509_VERIFY_PARAM_add1_host(checks, name.data(), name.size()) != 1) {
+      return TlsRefusal("tls-expected-peer-name", names);
+    }
+  }
+  return absl::OkStatus();
+}
+
 // ---- What is negotiated ----
 
 absl::Status UseProtocols(const std::string& names, SSL_CTX* context) {
@@ -140,6 +171,9 @@ absl::Status UseCiphers(const TlsSettings& s, SSL_CTX* context) {
   if (!s.ciphersuites.empty() && SSL_CTX_set_ciphersuites(context, s.ciphersuites.c_str()) != 1) {
     return TlsRefusal("tls-ciphersuites", s.ciphersuites);
   }
+  if (!s.groups.empty() && SSL_CTX_set1_groups_list(context, s.groups.c_str()) != 1) {
+    return TlsRefusal("tls-groups", s.groups);
+  }
   if (s.prefer_server_ciphers) SSL_CTX_set_options(context, SSL_OP_CIPHER_SERVER_PREFERENCE);
   SSL_CTX_set_dh_auto(context, s.dh_params_file.empty() ? 1 : 0);
   if (s.dh_params_file.empty()) return absl::OkStatus();
@@ -164,7 +198,7 @@ void UseSessions(const TlsSettings& s, bool resumable, SSL_CTX* context) {
   SSL_CTX_set_num_tickets(context, 0);
 }
 
-absl::Status SetUpRole(const TlsSettings& s, TlsRole role, SSL_CTX* context) {
+absl::Status SetUpRole(const TlsSettings& s, TlsRole role, SSL_CTX* context, TlsFacts* facts) {
   const bool for_clients = role == TlsRole::kAcceptClient;
   // By ClientCertificates. Other servers always have to show one.
   constexpr std::array kVerify = {SSL_VERIFY_NONE, SSL_VERIFY_PEER,
@@ -174,11 +208,14 @@ absl::Status SetUpRole(const TlsSettings& s, TlsRole role, SSL_CTX* context) {
   UseSessions(s, for_clients && s.session_caching, context);
   absl::Status done = UseProtocols(s.protocols, context);
   done.Update(UseCiphers(s, context));
-  done.Update(role == TlsRole::kConnect && !s.client_cert_file.empty()
-                  ? UseCertificate("tls-client-", s.client_cert_file, s.client_key_file,
-                                   s.client_key_file_pass, context)
-                  : UseCertificate("tls-", s.cert_file, s.key_file, s.key_file_pass, context));
-  return done;
+  if (!for_clients) done.Update(ExpectPeerNames(s.expected_peer_name, context));
+  if (!done.ok()) return done;
+  if (role == TlsRole::kConnect && !s.client_cert_file.empty()) {
+    return UseCertificate("tls-client-", s.client_cert_file, s.client_key_file,
+                          s.client_key_file_pass, context);
+  }
+  done = UseCertificate("tls-", s.cert_file, s.key_file, s.key_file_pass, context);
+  return done.ok() ? UseAlternative(s, context, &facts->alternative) : done;
 }
 
 }  // namespace
@@ -208,7 +245,7 @@ absl::StatusOr<std::shared_ptr<const TlsContext>> TlsContext::Load(const ServerC
     if (context == nullptr) return absl::InternalError(TakeTlsError());
     made->roles_[static_cast<size_t>(role)].reset(context, SSL_CTX_free);
     SSL_CTX_set1_cert_store(context, authorities.get());
-    if (absl::Status done = SetUpRole(s, role, context); !done.ok()) return done;
+    if (absl::Status done = SetUpRole(s, role, context, &made->facts_); !done.ok()) return done;
   }
   made->facts_.authority = FirstToExpire(authorities.get());
   made->facts_.server = FactsOf(SSL_CTX_get0_certificate(made->native(TlsRole::kAcceptClient)));
@@ -225,6 +262,9 @@ absl::Status TlsContext::CheckExpiry() const {
   };
   const std::string why = "the certificate has expired";
   if (expired(TlsRole::kAcceptClient)) return TlsRefusal("tls-cert-file", settings_.cert_file, why);
+  if (!settings_.alt_cert_file.empty() && facts_.alternative.expires_s < std::time(nullptr)) {
+    return TlsRefusal("tls-alt-cert-file", settings_.alt_cert_file, why);
+  }
   if (!expired(TlsRole::kConnect)) return absl::OkStatus();
   return TlsRefusal("tls-client-cert-file", settings_.client_cert_file, why);
 }

@@ -93,7 +93,9 @@ bool LogFile::Reopen() {
 
 void LogFile::Write(LogLevel level, std::string_view text) {
   if (level < level_) return;
-  const std::string message = WithRunbookPath(text);
+  std::string message = WithRunbookPath(text);
+  // A line break in a client's text would let it forge a record.
+  std::ranges::replace_if(message, [](char c) { return c == '\n' || c == '\r'; }, ' ');
   const auto rank = static_cast<size_t>(level);
   const std::string pid = std::to_string(::getpid());
   const std::string stamp = StampOfNow(stamp_);
