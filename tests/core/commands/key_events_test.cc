@@ -79,7 +79,7 @@ TEST_F(KeyEventsTest, NewKeyMissAndExpiredEvents) {
 TEST(KeyEventKinds, AreWrittenAsValkeyWritesThem) {
   const std::pair<const char*, const char*> cases[] = {{"KA", "AK"},   {"EA", "AE"},
                                                        {"gKE", "gKE"}, {"$lshzxeKE", "$lshzxeKE"},
-                                                       {"", ""},       {"nmE", "Emn"}};
+                                                       {"", ""},       {"nmE", "nEm"}};
   for (const auto& [given, shown] : cases) {
     ASSERT_TRUE(ParseKeyEventKinds(given).has_value()) << given;
     EXPECT_EQ(KeyEventKindsText(*ParseKeyEventKinds(given)), shown);

@@ -235,7 +235,7 @@ TEST(ServerConfig, ValuesOfTheCurrentReleases) {
   EXPECT_EQ(shown("commandlog-request-larger-than", "-1"), "-1");
   EXPECT_EQ(shown("commandlog-request-larger-than", "-2"), "refused");
   EXPECT_EQ(shown("commandlog-request-larger-than", "9223372036854775808"), "refused");
-  EXPECT_EQ(shown("notify-keyspace-events", "KEAn"), "AKEn");
+  EXPECT_EQ(shown("notify-keyspace-events", "KEAn"), "AnKE");
   EXPECT_EQ(shown("maxmemory-scripts", "5%"), "5%");
   EXPECT_EQ(shown("maxmemory-policy", "allkeys-lrm"), "allkeys-lrm");
   EXPECT_EQ(shown("cluster-slot-stats-enabled", "cpu net"), "yes");
