@@ -1,5 +1,6 @@
 // The directives of Valkey and Redis that this server checks and shows, but does not obey, each
-// with the reason. SOURCE: Valkey 9.2 and Redis 8.12, config.c. Thread safety: constants.
+// with the reason. SOURCE: Valkey 9.2, config.c. SOURCE: Redis 8.12, config.c.
+// Thread safety: constants.
 #ifndef GOSSAMER_CORE_CONFIG_INACTIVE_DIRECTIVES_H_
 #define GOSSAMER_CORE_CONFIG_INACTIVE_DIRECTIVES_H_
 

@@ -25,8 +25,9 @@ class TlsTest(case.Case):
         for serial, name in enumerate(("ca", "stranger", "node", "renewed", "app"), 1):
             signed = [] if name in ("ca", "stranger") else ["-CA", "ca.crt", "-CAkey", "ca.key"]
             subprocess.run(["openssl", "req", "-x509", "-newkey", "ec", "-pkeyopt", "ec_paramgen_curve:P-256", "-noenc", *signed,
-                            "-subj", f"/CN={name}", "-addext", f"subjectAltName=URI:urn:{name},DNS:{name}.example", "-set_serial", str(serial),
-                            "-keyout", f"{name}.key", "-out", f"{name}.crt"], cwd=cls.files, check=True, capture_output=True)
+                            "-subj", f"/CN={name}", "-addext", f"subjectAltName=URI:urn:{name},DNS:{name}.example",
+                            "-set_serial", str(serial), "-keyout", f"{name}.key", "-out", f"{name}.crt"],
+                           cwd=cls.files, check=True, capture_output=True)
 
     def context(self, name):
         """That of a client with this certificate, or with none."""
@@ -171,7 +172,8 @@ class TlsTest(case.Case):
             return {self.raw(port, self.context("app")).getpeercert()["serialNumber"] for port in (server.port, server.port + 10000)}
         install("node")
         server = self.start(self.fleet.ours, **self.settings("current"))
-        for name, value in (("tls-key-file", self.files / "app.key"), ("tls-ca-cert-file", "missing"), ("tls-protocols", "SSLv2")):
+        for name, value in (("tls-key-file", self.files / "app.key"), ("tls-ca-cert-file", "missing"), ("tls-protocols", "SSLv2"),
+                            ("tls-ca-cert-dir", self.enterContext(tempfile.TemporaryDirectory()))):
             self.assertRaisesRegex(Reply, f"Unable to update TLS configuration: {name} '", server, "CONFIG", "SET", name, value)
         install("renewed")
         self.assertEqual(shown(), {"03"})

@@ -24,6 +24,18 @@ void CountFailure(const Command* ran, std::string_view reply, DataState* data, S
 }
 
 // SOURCE: Valkey 9.1, replication.c replicationFeedMonitors().
+// The commands of a script count instead of the script. OBJECT is how one looks into a hot key.
+[[gnu::noinline]] void CountHotKeys(const Call& call) {
+  const Command& command = call.command;
+  if (call.session.from_primary || RunsScript(command) || command.name.starts_with("object|") ||
+      HasUse(command.keys[0].use, KeyUse::kNotKey)) {
+    return;
+  }
+  for (const Key& key : call.keys) {
+    call.data.hot_keys.Count(call.session.database.value, key.text, call.data.now.mono);
+  }
+}
+
 std::string MonitorLine(const DataState& data, const Session& session,
                         std::span<const std::string_view> words) {
   const int64_t us = data.now.wall.us;

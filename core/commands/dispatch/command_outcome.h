@@ -11,6 +11,7 @@
 #include <string>
 #include <string_view>
 
+#include "core/commands/dispatch/call.h"
 #include "core/commands/dispatch/dispatch.h"
 
 namespace gossamer {
@@ -26,6 +27,9 @@ inline void CountCommand(const Command* ran, const std::string& out, size_t befo
   if (out.size() == before || out[before] != '-') return;
   CountFailure(ran, std::string_view(out).substr(before), data, session);
 }
+
+// Counts the accesses of a call to its keys. REQUIRES: DataState::hot_keys is on.
+void CountHotKeys(const Call& call);
 
 // Returns the line of a command as MONITOR shows it.
 std::string MonitorLine(const DataState& data, const Session& session,

@@ -409,7 +409,7 @@ class Dispatcher {
     Call call{data_, host_, session_, *command_, request_.words, data_.keys_of_call, reply_};
     ran_ = true;
     if (!data_.slot_stats.empty()) NoteSlot();
-    if (data_.hot_keys.on()) NoteHotKeys();
+    if (data_.hot_keys.on()) CountHotKeys(call);
     if (data_.commit.holds()) NoteAccess(call);
     const size_t events = data_.key_events.size();
     // The keys that a read finds expired leave the replicas together.
@@ -455,17 +455,6 @@ class Dispatcher {
   void NoteSlot() {
     for (const Key& key : data_.keys_of_call) {
       session_.used_slot = session_.used_slot.value_or(key.slot) == key.slot ? key.slot : kSlots;
-    }
-  }
-
-  // The commands of a script count instead of the script. OBJECT is how one looks into a hot key.
-  [[gnu::noinline]] void NoteHotKeys() {
-    if (session_.from_primary || RunsScript(*command_) || command_->name.starts_with("object|") ||
-        HasUse(command_->keys[0].use, KeyUse::kNotKey)) {
-      return;
-    }
-    for (const Key& key : data_.keys_of_call) {
-      data_.hot_keys.Count(session_.database.value, key.text, data_.now.mono);
     }
   }
 

@@ -177,7 +177,7 @@ TEST_F(Eviction, FlushedKeysThatASnapshotKeepsLeaveRoomForNewOnes) {
   }
 }
 
-TEST(Eviction, WithAnLrmPolicyOnlyWritesMakeAKeyRecent) {
+TEST(EvictionOrder, WithAnLrmPolicyOnlyWritesMakeAKeyRecent) {
   CommandRig rig;
   rig.data.options.eviction = {.order = EvictionPolicy::Order::kLeastRecent, .ignores_reads = true};
   rig("SET s 1");
