@@ -410,6 +410,7 @@ class Dispatcher {
     Call call{data_, host_, session_, *command_, request_.words, data_.keys_of_call, reply_};
     ran_ = true;
     if (!data_.slot_stats.empty()) NoteSlot();
+    if (data_.hot_keys.on()) CountHotKeys(call);
     if (data_.commit.holds()) NoteAccess(call);
     const size_t events = data_.key_events.size();
     // The keys that a read finds expired leave the replicas together.
