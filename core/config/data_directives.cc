@@ -99,6 +99,19 @@ absl::Status SetMigrationLag(const Words& words, C* config) {
   return absl::OkStatus();
 }
 
+constexpr std::array<std::string_view, 4> kLinkCompressions = {"no", "yes", "lz4", "zstd"};
+// After "no" they are in the order of DumpCompression.
+constexpr std::array<std::string_view, 5> kDumpCompressions = {"no", "yes", "lzf", "lz4", "zstd"};
+
+void StoreDumpCompression(int64_t choice, C* config) {
+  config->compress_dumps = choice != 0;
+  if (choice != 0) config->dump_compression = static_cast<DumpCompression>(choice - 1);
+}
+
+int64_t LoadDumpCompression(const C& config) {
+  return config.compress_dumps ? 1 + std::to_underlying(config.dump_compression) : 0;
+}
+
 constexpr std::array<std::string_view, 2> kVersionChecks = {"strict", "relaxed"};
 
 // Pairs of seconds and changes. In a file each line adds one; `save ""` removes all.
@@ -261,14 +274,19 @@ constexpr Directive kDataDirectives[] = {
         .Fixed()
         .Partly("A checksum that a file has is always verified, and a synchronous shard always "
                 "writes one."),
-    Flag<&C::compress_dumps>("rdbcompression")
-        .Partly("The payloads of DUMP and MIGRATE are always compressed."),
+    Choice("rdbcompression", kDumpCompressions)
+        .With(&Directive::store, &StoreDumpCompression)
+        .With(&Directive::load, &LoadDumpCompression)
+        .Partly("The payloads of DUMP and MIGRATE are always compressed with LZF."),
     Flag<&C::dual_channel>("dual-channel-replication-enabled"),
     Memory<&C::backlog_bytes>("repl-backlog-size", 1),
     Integer<&C::backlog_ttl_s>("repl-backlog-ttl", 0, INT64_MAX),
+    Choice<&C::replication_compression>("repl-compression", kLinkCompressions),
     Flag<&C::diskless_sync>("repl-diskless-sync"),
     Integer<&C::sync_delay_s>("repl-diskless-sync-delay", 0, INT32_MAX),
     Integer<&C::sync_replicas>("repl-diskless-sync-max-replicas", 0, INT32_MAX),
+    Flag<&C::throttles_for_replicas>("repl-throttling-enabled")
+        .Partly("Writes pause for up to 100 ms at a time, instead of being limited to a rate."),
     Integer<&C::replication_timeout_s>("repl-timeout", 1, INT32_MAX),
     Flag<&C::data, &D::replica_ignores_max_memory>("replica-ignore-maxmemory").Lenient(),
     Flag<&C::data, &D::replica_read_only>("replica-read-only"),

@@ -36,6 +36,7 @@ constexpr std::string_view kNoModules = "Modules cannot be loaded.";
 constexpr std::string_view kNoArrays = "It is for the array type of Redis 8.8, which is missing.";
 constexpr std::string_view kRemoved = "Valkey no longer has it either.";
 
+constexpr std::array<std::string_view, 2> kForkPolicies = {"require-fork", "prefer-forkless"};
 constexpr std::array<std::string_view, 3> kModuleAccess = {"no", "local", "yes"};
 constexpr std::array<std::string_view, 3> kErrorBehaviors = {"ignore", "panic",
                                                              "panic-on-replicas"};
@@ -58,6 +59,8 @@ constexpr Directive kInactiveDirectives[] = {
     Meaningless(Integer("events-per-io-thread", 0, INT32_MAX), "2", kOwnThreads),
     Meaningless(Flag("extended-redis-compatibility"), "no",
                 "HELLO and INFO always include the names that clients of Redis expect."),
+    Meaningless(Flag("forkless-infrastructure-enabled").Fixed(), "no", kNoFork),
+    Meaningless(Choice("forkless-policy", kForkPolicies), "require-fork", kNoFork),
     Meaningless(Unchecked("gopher-enabled").Fixed().Hidden(), "no", kRemoved),
     Meaningless(Unchecked("ignore-warnings"), "", "No kernel check prevents the start."),
     Meaningless(Flag("io-threads-always-active").Hidden(), "no", kOwnThreads),

@@ -230,6 +230,17 @@ struct ServerConfig : StorageOptions {
   bool dual_channel = false;
   // The directives for which AnnounceOwnPorts has put a port into `cluster`. They still read as 0.
   std::set<std::string, std::less<>> announcing_own_port;
+  // The value of repl-compression.
+  enum class LinkCompression : uint8_t { kNo, kYes, kLz4, kZstd };
+  LinkCompression replication_compression = LinkCompression::kNo;
+  bool throttles_for_replicas = false;  // repl-throttling-enabled
+
+  // The strongest compression that this node uses on a replication link, in either role.
+  Compression link_compression() const {
+    if (replication_compression == LinkCompression::kNo) return Compression::kNone;
+    return replication_compression == LinkCompression::kZstd ? Compression::kZstd
+                                                             : Compression::kLz4;
+  }
 
   // Returns a node's address with the port of replication first, in place of that of the bus's
   // kind.

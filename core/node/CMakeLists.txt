@@ -43,9 +43,11 @@ gossamer_layer(node
     replication/handover.cc replication/handover.h
     replication/inherited_slots.cc replication/inherited_slots.h
     replication/primary_link.cc replication/primary_link.h replication/primary_link_dual.cc
+    replication/primary_link_compression.cc
     replication/received_snapshot.cc replication/received_snapshot.h
     replication/replica_links.cc replication/replica_links.h replication/replica_snapshots.cc
     replication/replica_channels.cc
+    replication/replica_streams.cc
     replication/shutdown_marker.cc replication/shutdown_marker.h
     replication/snapshot_channel.cc replication/snapshot_channel.h
     replication/sync_loader.cc replication/sync_loader.h

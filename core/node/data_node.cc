@@ -282,6 +282,7 @@ Instant DataNode::Work() {
   const Instant primary_due = primary_.Step();
   const bool evicting = EvictKeys();
   const bool feeding = replica_links_.Step();
+  const Instant throttle_due = replica_links_.Throttle();
   commands_.StepHandover(&data_);
   // A scheduled save does not overtake a rewrite that has begun. That of FLUSHALL takes no time.
   const bool save_waits = !saver_.running() && data_.keys.size() != 0 && append_only_.preparing();
@@ -301,8 +302,8 @@ Instant DataNode::Work() {
   PublishStatus();
   const bool more = evicting || feeding || saving || freeing;
   if (more) return data_.now.mono;
-  return std::min(
-      {next_cron_, migrations_due, timeout_due, sync_due, primary_due, budget_due, defrag_due});
+  return std::min({next_cron_, migrations_due, timeout_due, sync_due, primary_due, budget_due,
+                   defrag_due, throttle_due});
 }
 
 // Gossip decides about the keys and the inherited slots of an asynchronous shard, and the record

@@ -12,6 +12,7 @@
 #include "core/base/integer_text.h"
 #include "core/persistence/crc64.h"
 #include "core/persistence/packed_values.h"
+#include "core/persistence/rdb_command.h"
 #include "core/persistence/rdb_cursor.h"
 #include "core/persistence/rdb_format.h"
 #include "core/persistence/rdb_stream.h"
@@ -396,6 +397,11 @@ std::string_view RdbReader::ReadName(RdbCursor* at, std::string* room) const {
 
 void RdbReader::ReadKey(uint8_t type, RdbCursor* at) {
   if (type == rdb::kStringType) return ReadString(at);
+  if (type == kRdbCommandOpcode && !redis_only_) {
+    const std::vector<std::string_view> words = ReadRdbCommand(at);
+    if (at->ok()) error_ = sink_.OnCommand(database_, words);
+    return;
+  }
   std::string room;
   const std::string_view key = ReadName(at, &room);
   if (!at->ok()) return;

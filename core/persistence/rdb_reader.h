@@ -77,6 +77,11 @@ class RdbSink {
   virtual absl::Status OnStrings(DatabaseId database, std::span<const RdbString> strings);
   // For a sink that takes parts of some types only.
   virtual bool takes_parts_of(ValueType /*type*/) const { return takes_parts(); }
+  // Takes a write to the keys so far: see rdb_command.h.
+  virtual absl::Status OnCommand(DatabaseId /*database*/,
+                                 std::span<const std::string_view> /*words*/) {
+    return absl::UnimplementedError("a command among the keys, which this reader does not accept");
+  }
 
  protected:
   ~RdbSink() = default;

@@ -12,7 +12,8 @@ Snapshot::Snapshot(Keyspace* keys, const Options& options)
       last_line_(options.last_line),
       freezes_(options.drain == nullptr),
       usage_(options.usage),
-      writer_({options.format.compress, /*checksum=*/false}) {
+      writer_({options.format.compress && options.compression == Compression::kNone,
+               /*checksum=*/false}) {
   if (options.as_commands) {
     commands_.emplace();
     out_ = options.first_line;
@@ -22,6 +23,8 @@ Snapshot::Snapshot(Keyspace* keys, const Options& options)
     keys_.Cut(this);
     return;
   }
+  if (options.compression != Compression::kNone)
+    compressor_.emplace(options.compression, CompressedContent::kRdb, checksum_);
   if (options.drain != nullptr) {
     writer_.DrainInto([this, drain = options.drain](std::string bytes) {
       Output(std::move(bytes));
@@ -116,6 +119,8 @@ bool Snapshot::Step(size_t keys) {
   } else if (!Walk(keys) && queue_.empty()) {
     Finish();
   }
+  // Here it counts against the caller's slice of time.
+  if (compressor_) Compress();
   return !done_;
 }
 
@@ -135,7 +140,21 @@ void Snapshot::Finish() {
   AppendLittle(Crc64(crc_, out_), &out_);
 }
 
+void Snapshot::Compress() {
+  const std::string bytes = TakeUncompressed();
+  expanded_bytes_ += bytes.size();
+  compressor_->Add(bytes, &compressed_);
+}
+
 std::string Snapshot::Take() {
+  if (!compressor_) return TakeUncompressed();
+  Compress();
+  done_ ? compressor_->End(&compressed_) : compressor_->Flush(&compressed_);
+  expanded_bytes_ = 0;
+  return std::exchange(compressed_, {});
+}
+
+std::string Snapshot::TakeUncompressed() {
   if (queue_.empty()) Output(TakeWritten());
   if (checksum_ && !done_) crc_ = Crc64(crc_, out_);
   return std::exchange(out_, {});

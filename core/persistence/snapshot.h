@@ -23,6 +23,7 @@
 
 #include "core/keyspace/keyspace.h"
 #include "core/persistence/command_writer.h"
+#include "core/persistence/compression.h"
 #include "core/persistence/pending_import.h"
 #include "core/persistence/rdb_writer.h"
 
@@ -48,6 +49,8 @@ class Snapshot final : public Keyspace::Barrier {
     // If set, command output is between these annotations, and a checksum follows: see AofChecksum.
     std::string first_line = {};
     std::string last_line = {};
+    // Compresses RDB data as a whole, in place of their strings. It does not apply to commands.
+    Compression compression = Compression::kNone;
   };
 
   // Begins one. REQUIRES: the last snapshot of the keyspace was destroyed. `keys` outlives this.
@@ -61,11 +64,16 @@ class Snapshot final : public Keyspace::Barrier {
   bool Step(size_t keys);
   // Returns the bytes made since the last call.
   std::string Take();
-  size_t waiting_bytes() const { return out_.size() + (queue_.empty() ? written_bytes() : 0); }
+  // How many that would be without compression.
+  size_t waiting_bytes() const {
+    return expanded_bytes_ + out_.size() + (queue_.empty() ? written_bytes() : 0);
+  }
   uint64_t saved() const { return saved_; }
 
   void Save(DatabaseId database, const Entry& entry) override;
-  size_t queued_bytes() const override { return out_.size() + queue_bytes_ + written_bytes(); }
+  size_t queued_bytes() const override {
+    return compressed_.size() + out_.size() + queue_bytes_ + written_bytes();
+  }
 
  private:
   // Output that has to wait for its turn: bytes, then possibly a large value.
@@ -83,6 +91,8 @@ class Snapshot final : public Keyspace::Barrier {
   bool Walk(size_t keys);
   void StepQueue();
   void Finish();
+  std::string TakeUncompressed();
+  void Compress();
 
   Keyspace& keys_;
   const bool checksum_;
@@ -91,7 +101,10 @@ class Snapshot final : public Keyspace::Barrier {
   const std::function<KeyUsage(const Entry&)> usage_;
   RdbWriter writer_;
   std::optional<CommandWriter> commands_;  // replaces the RDB writer with Options::as_commands
-  // The output is out_, then the queue, then what the writer holds.
+  std::optional<Compressor> compressor_;
+  // The output is compressed_, then out_, then the queue, then what the writer holds.
+  std::string compressed_;
+  size_t expanded_bytes_ = 0;  // for which compressed_ stands
   std::string out_;
   std::deque<Part> queue_;
   size_t queue_bytes_ = 0;

@@ -15,8 +15,9 @@ namespace {
 constexpr size_t kLongestLine = 4096;
 constexpr size_t kIdLength = 40;
 // Whose replication commands this replica answers as. A primary from 9.0 on fails over at its
-// shutdown only when no replica is older.
-constexpr char kVersion[] = "9.1.0";
+// shutdown only when no replica is older, and sends only the types that this version has.
+// The capability inband-repl is not announced, so no snapshot comes with commands among its keys.
+constexpr char kVersion[] = "9.2.0";
 
 std::string Request(const std::vector<std::string>& words) {
   std::string out = "*" + std::to_string(words.size()) + "\r\n";
@@ -50,6 +51,9 @@ std::vector<std::vector<std::string>> ReplconfArguments(const ReplicaSession::Op
       {"capa", "eof", "capa", "psync2"},
       {"version", kVersion}};
   if (!options.announced_host.empty()) requests.push_back({"ip-address", options.announced_host});
+  for (const std::string_view name : options.compressions) {
+    requests.push_back({"capa", std::string(name)});
+  }
   if (options.asks_for_offer) {
     requests.push_back({"rdb-only", "1", "rdb-channel", "1"});
     return requests;
@@ -81,7 +85,7 @@ std::string ReplicaSession::Hello() const { return Request({"PING"}); }
 
 bool ReplicaSession::receiving_payload() const {
   return stage_ == Stage::kPayloadHeader || stage_ == Stage::kPayloadSized ||
-         stage_ == Stage::kPayloadMarked;
+         stage_ == Stage::kPayloadMarked || stage_ == Stage::kPayloadReceived;
 }
 
 std::string AckOf(const ReplicationSink& sink) {
@@ -97,11 +101,18 @@ std::string ReplicaSession::Ack() const {
 }
 
 absl::Status ReplicaSession::Feed(std::string_view bytes, std::string* out) {
+  if (bytes.empty() && options_.sink != nullptr && options_.sink->behind()) {
+    const absl::Status taken = options_.sink->OnDump({});
+    return taken.ok() && stage_ == Stage::kPayloadReceived ? StartStream(out) : taken;
+  }
   while (!bytes.empty()) {
     const bool offered = stage_ == Stage::kOfferedSync;
+    const bool hands_back = !streaming() && !options_.compressions.empty();
     if (absl::Status taken = Step(&bytes, out); !taken.ok()) return taken;
-    if (stage_ == Stage::kOffered || (offered && receiving_payload()))
+    if (stage_ == Stage::kOffered || (offered && receiving_payload()) ||
+        (hands_back && streaming())) {
       rest_ += std::exchange(bytes, {});
+    }
   }
   return absl::OkStatus();
 }
@@ -120,6 +131,9 @@ absl::Status ReplicaSession::Step(std::string_view* bytes, std::string* out) {
       return TakeMarked(bytes, out);
     case Stage::kStream:
       return TakeStream(bytes, out);
+    case Stage::kPayloadReceived:
+      rest_ += std::exchange(*bytes, {});
+      return absl::OkStatus();
     case Stage::kOffered:
       return absl::OkStatus();
     default:
@@ -306,6 +320,10 @@ absl::Status ReplicaSession::OnPayloadHeader(const std::string& line) {
 }
 
 absl::Status ReplicaSession::StartStream(std::string* out) {
+  if (options_.sink != nullptr && options_.sink->behind()) {
+    stage_ = Stage::kPayloadReceived;
+    return absl::OkStatus();
+  }
   stage_ = Stage::kStream;
   if (options_.sink != nullptr) {
     if (absl::Status ended = options_.sink->OnDumpEnd(); !ended.ok()) return ended;

@@ -71,6 +71,8 @@ class ReplicationSink {
   virtual int64_t offset() const = 0;
   // Up to where the data is on this node's disk; nothing if it keeps no append-only file.
   virtual std::optional<int64_t> synced() const { return std::nullopt; }
+  // The sink has not finished with the bytes of the snapshot, and goes on in OnDump("").
+  virtual bool behind() const { return false; }
 
  protected:
   ~ReplicationSink() = default;
@@ -103,6 +105,9 @@ class ReplicaSession {
     bool dual_channel = false;
     // This session is the handshake of such a connection, and ends with offer().
     bool asks_for_offer = false;
+    // The names of the algorithms with which the primary may compress; constants. If there are any,
+    // the first bytes of the command stream go to TakeRest, so that the owner can expand them.
+    std::vector<std::string_view> compressions = {};
   };
 
   explicit ReplicaSession(const Options& options);
@@ -110,7 +115,8 @@ class ReplicaSession {
   // What to send first.
   std::string Hello() const;
   // Takes bytes of the primary and appends the answers to *out. After an error the connection is to
-  // be closed. FailedPrecondition: the primary refuses PSYNC.
+  // be closed. FailedPrecondition: the primary refuses PSYNC. While the sink is behind(), a call
+  // without bytes lets it go on.
   absl::Status Feed(std::string_view bytes, std::string* out);
   // Another form of Feed, for programs that were written for earlier releases. False with one line
   // in *error instead of an error.
@@ -138,7 +144,8 @@ class ReplicaSession {
   const std::optional<SnapshotOffer>& offer() const { return offer_; }
   // REQUIRES: awaits_offer().
   std::string Accept(const SnapshotOffer& offer);
-  // Returns the bytes that followed the offer, or the primary's consent to it.
+  // Returns the bytes that followed the offer or the primary's consent to it, and commands that
+  // Feed has not passed on.
   std::string TakeRest() { return std::exchange(rest_, {}); }
 
   // The size of the snapshot, or 0 if the primary has not told it, and how much of it has come.
@@ -159,6 +166,7 @@ class ReplicaSession {
     kPayloadSized,
     kPayloadMarked,
     kStream,
+    kPayloadReceived,  // but the sink is behind
   };
   static constexpr size_t kMarkBytes = 40;
 

@@ -49,7 +49,7 @@ absl::StatusOr<OutdatedAof::Fingerprints> OutdatedAof::TakeFingerprints() const 
     absl::StrAppend(&sizes, part.name, " ", *bytes, " ");
   }
   const std::string path = DumpPath(options_);
-  const absl::StatusOr<std::string> head = ReadFileHead(&storage_, path);
+  const absl::StatusOr<std::string> head = ReadSnapshotHead(&storage_, path);
   if (!head.ok()) return head.status();
   const absl::StatusOr<uint64_t> bytes = head->empty() ? 0 : storage_.Stat(path);
   if (!bytes.ok()) return Explained(bytes.status(), "cannot read " + path);
@@ -107,13 +107,13 @@ absl::StatusOr<std::string> OutdatedAof::Preserve(WallTime now) const {
 
 absl::StatusOr<bool> OutdatedAof::IsSnapshotAhead(const AofManifest& manifest,
                                                   int64_t offset) const {
-  const absl::StatusOr<std::string> head = ReadFileHead(&storage_, DumpPath(options_));
+  const absl::StatusOr<std::string> head = ReadSnapshotHead(&storage_, DumpPath(options_));
   if (!head.ok()) return head.status();
   const SnapshotHeader snapshot = ReadSnapshotHeader(*head);
   if (head->empty() || snapshot.is_beside_aof || snapshot.offset <= offset) return false;
   if (!manifest.base) return true;
   // The offset of a snapshot from before the base may belong to another history.
-  const absl::StatusOr<std::string> base = ReadFileHead(&storage_, PathOf(manifest.base->name));
+  const absl::StatusOr<std::string> base = ReadSnapshotHead(&storage_, PathOf(manifest.base->name));
   if (!base.ok()) return base.status();
   // The base may be this very snapshot.
   return *base != *head && snapshot.created_s >= ReadSnapshotHeader(*base).created_s;

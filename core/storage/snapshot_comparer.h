@@ -13,7 +13,7 @@
 #include "absl/status/status.h"
 #include "core/commands/dispatch/dump_loader.h"
 #include "core/commands/state/data_state.h"
-#include "core/persistence/rdb_reader.h"
+#include "core/persistence/rdb_file.h"
 
 namespace gossamer {
 
@@ -25,6 +25,8 @@ class SnapshotComparer final : private RdbSink {
 
   // Takes the next bytes. Returns false once a key has another value, and must not be called again.
   bool Feed(std::string_view bytes) { return reader_.Feed(bytes).ok(); }
+  // As in RdbFileReader.
+  bool behind() const { return reader_.behind(); }
 
   // The snapshot has ended, and has all keys and functions of the node.
   bool covers() const;
@@ -56,7 +58,7 @@ class SnapshotComparer final : private RdbSink {
   DataState& data_;
   Keyspace one_key_;
   DumpLoader loader_;
-  RdbReader reader_;
+  RdbFileReader reader_;
   uint64_t keys_ = 0;
   uint64_t same_keys_ = 0;
 };

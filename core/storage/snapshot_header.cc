@@ -5,7 +5,7 @@
 
 #include "core/base/integer_text.h"
 #include "core/base/sha1.h"
-#include "core/persistence/rdb_reader.h"
+#include "core/persistence/rdb_file.h"
 
 namespace gossamer {
 namespace {
@@ -47,6 +47,12 @@ absl::StatusOr<std::string> ReadFileHead(Storage* storage, const std::string& pa
   return head.substr(0, limit_bytes);
 }
 
+absl::StatusOr<std::string> ReadSnapshotHead(Storage* storage, const std::string& path) {
+  absl::StatusOr<std::string> head = ReadFileHead(storage, path);
+  return head.ok() && IsCompressed(*head) ? ReadFileHead(storage, path, kCompressedHeadBytes)
+                                          : head;
+}
+
 std::string FileFingerprint(Storage* storage, const std::string& path) {
   const absl::StatusOr<std::string> head = ReadFileHead(storage, path);
   if (!head.ok()) return "";
@@ -55,7 +61,7 @@ std::string FileFingerprint(Storage* storage, const std::string& path) {
 
 SnapshotHeader ReadSnapshotHeader(std::string_view head) {
   HeaderSink sink;
-  RdbReader(&sink).Feed(head).IgnoreError();
+  RdbFileReader(&sink).Feed(head).IgnoreError();
   return sink.header;
 }
 

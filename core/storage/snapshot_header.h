@@ -33,10 +33,15 @@ struct SnapshotHeader {
 absl::StatusOr<std::string> ReadFileHead(Storage* storage, const std::string& path,
                                          size_t limit_bytes = 4096);
 
+// So much of an RDB file has its header. A compressed block can only be read as a whole.
+inline constexpr size_t kCompressedHeadBytes = size_t{132} << 10;
+// Like ReadFileHead, but it reads as much as ReadSnapshotHeader needs.
+absl::StatusOr<std::string> ReadSnapshotHead(Storage* storage, const std::string& path);
+
 // Returns a word that changes when an RDB file is replaced, or an empty string after an error.
 std::string FileFingerprint(Storage* storage, const std::string& path);
 
-// `head` is the beginning of the file; 4 KiB are enough.
+// `head` is the beginning of the file: 4 KiB, or kCompressedHeadBytes if it is compressed.
 SnapshotHeader ReadSnapshotHeader(std::string_view head);
 
 }  // namespace gossamer

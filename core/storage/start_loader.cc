@@ -1,6 +1,7 @@
 #include "core/storage/start_loader.h"
 
 #include <array>
+#include <functional>
 #include <utility>
 
 #include "core/base/check.h"
@@ -15,10 +16,6 @@ namespace {
 constexpr size_t kLoadBytes = size_t{256} << 10;
 
 using Kind = StartFile::Kind;
-
-bool IsDump(std::string_view bytes) {
-  return bytes.starts_with("REDIS") || bytes.starts_with("VALKEY");
-}
 
 // Returns the line with kAfterAnnotation at the start of `head`, or what a crash has left of it.
 std::string_view AfterLine(std::string_view head) {
@@ -48,9 +45,16 @@ absl::Status StartLoader::CheckDumpVersion() {
   if (absl::IsNotFound(file.status())) return absl::OkStatus();
   std::array<char, 9> magic;
   const absl::StatusOr<size_t> got = file.ok() ? (*file)->Read(magic) : file.status();
+  if (!got.ok()) return Explained(got.status(), "cannot load " + path);
+  absl::StatusOr<std::string> head = std::string(magic.data(), *got);
+  if (IsCompressed(*head)) head = ReadSnapshotHead(&storage_, path);
+  Decompressor decompressor(CompressedContent::kRdb);
+  const absl::StatusOr<std::string_view> start =
+      head.ok() ? decompressor.Expand(*head) : head.status();
   DumpLoader loader(&data_, &data_.keys, false);
-  return Explained(got.ok() ? RdbReader(&loader).Feed({magic.data(), *got}) : got.status(),
-                   "cannot load " + path);
+  return Explained(
+      start.ok() ? RdbReader(&loader).Feed(start->substr(0, magic.size())) : start.status(),
+      "cannot load " + path);
 }
 
 void StartLoader::TellOfEmptyKeys() {
@@ -66,6 +70,7 @@ absl::Status StartLoader::Open(const StartFile& file) {
   file_bytes_ = replay_from_ = 0;
   loader_.reset();
   reader_.reset();
+  writes_.reset();
   // The next file may have no commands, and then the stream ends with this one.
   stream_tail();
   // A base of commands has a position only in a synchronous shard.
@@ -84,6 +89,7 @@ absl::Status StartLoader::Open(const StartFile& file) {
 }
 
 absl::Status StartLoader::ReadSome(const StartFile& file) {
+  if (reader_ && reader_->behind()) return Take({});
   const absl::StatusOr<size_t> got = file_->Read(buffer_);
   if (!got.ok()) return got.status();
   if (*got == 0) return End(file);
@@ -91,10 +97,11 @@ absl::Status StartLoader::ReadSome(const StartFile& file) {
   const bool first = file_bytes_ == 0;
   file_bytes_ += bytes.size();
   read_bytes_ += bytes.size();
-  if (first && (file.kind == Kind::kDump || (file.kind == Kind::kBase && IsDump(bytes)))) {
+  if (first && (file.kind == Kind::kDump || (file.kind == Kind::kBase && IsRdbFile(bytes)))) {
     // Commands that follow may save a key whose time is over by now.
-    const bool keeps_expired = file.kind == Kind::kBase;
+    const bool keeps_expired = file.kind == Kind::kBase || rereads_;
     loader_.emplace(&data_, &data_.keys, keeps_expired);
+    loader_->RunCommandsWith(std::bind_front(&StartLoader::RunWrite, this));
     reader_.emplace(&*loader_, file.kind == Kind::kBase);
   }
   if (first && file.kind == Kind::kIncrement && AfterLine(bytes).ends_with('\n')) {
@@ -104,11 +111,32 @@ absl::Status StartLoader::ReadSome(const StartFile& file) {
   return Take(bytes);
 }
 
+absl::Status StartLoader::RestoreFunctions() {
+  return data_.scripting.libraries.Restore(loader_->functions(), !keeps_libraries_,
+                                           replaces_libraries_);
+}
+
+absl::Status StartLoader::RunWrite(DatabaseId database, std::span<const std::string_view> words) {
+  if (!writes_) {
+    // The libraries precede all keys, and a command may change them.
+    if (absl::Status restored = RestoreFunctions(); !restored.ok()) return restored;
+    writes_.emplace(&data_, &host_);
+  }
+  return writes_->RunWrite(database, words);
+}
+
 absl::Status StartLoader::Take(std::string_view bytes) {
   std::string behind;
   if (reader_) {
-    if (absl::Status read = reader_->Feed(bytes); !read.ok()) return read;
-    if (!reader_->done()) return absl::OkStatus();
+    absl::Status read = reader_->Feed(bytes);
+    if (loader_->lacks_expired()) {
+      // The next step opens the file again. No command has run, so its keys replace themselves.
+      rereads_ = true;
+      read_bytes_ -= file_bytes_;
+      file_ = nullptr;
+      return absl::OkStatus();
+    }
+    if (!read.ok() || !reader_->done()) return read;
     TellOfEmptyKeys();
     position_ = loader_->stored_position();
     ExtendLineage(loader_->lineage());
@@ -116,8 +144,7 @@ absl::Status StartLoader::Take(std::string_view bytes) {
     stream_database_ = loader_->stream_database();
     data_.migrations.OnLoaded(loader_->imports());
     // Commands that follow may use them.
-    absl::Status functions = data_.scripting.libraries.Restore(
-        loader_->functions(), !keeps_libraries_, replaces_libraries_);
+    absl::Status functions = writes_ ? absl::OkStatus() : RestoreFunctions();
     if (!functions.ok() || reader_->rest().empty()) return functions;
     behind = reader_->rest();
     replay_from_ = file_bytes_ - behind.size();
@@ -198,13 +225,8 @@ absl::Status StartLoader::End(const StartFile& file) {
     const absl::Status cut = Truncate(file.path, whole);
     if (!cut.ok()) return Explained(cut, "cannot truncate it");
   }
-  if (replay_ && replay_->failures() != 0) {
-    skipped_writes_ = true;
-    storage_.Warning({DataEventType::kAofCommandsSkipped},
-                     file.path + ": " + std::to_string(replay_->failures()) +
-                         " writes failed and were skipped. The first was " +
-                         replay_->first_failure() + " (see runbook.md#writes-may-be-missing)");
-  }
+  TellOfFailures(file, writes_);
+  TellOfFailures(file, replay_);
   NoteChecksum(file);
   if (replay_ && (replay_->commands() != 0 || replay_->stream_position())) {
     position_ = replay_->stream_position();
@@ -215,6 +237,15 @@ absl::Status StartLoader::End(const StartFile& file) {
   file_ = nullptr;
   ++at_;
   return absl::OkStatus();
+}
+
+void StartLoader::TellOfFailures(const StartFile& file, const std::optional<AofReplay>& replay) {
+  if (!replay || replay->failures() == 0) return;
+  skipped_writes_ = true;
+  storage_.Warning({DataEventType::kAofCommandsSkipped},
+                   file.path + ": " + std::to_string(replay->failures()) +
+                       " writes failed and were skipped. The first was " + replay->first_failure() +
+                       " (see runbook.md#writes-may-be-missing)");
 }
 
 std::string StartLoader::FindDamage(const StartFile& file) const {
@@ -252,13 +283,15 @@ bool StartLoader::CompareSome() {
   if (std::exchange(compares_, false) && append_only() && (!position_ || position_->id.empty())) {
     const std::string path = DumpPath(options_);
     // A standalone server would compare its own files at each start.
-    if (ReadSnapshotHeader(ReadFileHead(&storage_, path).value_or("")).is_beside_aof) return false;
+    if (ReadSnapshotHeader(ReadSnapshotHead(&storage_, path).value_or("")).is_beside_aof)
+      return false;
     file_ = storage_.Open(path, Storage::Mode::kRead).value_or(nullptr);
     comparer_ = std::make_shared<SnapshotComparer>(&data_);
   }
   if (file_ == nullptr) return false;
-  const size_t got = file_->Read(buffer_).value_or(0);
-  if (got == 0 || !comparer_->Feed({buffer_.data(), got})) file_ = nullptr;
+  const bool behind = comparer_->behind();
+  const size_t got = behind ? 0 : file_->Read(buffer_).value_or(0);
+  if ((got == 0 && !behind) || !comparer_->Feed({buffer_.data(), got})) file_ = nullptr;
   return true;
 }
 

@@ -10,6 +10,7 @@
 #include <cstdint>
 #include <memory>
 #include <optional>
+#include <span>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -20,7 +21,7 @@
 #include "core/commands/dispatch/dump_loader.h"
 #include "core/commands/state/data_state.h"
 #include "core/commands/transfer/aof_replay.h"
-#include "core/persistence/rdb_reader.h"
+#include "core/persistence/rdb_file.h"
 #include "core/storage/storage.h"
 #include "core/storage/storage_options.h"
 
@@ -109,6 +110,10 @@ class StartLoader {
   absl::Status Open(const StartFile& file);
   absl::Status ReadSome(const StartFile& file);
   absl::Status Take(std::string_view bytes);
+  // Runs a command from among the keys of RDB data.
+  absl::Status RunWrite(DatabaseId database, std::span<const std::string_view> words);
+  absl::Status RestoreFunctions();
+  void TellOfFailures(const StartFile& file, const std::optional<AofReplay>& replay);
   absl::Status End(const StartFile& file);
   // Returns whether no later file continues that one, after emptying those that follow a gap.
   absl::StatusOr<bool> EndsLog(const StartFile& file);
@@ -143,7 +148,9 @@ class StartLoader {
   std::unique_ptr<Storage::File> file_;
   uint64_t file_bytes_ = 0;  // read of this file
   std::optional<DumpLoader> loader_;
-  std::optional<RdbReader> reader_;
+  std::optional<RdbFileReader> reader_;
+  bool rereads_ = false;             // see DumpLoader::lacks_expired
+  std::optional<AofReplay> writes_;  // runs the commands among the keys of RDB data
   std::optional<AofReplay> replay_;
   uint64_t replay_from_ = 0;  // bytes of the file before its commands
   std::optional<StoredPosition> position_ = StoredPosition{};

@@ -22,9 +22,16 @@ RdbWriter::Options DumpFormat(const StorageOptions& storage, const DataState& da
   return {storage.compress_dumps, storage.checksum_dumps || !data.log_term.shard.empty()};
 }
 
+Compression FileCompression(const StorageOptions& storage) {
+  using enum DumpCompression;
+  if (!storage.compress_dumps || storage.dump_compression < kLz4) return Compression::kNone;
+  return storage.dump_compression == kLz4 ? Compression::kLz4 : Compression::kZstd;
+}
+
 Snapshot::Options DumpOptions(const StorageOptions& storage, const DataState& data) {
   Snapshot::Options options;
   options.format = DumpFormat(storage, data);
+  options.compression = FileCompression(storage);
   options.facts.emplace_back("ctime", std::to_string(data.now.wall.ms() / 1000));
   for (auto& fact : HistoryFacts(data)) options.facts.push_back(std::move(fact));
   // A cluster node needs no such field, since it compares replication offsets.

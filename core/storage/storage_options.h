@@ -14,6 +14,9 @@ namespace gossamer {
 // The appendfsync policy: when writes to the append-only file become durable.
 enum class AppendFsync : uint8_t { kAlways, kEverySecond, kNo };  // kAlways: before the reply
 
+// The values of rdbcompression other than no. The first two compress each string.
+enum class DumpCompression : uint8_t { kYes, kLzf, kLz4, kZstd };
+
 struct StorageOptions {
   std::string directory = ".";
   std::string dump_file = "dump.rdb";  // in `directory`
@@ -37,6 +40,7 @@ struct StorageOptions {
   // An RDB file is loaded in place of a missing or outdated append-only file. No directive clears
   // it; the simulator does for Valkey's rules.
   bool aof_falls_back_to_dump = true;
+  DumpCompression dump_compression = DumpCompression::kYes;  // with compress_dumps
 };
 
 // Resolves a name against the data directory. An absolute path is returned unchanged.
@@ -44,6 +48,8 @@ std::string StoredPath(const StorageOptions& options, const std::string& name);
 std::string DumpPath(const StorageOptions& options);
 // A synchronous shard has checksums even with rdbchecksum no.
 RdbWriter::Options DumpFormat(const StorageOptions& storage, const DataState& data);
+// Returns how an RDB file is compressed as a whole.
+Compression FileCompression(const StorageOptions& storage);
 // Returns the format and metadata for an RDB snapshot of the data.
 Snapshot::Options DumpOptions(const StorageOptions& storage, const DataState& data);
 

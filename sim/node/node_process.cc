@@ -7,6 +7,7 @@
 
 #include "core/base/cache_line.h"
 #include "core/commands/dispatch/dump_loader.h"
+#include "core/persistence/rdb_file.h"
 
 namespace gossamer::sim {
 namespace {
@@ -47,7 +48,7 @@ const Keyspace& NodeProcess::HeldKeys() const {
     file_keys_ = std::make_unique<Keyspace>(data.keys.shape());
     DumpLoader loader(&data, file_keys_.get(), /*for_replica=*/true);
     // The checkers report the keys that a damaged file lacks.
-    RdbReader(&loader).Feed(*loaded_file_).IgnoreError();
+    RdbFileReader(&loader).FeedAll(*loaded_file_).IgnoreError();
   }
   return *file_keys_;
 }

@@ -47,6 +47,10 @@ gossamer_fuzz(collections
   SOURCES collections_fuzz.cc
   DEPS gossamer::keyspace)
 
+gossamer_fuzz(rdb_file
+  SOURCES rdb_file_fuzz.cc
+  DEPS gossamer::persistence)
+
 gossamer_fuzz(rdb
   SOURCES rdb_fuzz.cc
   DEPS gossamer::persistence)

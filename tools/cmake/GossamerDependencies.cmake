@@ -3,7 +3,7 @@
 
 set(GOSSAMER_APT_PACKAGES
   libabsl-dev libprotobuf-dev protobuf-compiler libcli11-dev nlohmann-json3-dev libyaml-cpp-dev liblua5.1-0-dev libgtest-dev libgmock-dev
-  libbenchmark-dev libssl-dev)
+  libbenchmark-dev libssl-dev liblz4-dev libzstd-dev)
 
 function(gossamer_require target package)
   if(NOT TARGET ${target})
@@ -47,6 +47,10 @@ gossamer_require(yaml-cpp::yaml-cpp libyaml-cpp-dev)
 # run time.
 include("${CMAKE_CURRENT_LIST_DIR}/GossamerLua.cmake")
 gossamer_require(Lua::lua liblua5.1-0-dev)
+
+include("${CMAKE_CURRENT_LIST_DIR}/GossamerCompression.cmake")
+gossamer_require(Compression::lz4 liblz4-dev)
+gossamer_require(Compression::zstd libzstd-dev)
 
 find_package(OpenSSL 3 QUIET)
 gossamer_require(OpenSSL::SSL libssl-dev)

@@ -29,7 +29,7 @@ endfunction()
 # gossamer_install_licenses(<destination> <prefix of the names> <option of install()>...): those of the libraries that the programs
 # contain, where the system has them at Debian's paths.
 function(gossamer_install_licenses destination prefix)
-  foreach(package libabsl-dev libasio-dev libcli11-dev libprotobuf-dev libyaml-cpp-dev nlohmann-json3-dev)
+  foreach(package libabsl-dev libasio-dev libcli11-dev liblz4-dev libprotobuf-dev libyaml-cpp-dev libzstd-dev nlohmann-json3-dev)
     file(REAL_PATH "/usr/share/doc/${package}/copyright" copyright)
     install(FILES "${copyright}" RENAME ${prefix}${package} DESTINATION "${destination}" OPTIONAL ${ARGN})
   endforeach()
@@ -114,6 +114,7 @@ write_basic_package_version_file("${PROJECT_BINARY_DIR}/gen/gossamer-config-vers
 install(FILES
   "${PROJECT_BINARY_DIR}/gen/gossamer-config.cmake" "${PROJECT_BINARY_DIR}/gen/gossamer-config-version.cmake"
   "${CMAKE_CURRENT_LIST_DIR}/GossamerAbseil.cmake" "${CMAKE_CURRENT_LIST_DIR}/GossamerLua.cmake"
+  "${CMAKE_CURRENT_LIST_DIR}/GossamerCompression.cmake"
   DESTINATION "${config}" COMPONENT development)
 install(DIRECTORY "${CMAKE_CURRENT_LIST_DIR}/abseil" DESTINATION "${config}" COMPONENT development)
 

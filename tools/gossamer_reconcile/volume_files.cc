@@ -48,7 +48,7 @@ Volume::File StatusOf(const fs::path& path) {
 }
 
 int64_t OffsetOf(const fs::path& snapshot) {
-  std::string head(4096, '\0');
+  std::string head(kCompressedHeadBytes, '\0');
   std::ifstream file(snapshot, std::ios::binary);
   head.resize(static_cast<size_t>(file.read(head.data(), std::ssize(head)).gcount()));
   return ReadSnapshotHeader(head).offset;

@@ -177,8 +177,8 @@ class Node:
 
     def fetch_dump(self, path: Path) -> Transfer:
         # Unless a version is announced, Valkey 9 sends RDB 11 and disconnects at the first key that this format cannot hold.
-        # RDB 11 is tried first because older servers can load it too.
-        transfer = self._sync(path) or self._sync(path, ("version", "9.0.0"))
+        # The oldest format is tried first because older servers can load it too.
+        transfer = self._sync(path) or self._sync(path, ("version", "9.0.0")) or self._sync(path, ("version", "9.2.0"))
         if not transfer:
             raise Failure(f"{self} did not send an RDB snapshot: it closed the connection; see its log")
         return transfer

@@ -4,7 +4,7 @@
 
 # What each kind of work needs, by the names that Debian 12 and 13 share.
 packages_libraries=(libabsl-dev libprotobuf-dev libcli11-dev nlohmann-json3-dev libyaml-cpp-dev liblua5.1-0-dev libasio-dev libssl-dev
-  libjemalloc-dev)
+  libjemalloc-dev liblz4-dev libzstd-dev)
 packages_build=(
   g++ ninja-build ccache mold python3 protobuf-compiler "${packages_libraries[@]}" libgtest-dev libgmock-dev libbenchmark-dev)
 packages_servers=(redis-server redis-tools openssl)
@@ -98,7 +98,7 @@ make_sysroot() {
   local sysroot=build/arm64-sysroot release
   # They must match this machine's protoc.
   release=$(sed -n 's/^VERSION_CODENAME=//p' /etc/os-release)
-  [[ ! -d $sysroot/usr/include/jemalloc ]] || return 0
+  [[ ! -f $sysroot/usr/include/zstd.h ]] || return 0
   say "unpack Debian's libraries for arm64 into $sysroot"
   rm -rf "$sysroot.new"
   mkdir -p "$sysroot.new"

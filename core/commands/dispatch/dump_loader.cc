@@ -34,6 +34,13 @@ void DumpLoader::OnEmpty(std::string_view key) {
   if (++empty_keys_ <= kMaxNames) empty_names_.emplace_back(key.substr(0, kMaxBytes));
 }
 
+absl::Status DumpLoader::OnCommand(DatabaseId database, std::span<const std::string_view> words) {
+  if (runner_ == nullptr) return RdbSink::OnCommand(database, words);
+  has_commands_ = true;
+  if (lacks_expired()) return absl::AbortedError("a command may need keys that have expired");
+  return runner_(database, words);
+}
+
 absl::StatusOr<bool> DumpLoader::IsLeftOut(DatabaseId database, const RdbKeyFacts& facts) {
   if (database.value >= into_.databases()) {
     return absl::InvalidArgumentError("a key of database " + std::to_string(database.value) +
@@ -42,7 +49,9 @@ absl::StatusOr<bool> DumpLoader::IsLeftOut(DatabaseId database, const RdbKeyFact
   }
   const bool over = facts.expiry.exists() && facts.expiry.unix_ms <= data_.now.wall.ms();
   ++(over ? expired_keys_ : keys_);
-  return over && !keeps_expired();
+  if (!over || keeps_expired()) return false;
+  skipped_expired_ = true;
+  return true;
 }
 
 void DumpLoader::NoteLoaded(const RdbKeyFacts& facts, Entry* entry) {
@@ -103,6 +112,7 @@ absl::Status DumpLoader::OnElements(DatabaseId database, std::string_view key, V
   const Expiry now = keeps_expired() ? Expiry{} : Expiry{data_.now.wall.ms()};
   while (fields.expires() && fields.soonest().expiry.IsOverAt(now)) {
     fields.Erase(fields.soonest().name.view());
+    skipped_expired_ = true;
   }
   into_.Reschedule(database, *entry);
   if (fields.size() == 0) {

@@ -6,11 +6,13 @@
 #define GOSSAMER_CORE_COMMANDS_DISPATCH_DUMP_LOADER_H_
 
 #include <cstdint>
+#include <functional>
 #include <memory>
 #include <optional>
 #include <span>
 #include <string>
 #include <string_view>
+#include <utility>
 #include <vector>
 
 #include "absl/status/status.h"
@@ -49,6 +51,14 @@ class DumpLoader final : public RdbSink {
     return absl::OkStatus();
   }
 
+  using CommandRunner = std::function<absl::Status(DatabaseId, std::span<const std::string_view>)>;
+  // Without a runner, a file that has commands among its keys is refused.
+  void RunCommandsWith(CommandRunner runner) { runner_ = std::move(runner); }
+  absl::Status OnCommand(DatabaseId database, std::span<const std::string_view> words) override;
+  // Expired keys or fields were skipped before the file showed that it belongs to a replication
+  // stream. It has to be read again by a loader `for_replica`.
+  bool lacks_expired() const { return skipped_expired_ && keeps_expired(); }
+
   // The source code of the function libraries, which the caller must load.
   const std::vector<std::string>& functions() const { return functions_; }
   const std::vector<PendingImport>& imports() const { return imports_; }
@@ -77,7 +87,7 @@ class DumpLoader final : public RdbSink {
   const std::vector<std::string>& empty_names() const { return empty_names_; }
 
  private:
-  bool keeps_expired() const { return for_replica_ || !position_.id.empty(); }
+  bool keeps_expired() const { return for_replica_ || has_commands_ || !position_.id.empty(); }
   // Says whether the key is to be left out, or why it cannot be taken.
   absl::StatusOr<bool> IsLeftOut(DatabaseId database, const RdbKeyFacts& facts);
   // Returns null if the key is left out.
@@ -106,6 +116,9 @@ class DumpLoader final : public RdbSink {
   std::string former_id_;
   std::string backlog_;
   Lineage lineage_;
+  CommandRunner runner_;
+  bool has_commands_ = false;
+  bool skipped_expired_ = false;
 };
 
 }  // namespace gossamer

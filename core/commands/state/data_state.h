@@ -160,6 +160,7 @@ struct DataStats {
   Duration time_over_limit = {};
   Duration current_time_over_limit = {};
   Duration snapshot_pause_time = {};  // see Pauses::BySnapshot
+  uint64_t throttle_pauses = 0;       // with PauseReason::kReplicaLag
 };
 
 // Calls of one command. Their time is the host's to measure.
@@ -192,6 +193,10 @@ struct ConnectedReplica {
   uint64_t sync_copy = 0;       // its copy ID, if it follows this node in the present term
   // In a dual-channel sync a replica has two entries until its snapshot is sent.
   enum class Channel : uint8_t { kOnly, kSnapshot, kMain } channel = Channel::kOnly;
+  // The algorithm of its command stream, if any, and the bytes after and before compression.
+  std::string_view compression = {};
+  uint64_t compressed_bytes = 0;
+  uint64_t uncompressed_bytes = 0;
 };
 
 using Follower = ConnectedReplica;  // the name in 0.2.0
@@ -203,6 +208,7 @@ struct FollowedPrimary {
   std::string_view state = "connect";  // or connecting, sync, connected
   // Why this replica could not load or apply what the primary sent; empty once it is in sync again.
   std::string error = {};
+  int64_t last_full_sync_ms = -1;  // from the start of its transfer to the end of its load
 };
 
 // Results and progress of RDB saves.
@@ -218,6 +224,14 @@ struct SaveFacts {
   // Of the snapshot under way.
   uint64_t total_keys = 0;
   uint64_t processed_keys = 0;
+
+  // Estimates the rest of a snapshot that has taken so long; -1 without one or before its first
+  // key.
+  int64_t SecondsLeft(int64_t elapsed_s) const {
+    if (elapsed_s < 0 || processed_keys == 0) return -1;
+    const uint64_t left = total_keys - std::min(total_keys, processed_keys);
+    return static_cast<int64_t>(left * static_cast<uint64_t>(elapsed_s) / processed_keys);
+  }
 };
 
 // What commands need to know of the append-only file.

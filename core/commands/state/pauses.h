@@ -22,7 +22,8 @@ enum class PauseReason : uint8_t {
   kDataCheck,
   kTerm,
   kMigration,
-  kSnapshot
+  kSnapshot,
+  kReplicaLag
 };
 
 class Pauses {
@@ -56,17 +57,18 @@ class Pauses {
   }
   // Returns what INFO calls the longest pause.
   std::string_view reason() const {
-    constexpr std::array<std::string_view, 7> kNames = {
+    constexpr std::array<std::string_view, 8> kNames = {
         "client_pause",           "shutdown_in_progress",      "failover_in_progress",
         "data_check_in_progress", "term_election_in_progress", "slot_migration_in_progress",
-        "snapshot_memory_limit"};
+        "snapshot_memory_limit",  "replication_throttling"};
     return kNames[static_cast<size_t>(std::ranges::max_element(until_) - until_.begin())];
   }
 
  private:
   static constexpr Instant kOver = {INT64_MIN};
 
-  std::array<Instant, 7> until_ = {kOver, kOver, kOver, kOver, kOver, kOver, kOver};  // by reason
+  // By reason.
+  std::array<Instant, 8> until_ = {kOver, kOver, kOver, kOver, kOver, kOver, kOver, kOver};
   Instant writes_until_ = kOver;
   bool reads_too_ = false;
 };

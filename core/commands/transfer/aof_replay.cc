@@ -23,6 +23,12 @@ absl::Status CheckClusterWords(const CommandTable& table, std::span<const std::s
                                     "' command");
 }
 
+absl::Status NoSuchDatabase() {
+  return absl::InvalidArgumentError(
+      "it selects a database that this server does not have: see the directives databases and "
+      "cluster-databases");
+}
+
 }  // namespace
 
 bool IsForReplicasAlone(std::span<const std::string_view> words) {
@@ -118,6 +124,21 @@ std::optional<StoredPosition> AofReplay::stream_position() const {
   return StoredPosition{*whole_offset_, stream_position_->id, stream_position_->former_id};
 }
 
+absl::Status AofReplay::RunWrite(DatabaseId database, std::span<const std::string_view> words) {
+  // Keys come between the commands of a transaction, and each command needs those before it.
+  if (IsWord(words[0], "multi") || IsWord(words[0], "exec")) return absl::OkStatus();
+  if (database.value >= data_.keys.databases()) return NoSuchDatabase();
+  session_.database = database;
+  const Command* command = Prepare(data_, session_, words).command;
+  if (command != nullptr && words.size() > 1) {
+    const Command* const subcommand = data_.commands.FindSubcommand(*command, words[1]);
+    if (subcommand != nullptr) command = subcommand;
+  }
+  if (command == nullptr || command->Has(CommandFlag::kWrite)) return Run(words);
+  return absl::InvalidArgumentError("'" + std::string(command->name) +
+                                    "' among the keys; expected a command that writes");
+}
+
 absl::Status AofReplay::Run(std::span<const std::string_view> words) {
   if (IsWord(words[0], "cluster")) {
     if (absl::Status sound = CheckClusterWords(data_.commands, words); !sound.ok()) return sound;
@@ -137,12 +158,8 @@ absl::Status AofReplay::Run(std::span<const std::string_view> words) {
   if (!checksum_.on && data_.stats.changes != changes) has_unchecked_writes_ = true;
   ++commands_;
   const std::string failure = std::exchange(session_.replay_failure, {});
-  if (failure.starts_with("select:")) {
-    // The writes that follow would go to the wrong database.
-    return absl::InvalidArgumentError(
-        "it selects a database that this server does not have: see the directives databases and "
-        "cluster-databases");
-  }
+  // The writes that follow would go to the wrong database.
+  if (failure.starts_with("select:")) return NoSuchDatabase();
   if (failure.ends_with(kUnsupportedWrite)) return absl::UnimplementedError(failure);
   // The file of a writable replica can contain commands that failed when they first ran.
   if (!failure.empty() && ++failures_ == 1) first_failure_ = failure;

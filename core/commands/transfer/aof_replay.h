@@ -42,6 +42,8 @@ class AofReplay {
 
   // Takes the next bytes of the file. An error is final and names the byte where it was found.
   absl::Status Feed(std::string_view bytes);
+  // Runs a command from among the keys of an RDB file, where only writes are allowed.
+  absl::Status RunWrite(DatabaseId database, std::span<const std::string_view> words);
   uint64_t whole_bytes() const { return whole_bytes_; }
   uint64_t commands() const { return commands_; }
   // Where whole_bytes() is in the replication stream, if the file has an annotation that says so.

@@ -85,7 +85,11 @@ void PrimaryStream::SkipKeys() {
 
 absl::Status PrimaryStream::OnDump(std::string_view bytes) {
   const absl::Status read = reader_->Feed(bytes);
-  return read.ok() ? read : Reject(kCannotLoad + std::string(read.message()));
+  return read.ok() ? read : RejectDump(read);
+}
+
+absl::Status PrimaryStream::RejectDump(const absl::Status& why) {
+  return Reject(kCannotLoad + std::string(why.message()));
 }
 
 absl::Status PrimaryStream::EndDump(FunctionLibraries* libraries) {
@@ -95,7 +99,7 @@ absl::Status PrimaryStream::EndDump(FunctionLibraries* libraries) {
   if (wanted && (loader_->log_term().term != wanted->first || position_.offset < wanted->second))
     return absl::AbortedError("the RDB snapshot lacks the data that the node had reported");
   const absl::Status functions = libraries->Restore(loader_->functions(), true, false);
-  return functions.ok() ? functions : Reject(kCannotLoad + std::string(functions.message()));
+  return functions.ok() ? functions : RejectDump(functions);
 }
 
 absl::Status PrimaryStream::CheckDump() {

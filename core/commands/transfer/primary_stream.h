@@ -44,6 +44,8 @@ class PrimaryStream final : public ReplicationSink {
   void SkipCommands() { skips_commands_ = true; }
   // Returns the error that OnDumpEnd would, and leaves the data as they are.
   absl::Status CheckDump();
+  // Records that the snapshot cannot be loaded for that reason, and returns an error.
+  absl::Status RejectDump(const absl::Status& why);
   // Has the host free the keys of a snapshot that will not be completed.
   void DiscardSnapshot();
   // The session in which the primary's commands run.

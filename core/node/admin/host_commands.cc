@@ -363,8 +363,12 @@ void HostCommands::RunSave(Call& call) {
   if (call.command.name == "bgrewriteaof") return RewriteAppendOnlyFile(call);
   const bool background = call.command.name == "bgsave";
   if (call.words.size() == 2 && IsWord(call.words[1], "cancel")) return CancelSave(call);
-  const bool may_wait = call.words.size() == 2 && IsWord(call.words[1], "schedule");
-  if (call.words.size() > 1 && !may_wait) return call.reply.Error(kSyntaxError);
+  for (const std::string_view word : call.words.subspan(1)) {
+    if (IsWord(word, "cancel"))
+      return call.reply.Error("ERR Cancel cannot be combined with other options");
+    if (!IsWord(word, "schedule")) return call.reply.Error(kSyntaxError);
+  }
+  const bool may_wait = call.words.size() > 1;
   if (parts_.saver->running()) {
     return call.reply.Error("ERR Background save already in progress");
   }

@@ -259,6 +259,9 @@ void AddPersistence(const ServerFacts& facts, const DataState& data, Sections* o
   out->Count("current_save_keys_total", data.snapshot_under_way ? data.save.total_keys : 0);
   out->Count("rdb_changes_since_last_save", data.stats.changes - data.save.changes_saved);
   out->Add("rdb_bgsave_in_progress", facts.saving_s >= 0 ? 1 : 0);
+  out->Add("rdb_current_bgsave_type", facts.saving_s >= 0 ? "forkless" : "none");
+  out->Add("rdb_last_bgsave_type", data.save.last_seconds >= 0 ? "forkless" : "none");
+  out->Add("forkless_estimated_seconds_remaining", data.save.SecondsLeft(facts.saving_s));
   out->Add("rdb_last_save_time", data.last_save_s);
   out->Add("rdb_last_bgsave_status", data.save.last_ok && !data.save.interrupted ? "ok" : "err");
   out->Add("rdb_last_bgsave_time_sec", data.save.last_seconds);
@@ -403,10 +406,16 @@ std::string ReplicaText(const ConnectedReplica& replica, Instant now) {
   if (replica.channel == kMain) state = "bg_transfer";
   if (replica.online) state = "online";
   constexpr std::array<const char*, 3> kTypes = {"replica", "rdb-channel", "main-channel"};
+  std::string compression;
+  if (!replica.compression.empty()) {
+    compression = ",repl_compression=" + std::string(replica.compression) +
+                  ",repl_compressed_bytes=" + std::to_string(replica.compressed_bytes) +
+                  ",repl_uncompressed_bytes=" + std::to_string(replica.uncompressed_bytes);
+  }
   return "ip=" + replica.address + ",port=" + std::to_string(replica.port) + ",state=" + state +
          ",offset=" + std::to_string(std::max<int64_t>(replica.acknowledged, 0)) +
          ",lag=" + std::to_string((now - replica.acknowledged_at).us / 1'000'000) +
-         ",type=" + kTypes[static_cast<size_t>(replica.channel)];
+         ",type=" + kTypes[static_cast<size_t>(replica.channel)] + compression;
 }
 
 void AddReplication(const ServerFacts& facts, const ServerConfig& config, const DataState& data,
@@ -428,6 +437,7 @@ void AddReplication(const ServerFacts& facts, const ServerConfig& config, const 
     out->Add("replicas_repl_buffer_size", facts.held_stream_bytes);
     out->Count("replicas_repl_buffer_peak", facts.most_held_stream_bytes);
     if (facts.receives_dump) AddTransferProgress(facts, out);
+    out->Add("last_successful_sync_duration_ms", data.primary.last_full_sync_ms);
     // Sentinel never promotes a replica with priority 0.
     out->Add("slave_priority",
              data.electable() && !data.loading_sync ? config.replica_priority : 0);
@@ -570,6 +580,8 @@ std::string InfoText(const ServerFacts& facts, const ServerConfig& config, const
       out.Add(name, value);
     }
   }
+  if (out.Begin("Throttling", /*rare=*/true))
+    out.Count("repl_throttle_activation_events", data.stats.throttle_pauses);
   if (out.Begin("CPU")) AddCpu(facts.process->CpuTimes(), &out);
   out.Begin("Modules");
   if (out.Begin("Commandstats", true)) AddCommandStats(facts, data, &out);

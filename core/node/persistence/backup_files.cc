@@ -47,7 +47,7 @@ std::vector<BackupFiles::File> BackupFiles::List(Kind kind, WallTime now) const 
     if (saved_ms < kYear2001Ms || path != prefix + std::to_string(saved_ms)) continue;
     SnapshotHeader header{.is_backup = true};
     if (kind == Kind::kDataSet)
-      header = ReadSnapshotHeader(ReadFileHead(&env_.disk, path).value_or(""));
+      header = ReadSnapshotHeader(ReadSnapshotHead(&env_.disk, path).value_or(""));
     const Duration age = Millis(now.ms() - std::min(saved_ms, now.ms()));
     if (header.is_backup) files.push_back({path, age, header.is_precaution});
   }

@@ -102,6 +102,8 @@ void PrimaryLink::End() {
   channel_.Close();
   peer_loading_ = buffers_ = false;
   session_.reset();
+  commands_.reset();
+  full_sync_began_.reset();
   received_.PassTo(nullptr);
   reading_stopped_ = false;
   if (stream_ != nullptr) stream_->DiscardSnapshot();
@@ -142,11 +144,11 @@ void PrimaryLink::OnLost(const std::string& why) {
   link_->Close();
   // In a synchronous shard no client relies on what this replica has not acknowledged.
   const bool applies =
-      streaming() && !held_.empty() && claim_ == "" && !data_.pauses.ByClient(data_.now.mono);
+      streaming() && has_commands() && claim_ == "" && !data_.pauses.ByClient(data_.now.mono);
   // Load calls this again.
   if (applies && data_.loading_sync) return;
   if (applies) data_.Mark(RarePath::kHeldStreamAppliedAfterLinkLoss);
-  while (applies && !held_.empty()) TakeHeld();
+  while (applies && has_commands()) held_.empty() ? Pass(Expand("")) : TakeHeld();
   if (session_) Disconnect(Cause::kLost, why);
 }
 
@@ -211,6 +213,7 @@ void PrimaryLink::Connect() {
   stream_->session().since = data_.now.mono;
   if (copies_) stream_->SkipCommands();
   received_.PassTo(stream_.get(), std::bind_front(&PrimaryLink::Judge, this));
+  announced_ = config_.link_compression();
   session_.emplace(SessionOptions());
 }
 
@@ -228,6 +231,9 @@ ReplicaSession::Options PrimaryLink::SessionOptions() const {
   // A copy needs no commands.
   options.dual_channel = config_.dual_channel && !copies_ && !channel_refused_;
   options.sink = &received_;
+  for (const Compression compression : {Compression::kZstd, Compression::kLz4}) {
+    if (compression <= announced_) options.compressions.push_back(NameOf(compression));
+  }
   // The stream at hand counts if the data belongs to it.
   if (!full_sync_ && data_.complete && data_.log.active()) {
     options.position = {data_.log.id_to_follow(), data_.log.end()};
@@ -328,7 +334,8 @@ void PrimaryLink::OnConnected() {
 }
 
 bool PrimaryLink::HasRoom() const {
-  return (channel_.open() || !received_.waits_for_disk()) && held_bytes_ < MaxHeldBytes();
+  if (commands_ && commands_->behind()) return false;
+  return (channel_.open() || HasRoomForSnapshot()) && held_bytes_ < MaxHeldBytes();
 }
 
 bool PrimaryLink::WantsInput() {
@@ -350,7 +357,8 @@ Instant PrimaryLink::Step() {
     TakeHeld();
     due = data_.now.mono;
   }
-  if (held_.empty() && !holds()) buffers_ = false;
+  if (ExpandSome()) due = data_.now.mono;
+  if (!has_commands() && !holds()) buffers_ = false;
   channel_.Step();
   if (reading_stopped_ && HasRoom()) {
     reading_stopped_ = false;
@@ -382,6 +390,8 @@ Instant PrimaryLink::Load(bool all) {
 
 void PrimaryLink::NoteInSync() {
   has_synced_ = true;
+  if (const std::optional<Instant> began = std::exchange(full_sync_began_, std::nullopt))
+    data_.primary.last_full_sync_ms = (data_.now.mono - *began).ms();
   channel_refused_ = false;
   buffered_until_ = data_.log.end() + static_cast<int64_t>(held_bytes_);
   log_.Notice({DataEventType::kInSync},
@@ -415,12 +425,17 @@ void PrimaryLink::OnBytes(std::string_view bytes) {
   // Commands must not hide that the snapshot has stalled.
   if (!channel_.admitted()) heard_ = data_.now.mono;
   data_.stats.replication_in_bytes += bytes.size();
-  if (holds() || !held_.empty()) return Hold(bytes);
+  Pass(Expand(bytes));
+}
+
+void PrimaryLink::Pass(std::string_view bytes) {
+  if (bytes.empty() || holds() || !held_.empty()) return Hold(bytes);
   Take(bytes);
+  if (streaming()) return BeginCommands();
   if (!channel_.open() || !loading()) return;
   buffers_ = true;
-  Hold(session_->TakeRest());
-  channel_.Admit();
+  BeginCommands();
+  if (channel_.open()) channel_.Admit();
 }
 
 void PrimaryLink::OnRefusedData(const std::string& problem) {
@@ -461,6 +476,7 @@ void PrimaryLink::Take(std::string_view bytes) {
   const bool was_loading = loading();
   const bool was_up = up();
   if (guard_ != nullptr && guard_->claim() != claim_) return CheckClaim();
+  const uint64_t received_bytes = session_->received_bytes();
   std::string out;
   const absl::Status taken = session_->Feed(bytes, &out);
   if (const std::string problem = stream_->TakeProblem(); !problem.empty()) {
@@ -468,8 +484,10 @@ void PrimaryLink::Take(std::string_view bytes) {
   }
   if (!taken.ok()) return OnRejected(taken);
   if (!FollowSession()) return;
-  if (!was_loading && (loading() || data_.loading_sync))
+  if (!was_loading && (loading() || session_->received_bytes() != received_bytes)) {
     transfer_began_s_ = data_.now.wall.ms() / 1000;
+    full_sync_began_ = data_.now.mono;
+  }
   if (streaming() && std::exchange(full_sync_, false)) chosen_.reset();
   if (streaming()) {
     hand_over_ = knows_fork_ = false;
@@ -546,6 +564,8 @@ void PrimaryLink::Tick() {
   }
   if (data_.now.mono - heard_ > Seconds(config_.replication_timeout_s))
     return Disconnect(Cause::kTimeout, "no data");
+  if (HasOtherCompression())
+    return Disconnect(Cause::kOtherCompression, "repl-compression changed");
   if (!up() || data_.now.mono < next_ack_) return;
   next_ack_ = data_.now.mono + Seconds(1);
   stream_->OpenSlots();

@@ -151,7 +151,8 @@ class PrimaryLink final : private OutboundLink::Owner, private SnapshotChannel::
     kCannotConnect,
     kRejected,
     kCannotAcknowledge,
-    kTimeout
+    kTimeout,
+    kOtherCompression
   };
 
   struct Primary {
@@ -170,13 +171,26 @@ class PrimaryLink final : private OutboundLink::Owner, private SnapshotChannel::
   // A dual-channel sync: see primary_link_dual.cc.
   void OnChannelAlive() override { heard_ = data_.now.mono; }
   void OnOffer(const SnapshotOffer& offer) override { Write(session_->Accept(offer)); }
-  bool HasRoomForSnapshot() const override { return !received_.waits_for_disk(); }
+  bool HasRoomForSnapshot() const override {
+    return !received_.waits_for_disk() && !received_.behind();
+  }
   void OnSnapshotBytes(std::string_view bytes) override;
   void OnChannelRefused(const std::string& why) override;
   void OnChannelLost(const std::string& why) override;
   // Opens or closes the second connection as the session needs it. Returns false after a failure.
   bool FollowSession();
   size_t MaxHeldBytes() const;
+
+  // Compression: see primary_link_compression.cc.
+  // To be called once the first connection has reached its commands. It holds those that the
+  // session has kept back.
+  void BeginCommands();
+  // Returns the next uncompressed bytes of the first connection, or none after it has ended a
+  // damaged one.
+  std::string_view Expand(std::string_view bytes);
+  // Goes on with bytes that have arrived. Returns false if there was nothing to do.
+  bool ExpandSome();
+  bool HasOtherCompression() const;
 
   void Begin(bool full_sync);
   Primary FindPrimary() const;
@@ -195,12 +209,16 @@ class PrimaryLink final : private OutboundLink::Owner, private SnapshotChannel::
   bool MayReplaceData(DiscardReason reason, Loss loss);
   // Returns what a cluster node adds to REPLCONF capa; it may be empty.
   std::string_view Capability() const;
+  // Takes the uncompressed bytes of the first connection, or holds them.
+  void Pass(std::string_view bytes);
   // Processes bytes received from the primary.
   void Take(std::string_view bytes);
   // Drops the current data to make room for the incoming snapshot.
   void DropData();
   // Says that the commands of the stream have to wait.
   bool holds() const;
+  // Says that commands have arrived which are not applied yet.
+  bool has_commands() const { return !held_.empty() || (commands_ && commands_->behind()); }
   void TakeHeld();
   // Ends the connection and drops what is held. Another attempt follows.
   void Disconnect(Cause cause, const std::string& why,
@@ -246,6 +264,9 @@ class PrimaryLink final : private OutboundLink::Owner, private SnapshotChannel::
   Instant last_problem_;
   std::unique_ptr<PrimaryStream> stream_;
   std::optional<ReplicaSession> session_;
+  Compression announced_ = Compression::kNone;  // the strongest one, on this connection
+  std::optional<Decompressor> commands_;        // if one was announced, once the commands begin
+  std::string expanded_;                        // the last piece from commands_
   std::string out_;
   std::deque<std::string> held_;  // buffered stream; one piece is applied per turn
   size_t held_bytes_ = 0;
@@ -253,6 +274,7 @@ class PrimaryLink final : private OutboundLink::Owner, private SnapshotChannel::
   bool buffers_ = false;  // from the start of a dual-channel transfer until held_ is applied
   bool channel_refused_ = false;  // since the last sync
   int64_t transfer_began_s_ = 0;
+  std::optional<Instant> full_sync_began_;  // until the link is up
   int64_t buffered_until_ = 0;  // the offset where the buffer ended when the last sync did
   Instant next_try_;
   Instant next_ack_;

@@ -17,6 +17,8 @@ void ReceivedSnapshot::PassTo(PrimaryStream* sink, Judge judge) {
   comparer_ = nullptr;
   sink_ = sink;
   writer_ = nullptr;
+  decompressor_.reset();
+  encoder_.reset();
   early_commands_.clear();
 }
 
@@ -46,6 +48,7 @@ absl::Status ReceivedSnapshot::OnDumpBegin(const ReplicationPosition& position) 
   const bool for_aof = !path_.empty();
   if (!for_aof) path_ = DumpPath(config_);
   file_bytes_ = 0;
+  decompressor_.emplace(CompressedContent::kRdb);
   loads_later_ = by_disk && data_.keys.size() != 0 && (disk_error_.empty() || !HasRoomForTwo()) &&
                  !data_.Has(Bug::kSyncNotSaved);
   if (loads_later_ || (by_disk && !KeepsNoFile())) {
@@ -63,11 +66,23 @@ absl::Status ReceivedSnapshot::OnDumpBegin(const ReplicationPosition& position) 
 
 absl::Status ReceivedSnapshot::OnDump(std::string_view bytes) {
   if (loads_later_ && writer_->failed()) return OnDiskError(writer_->FinishAndWait());
-  if (writer_ != nullptr) writer_->Add(std::string(bytes));
-  file_bytes_ += bytes.size();
+  const absl::StatusOr<std::string_view> piece = decompressor_->Expand(bytes);
+  if (!piece.ok()) return sink_->RejectDump(piece.status());
+  if (!decompressor_->rest().empty())
+    return sink_->RejectDump(absl::DataLossError("bytes follow its compressed frame"));
+  bytes = *piece;
+  if (bytes.empty()) return absl::OkStatus();
+  if (writer_ != nullptr && !encoder_)
+    encoder_.emplace(FileCompression(config_), !decompressor_->plain());
+  if (encoder_) Store(encoder_->Add(bytes));
   absl::Status taken = sink_->OnDump(bytes);
   if (!taken.ok() || comparer_ == nullptr || comparer_->Feed(bytes)) return taken;
   return Ask(Contents::kDifferent);
+}
+
+void ReceivedSnapshot::Store(std::string bytes) {
+  file_bytes_ += bytes.size();
+  if (!bytes.empty()) writer_->Add(std::move(bytes));
 }
 
 absl::Status ReceivedSnapshot::OnDiskError(std::string_view error) {
@@ -140,6 +155,11 @@ absl::Status ReceivedSnapshot::OnCommands(std::string_view bytes, std::string* o
 }
 
 absl::Status ReceivedSnapshot::OnDumpEnd() {
+  if (decompressor_->unfinished())
+    return sink_->RejectDump(absl::DataLossError("its compressed frame is truncated"));
+  if (encoder_) Store(encoder_->End());
+  decompressor_.reset();
+  encoder_.reset();
   if (const auto comparer = std::move(comparer_); comparer != nullptr && !comparer->covers()) {
     absl::Status accepted = Ask(comparer->empty() ? Contents::kEmpty : Contents::kDifferent);
     if (!accepted.ok()) return accepted;

@@ -3,7 +3,8 @@
 //
 // It stands between the replication session and the sink that loads the data. The snapshot becomes
 // the base of the append-only file, or else the RDB file. Where repl-diskless-load rules that out,
-// or the file cannot be written, the sync succeeds and a save or a rewrite follows.
+// or the file cannot be written, the sync succeeds and a save or a rewrite follows. The sink
+// gets uncompressed data, and the file follows rdbcompression, whatever the primary has sent.
 //
 // A replica that has keys avoids holding two datasets: it only validates the snapshot while it
 // arrives. Once the file is durable, the log and the append-only file move to the new data in one
@@ -27,6 +28,7 @@
 #include "core/node/environment/environment.h"
 #include "core/node/persistence/dump_saver.h"
 #include "core/node/replication/sync_loader.h"
+#include "core/persistence/rdb_file.h"
 #include "core/replication/replica_session.h"
 #include "core/storage/append_only_file.h"
 #include "core/storage/snapshot_comparer.h"
@@ -72,6 +74,7 @@ class ReceivedSnapshot final : public ReplicationSink {
   absl::Status OnCommands(std::string_view bytes, std::string* out) override;
   int64_t offset() const override { return sink_->offset(); }
   std::optional<int64_t> synced() const override { return sink_->synced(); }
+  bool behind() const override { return decompressor_ && decompressor_->behind(); }
 
  private:
   // Says that rdb-del-sync-files leaves no RDB file after a sync.
@@ -79,6 +82,7 @@ class ReceivedSnapshot final : public ReplicationSink {
   // Says whether maxmemory allows a second dataset of the present size.
   bool HasRoomForTwo() const;
   absl::Status Ask(Contents contents);
+  void Store(std::string bytes);
   absl::Status BeginLoading();
   // The stored snapshot has the present data. `save_wanted`: a save was given up for it.
   void AdoptFile(bool save_wanted);
@@ -93,6 +97,8 @@ class ReceivedSnapshot final : public ReplicationSink {
   Judge judge_;
   ReplicationPosition position_;
   std::unique_ptr<SnapshotComparer> comparer_;
+  std::optional<Decompressor> decompressor_;
+  std::optional<RdbFileEncoder> encoder_;  // from the first byte of RDB data
   std::string path_;
   uint64_t file_bytes_ = 0;
   std::unique_ptr<FileWriter> writer_;

@@ -54,6 +54,8 @@ void ReplicaLinks::Forget(uint64_t id) {
 
 void ReplicaLinks::NoteCapability(std::string_view name, Feed* feed) const {
   feed->takes_mark = feed->takes_mark || IsWord(name, "eof");
+  feed->takes_lz4 = feed->takes_lz4 || IsWord(name, NameOf(Compression::kLz4));
+  feed->takes_zstd = feed->takes_zstd || IsWord(name, NameOf(Compression::kZstd));
   feed->saves_newer_data = feed->saves_newer_data || IsWord(name, kSavesNewerData);
   feed->has_followed = feed->has_followed || IsWord(name, kHasFollowed);
   feed->copies = feed->copies || IsWord(name, kCopiesReplica);
@@ -256,13 +258,7 @@ bool ReplicaLinks::Send(Feed* feed, Connection* connection) {
     }
   }
   if (feed->stage != Stage::kStream || feed->dump_only) return feed->file != nullptr;
-  while (connection->waiting() < kMaxWaiting) {
-    const std::string_view piece = data_.log.From(feed->position);
-    if (piece.empty()) return false;
-    Give(connection, piece);
-    feed->position += static_cast<int64_t>(piece.size());
-  }
-  return true;
+  return SendCommands(feed, connection);
 }
 
 std::string_view ReplicaLinks::Complaint(Feed* feed, Connection* connection) {
@@ -271,6 +267,11 @@ std::string_view ReplicaLinks::Complaint(Feed* feed, Connection* connection) {
   // With the old ID they could not follow another primary later.
   if (!feed->history.empty() && feed->history != data_.log.id())
     return "the replication ID changed";
+  // A connection cannot change its format, but a partial sync on the next one can.
+  if (feed->online() && feed->compression &&
+      feed->compression != CompressionFor(*feed, config_.link_compression())) {
+    return "repl-compression changed";
+  }
   const Instant now = data_.now.mono;
   const bool follows = feed->stage > Stage::kWaits && !feed->dump_only;
   // A full sync of this node itself has replaced the log.
@@ -376,6 +377,10 @@ void ReplicaLinks::PublishFollowers() {
                              (feed.stage < Stage::kAcknowledge && feed.file == nullptr);
     replica.node_id = feed.node_id;
     replica.sync_copy = feed.sync_copy;
+    const Compression compression = feed.compression.value_or(Compression::kNone);
+    replica.compression = compression == Compression::kNone ? "" : NameOf(compression);
+    replica.compressed_bytes = feed.compressed_bytes;
+    replica.uncompressed_bytes = feed.uncompressed_bytes;
   }
   data_.followers.resize(count);
   // As in Valkey, a second connection is listed before the first.

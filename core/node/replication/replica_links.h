@@ -20,6 +20,7 @@
 #include "core/node/clients/connection.h"
 #include "core/node/environment/environment.h"
 #include "core/node/persistence/dump_pace.h"
+#include "core/persistence/compression.h"
 #include "core/persistence/snapshot.h"
 
 namespace gossamer::server {
@@ -54,6 +55,9 @@ class ReplicaLinks {
 
   // Sends pending data to the replicas. Returns whether there is more to do at once.
   bool Step();
+  // Pauses or resumes writes for repl-throttling-enabled. Returns when to call it again, at the
+  // latest.
+  Instant Throttle();
   void EverySecond();
   // The oldest replication offset that a replica still needs; INT64_MAX if none.
   int64_t needed() const { return needed_; }
@@ -117,6 +121,15 @@ class ReplicaLinks {
     uint64_t moved_bytes = 0;            // bytes transferred on its connection as of progress_at
     std::vector<std::string> other_ids;  // see kOtherIdPrefix
     std::vector<std::string> left_ids;   // see kLeftIdPrefix
+    bool takes_lz4 = false;
+    bool takes_zstd = false;
+    std::optional<Compression> compression;  // of the command stream, once that has begun
+    std::unique_ptr<Compressor> compressor;
+    uint64_t compressed_bytes = 0;
+    uint64_t uncompressed_bytes = 0;
+
+    // The replica has loaded its snapshot, or needed none, and gets the command stream.
+    bool online() const { return stage == Stage::kStream && !dump_only && acknowledged >= 0; }
   };
   // Where the snapshot of a second connection ends. The log is kept from there until the replica's
   // first connection asks for it.
@@ -173,6 +186,14 @@ class ReplicaLinks {
   // Returns whether the replica can go on from `position`, and has it do so.
   bool TryPartialSync(Call& call, Feed* feed);
 
+  // The command stream: see replica_streams.cc.
+  // Returns the strongest compression up to `wanted` that the replica accepts.
+  static Compression CompressionFor(const Feed& feed, Compression wanted);
+  // These return whether more is left of the log.
+  bool SendCommands(Feed* feed, Connection* connection);
+  bool SendCompressed(Feed* feed, Connection* connection);
+  bool NeedsThrottling() const;
+
   // Dual-channel syncs: see replica_channels.cc.
   void MakeOffer(uint64_t id, Connection* channel);
   // Returns false, after an error reply, if there is no offer with that client ID.
@@ -194,6 +215,9 @@ class ReplicaLinks {
   std::unique_ptr<Dump> dump_;
   bool file_failed_ = false;  // the last snapshot file failed, so the next is diskless if possible
   int64_t needed_ = INT64_MAX;
+  std::string compressed_;  // scratch
+  bool throttles_ = false;
+  Instant throttle_due_;  // the end of that pause, or the earliest start of the next one
   Instant last_ping_;
   Instant alone_since_;  // since when there has been no replica
 };

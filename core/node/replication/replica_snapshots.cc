@@ -74,11 +74,13 @@ void ReplicaLinks::BeginDump(bool by_file) {
   dump_->position = data_.log.end();
   const std::string history =
       "+FULLRESYNC " + data_.log.id() + " " + std::to_string(dump_->position) + "\r\n";
+  std::optional<Compression> compression;
   for (auto& [id, feed] : feeds_) {
     if (feed.stage != Stage::kWaits || NeedsFile(feed) != by_file) continue;
     Connection* connection = clients_.Find(id);
     if (connection == nullptr) continue;
     dump_->readers.push_back(id);
+    compression = CompressionFor(feed, compression.value_or(config_.link_compression()));
     feed.stage = by_file ? Stage::kFile : Stage::kDump;
     feed.position = dump_->position;
     feed.history = data_.log.id();
@@ -91,6 +93,7 @@ void ReplicaLinks::BeginDump(bool by_file) {
   if (by_file) BeginFile();
   Snapshot::Options options;
   options.format = DumpFormat(config_, data_);
+  options.compression = compression.value_or(Compression::kNone);
   options.usage = UsageToSave(data_);
   options.facts = HistoryFacts(data_);
   if (std::string open = OpenSlotsText(*data_.routing); !open.empty()) {

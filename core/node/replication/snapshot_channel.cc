@@ -31,10 +31,15 @@ void SnapshotChannel::Admit() {
   admitted_ = true;
   if (const std::string early = session_->TakeRest(); !early.empty())
     receiver_.OnSnapshotBytes(early);
-  if (!lost_.empty()) receiver_.OnChannelLost(std::exchange(lost_, {}));
+  ReportLoss();
+}
+
+void SnapshotChannel::ReportLoss() {
+  if (!lost_.empty() && HasRoom()) receiver_.OnChannelLost(std::exchange(lost_, {}));
 }
 
 void SnapshotChannel::Step() {
+  ReportLoss();
   if (!reading_stopped_ || !HasRoom()) return;
   reading_stopped_ = false;
   link_->ResumeReading();

@@ -57,6 +57,8 @@ class SnapshotChannel final : private OutboundLink::Owner {
   void OnWritable() override;
   void OnLost(const std::string& why) override;
 
+  // Reports an early end of the connection, once the receiver has got through its bytes.
+  void ReportLoss();
   bool offered() const { return session_ && session_->offer(); }
   bool HasRoom() const { return !offered() || (admitted_ && receiver_.HasRoomForSnapshot()); }
 

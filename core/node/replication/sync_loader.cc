@@ -56,6 +56,7 @@ bool SyncLoader::FreeOldKeys() {
 }
 
 absl::Status SyncLoader::ReadPiece() {
+  if (reader_.behind()) return reader_.Feed({});
   const absl::StatusOr<size_t> got = file_->Read(buffer_);
   if (!got.ok()) return got.status();
   if (*got == 0) return absl::DataLossError("it is truncated");

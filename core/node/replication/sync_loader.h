@@ -15,6 +15,7 @@
 #include "core/commands/dispatch/dump_loader.h"
 #include "core/config/server_config.h"
 #include "core/node/environment/environment.h"
+#include "core/persistence/rdb_file.h"
 
 namespace gossamer::server {
 
@@ -52,7 +53,7 @@ class SyncLoader {
   std::string buffer_;
   std::unique_ptr<Keyspace> keys_;
   DumpLoader loader_;
-  RdbReader reader_{&loader_};
+  RdbFileReader reader_{&loader_};
 };
 
 }  // namespace gossamer::server
