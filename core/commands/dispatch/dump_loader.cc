@@ -34,6 +34,13 @@ void DumpLoader::OnEmpty(std::string_view key) {
   if (++empty_keys_ <= kMaxNames) empty_names_.emplace_back(key.substr(0, kMaxBytes));
 }
 
+absl::Status DumpLoader::OnCommand(DatabaseId database, std::span<const std::string_view> words) {
+  if (runner_ == nullptr) return RdbSink::OnCommand(database, words);
+  has_commands_ = true;
+  if (lacks_expired()) return absl::AbortedError("a command may need keys that have expired");
+  return runner_(database, words);
+}
+
 absl::StatusOr<bool> DumpLoader::IsLeftOut(DatabaseId database, const RdbKeyFacts& facts) {
   if (database.value >= into_.databases()) {
     return absl::InvalidArgumentError("a key of database " + std::to_string(database.value) +
@@ -47,7 +54,9 @@ absl::StatusOr<bool> DumpLoader::IsLeftOut(DatabaseId database, const RdbKeyFact
   }
   const bool over = facts.expiry.exists() && facts.expiry.unix_ms <= data_.now.wall.ms();
   ++(over ? expired_keys_ : keys_);
-  return over && !keeps_expired();
+  if (!over || keeps_expired()) return false;
+  skipped_expired_ = true;
+  return true;
 }
 
 void DumpLoader::NoteLoaded(const RdbKeyFacts& facts, Entry* entry) {
@@ -105,7 +114,9 @@ absl::Status DumpLoader::OnElements(DatabaseId database, std::string_view key, V
   Entry* const entry = std::exchange(unfinished_, {}).value_or(nullptr);
   if (entry == nullptr || !MayHaveExpiringFields(type)) return added;
   auto& fields = static_cast<FieldTable&>(*CollectionOf(*entry));
+  const size_t before = fields.size();
   if (!keeps_expired()) fields.EraseOverAt({data_.now.wall.ms()});
+  skipped_expired_ = skipped_expired_ || fields.size() != before;
   into_.Reschedule(database, *entry);
   if (fields.size() == 0) {
     into_.Erase(database, into_.KeyOf(key), entry);
