@@ -159,6 +159,7 @@ ServerConfig::ServerConfig(Origin started) : origin(std::move(started)) {
   bind.push_back({"::", /*optional=*/true});
   title_template = kValkeyTitle;
   sync_delay_s = 5;
+  data.tries_any_dump = false;
 }
 
 std::string_view CanonicalName(std::string_view name) {

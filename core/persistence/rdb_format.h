@@ -1,4 +1,4 @@
-// The constants of the RDB format. SOURCE: Valkey 9.1, rdb.h.
+// The constants of the RDB format. SOURCE: Valkey 9.2 and Redis 8.12, rdb.h.
 #ifndef GOSSAMER_CORE_PERSISTENCE_RDB_FORMAT_H_
 #define GOSSAMER_CORE_PERSISTENCE_RDB_FORMAT_H_
 
@@ -14,10 +14,12 @@ inline constexpr int kChecksumVersion = 5;
 inline constexpr int kFieldExpiryVersion = 80;
 // From this version on, Redis and Valkey give different meanings to new types and opcodes.
 inline constexpr int kFirstRedisOnlyVersion = 12;
-// The newest that we read: of Redis 7.2 to 8 and of Valkey 7.2 to 9.1.
-inline constexpr int kMaxRedisVersion = 14;
+// Valkey's own versions begin here, and Redis's stay below.
+inline constexpr int kFirstValkeyOnlyVersion = 80;
+// The newest versions that this build knows: those of Redis 8.12 and Valkey 9.2.
+inline constexpr int kMaxRedisVersion = 17;
 inline constexpr int kMostRedisVersion = kMaxRedisVersion;  // the name in 0.2.0
-inline constexpr int kMaxValkeyVersion = 80;
+inline constexpr int kMaxValkeyVersion = 81;
 inline constexpr int kMostValkeyVersion = kMaxValkeyVersion;  // the name in 0.2.0
 
 enum Opcode : uint8_t {

@@ -7,6 +7,7 @@
 #include <cstring>
 #include <utility>
 
+#include "absl/strings/str_cat.h"
 #include "core/base/ids.h"
 #include "core/base/integer_text.h"
 #include "core/persistence/crc64.h"
@@ -19,19 +20,18 @@ namespace gossamer {
 namespace {
 
 // Says what a type holds that this build cannot.
-std::string_view TypeName(uint8_t type) {
-  switch (type) {
-    case 22:
-    case 23:
-      return "hash with field expiry from a release candidate of Redis 7.4";
-    case 28:
-      return "Redis array";
-    case 6:
-    case 7:
-      return "module value";
-    default:
-      return "value of unknown type";
-  }
+std::string TypeName(uint8_t type, bool of_redis) {
+  if (type == 6 || type == 7) return "module value";
+  if (of_redis && (type == 22 || type == 23))
+    return "hash with field expiry from a release candidate of Redis 7.4";
+  if (of_redis && type == 28) return "Redis array";
+  return absl::StrCat("value of unknown type ", type);
+}
+
+// Redis and Valkey number their newer types independently. Says whether the constants of
+// rdb_format.h have the meaning that the writer of a file gave to `type`.
+bool IsOfDialect(uint8_t type, bool of_redis) {
+  return type < rdb::kExpiringHashType || of_redis == (type >= rdb::kRedisExpiringHashType);
 }
 
 struct Form {
@@ -399,14 +399,14 @@ void RdbReader::ReadKey(uint8_t type, RdbCursor* at) {
   std::string room;
   const std::string_view key = ReadName(at, &room);
   if (!at->ok()) return;
-  if (redis_only_ && type == rdb::kExpiringHashType) return Refuse(key, TypeName(type));
+  if (!IsOfDialect(type, redis_only_)) return Refuse(key, TypeName(type, redis_only_));
   if (FormOf(type)) return ReadElements(type, key, at);
   if (rdb::IsStream(type)) {
     const uint64_t blocks = at->Length();
     if (at->ok()) stream_ = std::make_unique<RdbStreamReader>(type, key, blocks);
     return;
   }
-  Refuse(key, TypeName(type));
+  Refuse(key, TypeName(type, redis_only_));
 }
 
 // In a unity build GCC runs out of its inlining budget before it reaches the cursor's functions.
@@ -556,14 +556,16 @@ void RdbReader::ReadElements(uint8_t type, std::string_view key, RdbCursor* at) 
   facts_ = {};
 }
 
-bool TakePayloadFooter(std::string_view* payload, bool any_version) {
+bool TakePayloadFooter(std::string_view* payload, bool any_version, int* version) {
   constexpr size_t kFooter = sizeof(uint16_t) + sizeof(uint64_t);
   if (payload->size() < kFooter) return false;
-  uint16_t version = 0;
+  uint16_t number = 0;
   uint64_t crc = 0;
-  std::memcpy(&version, payload->data() + payload->size() - kFooter, sizeof(version));
+  std::memcpy(&number, payload->data() + payload->size() - kFooter, sizeof(number));
   std::memcpy(&crc, payload->data() + payload->size() - sizeof(crc), sizeof(crc));
-  const bool known = version <= rdb::kMaxRedisVersion || version == rdb::kMaxValkeyVersion;
+  const bool known = number <= (number < rdb::kFirstValkeyOnlyVersion ? rdb::kMaxRedisVersion
+                                                                      : rdb::kMaxValkeyVersion);
+  if (version != nullptr) *version = number;
   // Without a checksum there is a 0.
   const uint64_t found = Crc64(0, payload->substr(0, payload->size() - sizeof(crc)));
   payload->remove_suffix(kFooter);
@@ -571,11 +573,14 @@ bool TakePayloadFooter(std::string_view* payload, bool any_version) {
 }
 
 PayloadError ReadDumpPayload(std::string_view payload, RdbSink* sink, std::string* why) {
-  if (!TakePayloadFooter(&payload, sink->tries_any_version()) || payload.empty())
+  int version = 0;
+  if (!TakePayloadFooter(&payload, sink->tries_any_version(), &version) || payload.empty())
     return PayloadError::kChecksum;
   const auto type = static_cast<uint8_t>(payload[0]);
   if (type != rdb::kStringType && !FormOf(type) && !rdb::IsStream(type)) return PayloadError::kType;
   RdbReader reader(sink);
+  reader.redis_only_ =
+      version >= rdb::kFirstRedisOnlyVersion && version < rdb::kFirstValkeyOnlyVersion;
   reader.stage_ = RdbReader::Stage::kItems;
   reader.is_payload_ = true;
   const absl::Status read = reader.Feed(payload);

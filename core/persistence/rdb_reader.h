@@ -1,10 +1,10 @@
 // An RdbReader reads an RDB file in whatever pieces it arrives.
 //
-// It reads the versions of Redis up to 8 and of Valkey 7.2 to 9.1. What it is given is never
-// trusted: lengths are checked before memory is allocated, and the checksum at the end is compared.
-// An error is final and names the byte where it was found; absl::StatusCode::kUnimplemented says
-// that the RDB file is in order, but has something that this build cannot hold. SOURCE: Valkey 9.1,
-// rdb.c rdbLoadRio(). Thread safety: none.
+// It reads the files of Redis and Valkey, also of newer versions as long as it knows their types.
+// What it is given is never trusted: lengths are checked before memory is allocated, and the
+// checksum at the end is compared. An error is final and names the byte where it was found;
+// absl::StatusCode::kUnimplemented says that the RDB file is in order, but has something that this
+// build cannot hold. SOURCE: Valkey 9.2, rdb.c rdbLoadRio(). Thread safety: none.
 #ifndef GOSSAMER_CORE_PERSISTENCE_RDB_READER_H_
 #define GOSSAMER_CORE_PERSISTENCE_RDB_READER_H_
 
@@ -43,7 +43,7 @@ struct RdbString {
 class RdbSink {
  public:
   // Whether to read newer RDB versions too, as long as they contain nothing unknown.
-  virtual bool tries_any_version() const { return false; }
+  virtual bool tries_any_version() const { return true; }
   virtual void OnAux(std::string_view name, std::string_view value) = 0;
   // Returns an error if the key cannot be taken.
   virtual absl::Status OnString(DatabaseId database, std::string_view key, std::string_view value,
@@ -85,9 +85,9 @@ class RdbSink {
 // What is wrong with a payload of DUMP: it is damaged or of a newer version, it is malformed, or it
 // is a value that this build cannot hold.
 enum class PayloadError : uint8_t { kNone, kChecksum, kFormat, kType };
-// Removes the version and the checksum at the end of a payload. Returns false if it is damaged or
-// of a newer version.
-bool TakePayloadFooter(std::string_view* payload, bool any_version = false);
+// Removes the version and the checksum at the end of a payload, and stores the version in *version
+// if that is given. Returns false if the payload is damaged, or too new without `any_version`.
+bool TakePayloadFooter(std::string_view* payload, bool any_version = true, int* version = nullptr);
 // Reads the payload of DUMP, and gives the value to the sink under an empty key. *why gets what is
 // known of a wrong format.
 PayloadError ReadDumpPayload(std::string_view payload, RdbSink* sink, std::string* why = nullptr);

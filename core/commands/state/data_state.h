@@ -97,7 +97,7 @@ struct DataOptions {
   bool import_mode = false;
   int64_t key_save_delay_us = 0;      // minimum snapshot time per key, for tests
   int64_t most_logged_denials = 128;  // maximum length of ACL LOG
-  bool tries_any_dump = false;        // rdb-version-check relaxed
+  bool tries_any_dump = true;         // rdb-version-check relaxed
   int64_t listed_migrations = 1000;   // maximum length of CLUSTER GETSLOTMIGRATIONS
   int64_t migration_lag_bytes = 0;    // most unsent bytes at which a source pauses; -1: no limit
   std::string availability_zone;      // reported by HELLO

@@ -123,14 +123,22 @@ TEST(Rdb, ReportsUnsupportedContent) {
   const absl::Status fed = RdbReader(&found).Feed(dump);
   EXPECT_EQ(fed.code(), absl::StatusCode::kUnimplemented);
   EXPECT_EQ(fed.message(), "key 'h' is a module value, which this build does not support");
-  EXPECT_EQ(RdbReader(&found).Feed("REDIS0099").message(),
-            "byte 0: version 99 is newer than 14, the newest that this build reads; with "
-            "rdb-version-check relaxed it tries anyway");
-  EXPECT_EQ(RdbReader(&found).Feed("VALKEY081").message(),
-            "byte 0: version 81 is newer than 80, the newest that this build reads; with "
-            "rdb-version-check relaxed it tries anyway");
   EXPECT_EQ(RdbReader(&found).Feed("GIF89a...").message(),
             "byte 0: not an RDB file: it does not begin with REDIS or VALKEY");
+}
+
+TEST(Rdb, ReadsNewerVersionsUpToTheFirstUnknownType) {
+  for (const std::string magic : {"REDIS0040", "VALKEY099"}) {
+    Collected found;
+    RdbReader reader(&found);
+    EXPECT_EQ(reader.Feed(magic + Hex("00 01 6b 01 76")), absl::OkStatus());
+    EXPECT_EQ(reader.Feed(Hex("50 01 68")).message(),
+              "key 'h' is a value of unknown type 80, which this build does not support");
+  }
+  // Valkey may one day use the number of a type of Redis for something else.
+  Collected found;
+  EXPECT_EQ(RdbReader(&found).Feed("VALKEY099" + Hex("1b 01 68")).message(),
+            "key 'h' is a value of unknown type 27, which this build does not support");
 }
 
 TEST(Rdb, PayloadsOfDumpAreThoseOfRedis) {
