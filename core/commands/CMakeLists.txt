@@ -59,6 +59,7 @@ gossamer_layer(commands
     types/blocking.cc
     types/dumps.cc
     types/expiry.cc
+    types/field_scan.h
     types/geo.cc
     types/group_delivery.cc
     types/hash_expiry.cc
@@ -67,6 +68,7 @@ gossamer_layer(commands
     types/hyperloglogs.cc
     types/keys.cc
     types/lists.cc
+    types/path_hashes.cc
     types/scan.cc
     types/sets.cc
     types/sort.cc

@@ -1,5 +1,5 @@
-// A Collection is the value of a key that has many elements: a hash, a set, a sorted set, a list or
-// a stream.
+// A Collection is the value of a key that has many elements: a hash, a set, a sorted set, a list, a
+// stream or a path hash.
 //
 // The key's entry holds its address in place of a value, and the keyspace deletes it with the
 // entry. A small collection is one block of packed texts; what a larger one has is in the slab,

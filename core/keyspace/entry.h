@@ -19,7 +19,7 @@
 
 namespace gossamer {
 
-enum class ValueType : uint8_t { kString, kList, kSet, kSortedSet, kHash, kStream };
+enum class ValueType : uint8_t { kString, kList, kSet, kSortedSet, kHash, kStream, kPathHash };
 
 // How a string was produced, for OBJECT ENCODING: set directly, by INCRBYFLOAT (never reported as
 // an integer), or edited in place.

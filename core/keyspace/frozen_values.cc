@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "core/base/sip_hash.h"
+#include "core/keyspace/frozen_path_hash.h"
 
 namespace gossamer {
 namespace {
@@ -17,6 +18,9 @@ std::unique_ptr<FrozenValue> ViewOfLarge(ValueType type, const Collection& colle
   if (collection.memory_bytes() <= kLargeValueBytes) return nullptr;
   if (type == ValueType::kStream) {
     return std::make_unique<FrozenStream>(static_cast<const StreamValue&>(collection).stream());
+  }
+  if (type == ValueType::kPathHash) {
+    return std::make_unique<FrozenPathHash>(static_cast<const PathHash&>(collection));
   }
   if (type == ValueType::kList) {
     const auto& list = static_cast<const ElementList&>(collection);

@@ -46,6 +46,14 @@ class FrozenValue {
  protected:
   explicit FrozenValue(size_t size) : size_(size) {}
 
+  // Returns a view of a part of a value.
+  template <class View, class Value>
+  static std::unique_ptr<View> Of(const Value& value, CollectionHome* home) {
+    auto view = std::make_unique<View>(value);
+    static_cast<FrozenValue&>(*view).Register(&value, home);
+    return view;
+  }
+
   bool abandoned() const { return abandoned_; }
   void Register(const void* value, CollectionHome* home);
   // Adds to CollectionHome::preserved_bytes until the view ends.

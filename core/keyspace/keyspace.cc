@@ -8,6 +8,7 @@
 #include "core/base/check.h"
 #include "core/base/sip_hash.h"
 #include "core/keyspace/frozen_values.h"
+#include "core/keyspace/path_hash.h"
 #include "core/keyspace/stream.h"
 #include "core/slots/key_slot.h"
 
@@ -214,6 +215,7 @@ Entry* Keyspace::PutCollection(DatabaseId database, const Key& key, Entry* old, 
   std::memcpy(entry->mutable_value().data(), &collection, sizeof(collection));
   Place(&db, key, old, entry);
   if (type == ValueType::kHash) Reschedule(database, *entry);
+  if (type == ValueType::kPathHash) ++db.path_hashes;
   if (old == nullptr) TellOfChange(database, key.text);
   return entry;
 }
@@ -221,6 +223,8 @@ Entry* Keyspace::PutCollection(DatabaseId database, const Key& key, Entry* old, 
 std::unique_ptr<Collection> Keyspace::NewStream(Stream stream) const {
   return std::unique_ptr<Collection>(new (home_.get()) StreamValue(home_.get(), std::move(stream)));
 }
+
+std::unique_ptr<Collection> Keyspace::NewPathHash() const { return New<PathHash>(); }
 
 void Keyspace::Reschedule(DatabaseId database, const Entry& hash) {
   const auto& fields = static_cast<const FieldTable&>(*CollectionOf(hash));
@@ -243,6 +247,11 @@ void Keyspace::Schedule(Database* database, const Entry& hash, Expiry due) {
     home_->slab.Count(bytes);
   }
   fields.set_scheduled(due);
+}
+
+void Keyspace::Forget(Database* database, const Entry& entry) {
+  if (entry.type() == ValueType::kHash) Schedule(database, entry, {});
+  if (entry.type() == ValueType::kPathHash) --database->path_hashes;
 }
 
 Entry* Keyspace::Resize(DatabaseId database, const Key& key, Entry* entry, size_t value_bytes,
@@ -342,7 +351,7 @@ void Keyspace::Erase(DatabaseId database, const Key& key, Entry* entry) {
 std::unique_ptr<Collection> Keyspace::TakeCollection(DatabaseId database, const Key& key,
                                                      Entry* entry) {
   Unlist(database, key, entry);
-  if (entry->type() == ValueType::kHash) Schedule(&at(database), *entry, {});
+  Forget(&at(database), *entry);
   std::unique_ptr<Collection> collection(CollectionOf(*entry));
   home_->slab.Free(entry, entry->bytes());
   return collection;

@@ -157,6 +157,7 @@ class Keyspace {
   std::unique_ptr<SortedTable> NewSorted() const { return New<SortedTable>(); }
   std::unique_ptr<ElementList> NewList() const { return New<ElementList>(); }
   std::unique_ptr<Collection> NewStream(Stream stream) const;
+  std::unique_ptr<Collection> NewPathHash() const;
   // Returns a reference that keeps a string's bytes unchanged, whatever happens to its key. Any
   // thread may hold it. REQUIRES: their size is Slab::kLeastShared or more.
   std::shared_ptr<const void> Share(const Entry& string) { return home_->slab.Share(&string); }
@@ -186,6 +187,8 @@ class Keyspace {
   void Observe(Observer* observer, bool on);
   // The elements of a large collection are left to FreeSome.
   void Erase(DatabaseId database, const Key& key, Entry* entry);
+  // Frees a part that was taken out of a collection as if it were the value of an erased key.
+  void Discard(std::unique_ptr<Collection> part);
   // Frees about so many keys that were cleared lazily, or elements of collections whose keys are
   // gone. Detached keys are measured instead. Returns whether some are left.
   bool FreeSome(size_t elements);
@@ -274,6 +277,8 @@ class Keyspace {
   uint64_t size() const;
   // How many keys have an expiry.
   uint64_t expiring(DatabaseId database) const { return at(database).expiring.size(); }
+  // How many keys are path hashes, which older RDB versions cannot hold.
+  uint64_t path_hashes(DatabaseId database) const { return at(database).path_hashes; }
   const FieldSchedule& field_schedule(DatabaseId database) const {
     return at(database).field_schedule;
   }
@@ -311,6 +316,7 @@ class Keyspace {
     SlotIndexes slots;
     SlotIndexes expiring;  // it has no slots until a key has an expiry
     FieldSchedule field_schedule;
+    uint64_t path_hashes = 0;
     DatabaseId id_at_cut;
   };
   // The entries of a cleared slot that are not freed yet: those from `position` on.
@@ -349,6 +355,8 @@ class Keyspace {
   void NumberDatabases();
   void Schedule(Database* database, const Entry& hash, Expiry due);
   static size_t ScheduleBytes(const Entry& hash);
+  // Removes a key from the schedule of expiring fields and from the count of path hashes.
+  void Forget(Database* database, const Entry& entry);
 
   // These are in keyspace_freeing.cc.
 
@@ -356,8 +364,10 @@ class Keyspace {
   // To be called before something may be left to FreeSome.
   void LimitGarbage();
   void Free(Database* database, Entry* entry);
-  // The same for an entry that is not in the schedule of expiring fields.
+  // The same for an entry that its database has forgotten.
   void FreeUnscheduled(Entry* entry);
+  // Frees a collection now, in steps, or once its frozen views have ended.
+  void Release(std::unique_ptr<Collection> collection);
   // Has the frozen views of a string keep its bytes as they are.
   void PinString(const Entry& string);
   void AbandonViews();

@@ -49,7 +49,7 @@ void Keyspace::LimitGarbage() {
 
 void Keyspace::Free(Database* database, Entry* entry) {
   if (entry->type() != ValueType::kString && IsFreedLater(*CollectionOf(*entry))) LimitGarbage();
-  if (entry->type() == ValueType::kHash) Schedule(database, *entry, {});
+  Forget(database, *entry);
   FreeUnscheduled(entry);
 }
 
@@ -63,15 +63,23 @@ void Keyspace::FreeUnscheduled(Entry* entry) {
   Collection* const collection = CollectionOf(*entry);
   if (IsScheduled(*entry)) home->slab.Uncount(ScheduleBytes(*entry));
   home->slab.Free(entry, entry->bytes());
-  if (!home->frozen.contains(collection)) {
-    return Dispose(std::unique_ptr<Collection>(collection), home);
-  }
+  Release(std::unique_ptr<Collection>(collection));
+}
+
+void Keyspace::Discard(std::unique_ptr<Collection> part) {
+  if (IsFreedLater(*part)) LimitGarbage();
+  Release(std::move(part));
+}
+
+void Keyspace::Release(std::unique_ptr<Collection> collection) {
+  CollectionHome* const home = home_.get();
+  if (!home->frozen.contains(collection.get())) return Dispose(std::move(collection), home);
   home->retained_bytes += collection->slab_bytes();
-  const std::shared_ptr<Collection> owner(collection, [home](Collection* gone) {
+  const std::shared_ptr<Collection> owner(collection.release(), [home](Collection* gone) {
     home->retained_bytes -= gone->slab_bytes();
     Dispose(std::unique_ptr<Collection>(gone), home);
   });
-  home->ForEachView<FrozenValue>(collection, [&owner](FrozenValue* view) { view->Keep(owner); });
+  home->ForEachView<FrozenValue>(owner.get(), [&owner](FrozenValue* view) { view->Keep(owner); });
 }
 
 void Keyspace::PinString(const Entry& string) {
@@ -91,10 +99,9 @@ void Keyspace::ClearIndex(Database* database, Slot slot, Freeing freeing) {
   const size_t keys = index.size();
   indexed_ -= keys;
   if (database->expiring.size() != 0) indexed_ -= database->expiring.Take(slot).size();
-  if (!database->field_schedule.empty()) {
-    index.Scan(0, SIZE_MAX, [&](Entry* entry) {
-      if (entry->type() == ValueType::kHash) Schedule(database, *entry, {});
-    });
+  // The count is 0 while the whole database is cleared, so that its keys need not be visited.
+  if (!database->field_schedule.empty() || database->path_hashes != 0) {
+    index.Scan(0, SIZE_MAX, [&](Entry* entry) { Forget(database, *entry); });
   }
   if (barrier_ != nullptr || freeing == Freeing::kLazy) {
     (barrier_ != nullptr ? detached_ : garbage_).push_back({database->id_at_cut, std::move(index)});
@@ -109,6 +116,7 @@ void Keyspace::Clear(DatabaseId database, Freeing freeing) {
   TellOfChanges({database});
   Database& db = at(database);
   if (db.slots.size() <= kFreedAtOnce) freeing = Freeing::kNow;
+  db.path_hashes = 0;
   FieldSchedule schedule = std::exchange(db.field_schedule, {});
   if (freeing == Freeing::kLazy && !schedule.empty()) {
     garbage_.push_back({.id_at_cut = {}, .index = {}, .field_schedule = std::move(schedule)});

@@ -8,6 +8,7 @@
 #include <span>
 
 #include "core/base/integer_text.h"
+#include "core/keyspace/frozen_path_hash.h"
 #include "core/keyspace/stream.h"
 #include "core/persistence/value_encoder.h"
 
@@ -105,6 +106,43 @@ void AppendCollection(const Entry& entry, std::string* out) {
     return true;
   });
 }
+
+// A PathBatch collects the fields of a path hash into commands, each for one path.
+class PathBatch final : public PathVisitor {
+ public:
+  // `key` and *path outlive the batch. *path keeps the latest path for the next batch.
+  PathBatch(std::string_view key, std::string* path, std::string* out)
+      : key_(key), path_(*path), out_(out) {}
+  ~PathBatch() { Flush(); }
+  PathBatch(const PathBatch&) = delete;
+  PathBatch& operator=(const PathBatch&) = delete;
+
+  void OnPath(std::string_view path, size_t /*fields*/) override {
+    Flush();
+    path_ = path;
+  }
+  void OnField(std::string_view name, std::string_view value) override {
+    constexpr size_t kMaxFields = 64;
+    pairs_.emplace_back(name);
+    pairs_.emplace_back(value);
+    if (pairs_.size() == 2 * kMaxFields) Flush();
+  }
+
+ private:
+  void Flush() {
+    if (pairs_.empty()) return;
+    const std::string count = std::to_string(pairs_.size() / 2);
+    std::vector<std::string_view> words = {"PHSET", key_, path_, "FIELDS", count};
+    words.insert(words.end(), pairs_.begin(), pairs_.end());
+    AppendCommand(words, out_);
+    pairs_.clear();
+  }
+
+  std::string_view key_;
+  std::string& path_;
+  std::string* out_;
+  std::vector<std::string> pairs_;
+};
 
 // StreamCommands recreate a stream. Only an entry that exists can be claimed, and only an entry
 // creates a stream. So placeholders stand in for pending entries that were deleted, until the
@@ -256,6 +294,10 @@ void CommandWriter::Write(DatabaseId database, const Entry& entry) {
     while (encoder->Step(&out_)) {
     }
     return;
+  } else if (entry.type() == ValueType::kPathHash) {
+    std::string path;
+    PathBatch batch(entry.key(), &path, &out_);
+    PathHashOf(entry).ForEach([&batch](const StoredPath& stored) { batch.Visit(stored); });
   } else {
     AppendCollection(entry, &out_);
   }
@@ -277,6 +319,11 @@ std::unique_ptr<ValueEncoder> CommandWriter::EncoderOf(const Entry& entry,
   } else if (type == ValueType::kStream) {
     StreamCommands::Encode(std::make_shared<StreamCommands>(key, &encoder->view<FrozenStream>()),
                            encoder);
+  } else if (type == ValueType::kPathHash) {
+    encoder->Repeat([encoder, key, path = std::string()](std::string* out) mutable {
+      PathBatch batch(key, &path, out);
+      return encoder->view<FrozenPathHash>().Next(&batch);
+    });
   } else {
     encoder->Repeat([encoder, type, key](std::string* out) {
       ElementBatch batch(type, key, out);

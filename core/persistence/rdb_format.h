@@ -12,6 +12,8 @@ inline constexpr int kWrittenVersion = 10;
 inline constexpr int kChecksumVersion = 5;
 // The RDB version of Valkey 9, required for hash field expiry.
 inline constexpr int kFieldExpiryVersion = 80;
+// The RDB version of Valkey 9.2, required for path hashes.
+inline constexpr int kPathHashVersion = 81;
 // From this version on, Redis and Valkey give different meanings to new types and opcodes.
 inline constexpr int kFirstRedisOnlyVersion = 12;
 // Valkey's own versions begin here, and Redis's stay below.
@@ -61,6 +63,7 @@ enum Type : uint8_t {
   kListpackSetType = 20,
   kStreamType3 = 21,       // and with the times when consumers were active
   kExpiringHashType = 22,  // of Valkey alone: each value is followed by its expiry, or by -1
+  kPathHashType = 23,      // of Valkey alone
   // Of Redis alone. Both hashes begin with the soonest expiry of their fields.
   kRedisExpiringHashType = 24,  // each field follows its expiry: 1 + offset from the soonest, or 0
   kRedisExpiringListpackType = 25,  // each value is followed by its expiry, or by 0

@@ -14,6 +14,7 @@
 #include "core/persistence/packed_values.h"
 #include "core/persistence/rdb_cursor.h"
 #include "core/persistence/rdb_format.h"
+#include "core/persistence/rdb_path_hash.h"
 #include "core/persistence/rdb_stream.h"
 
 namespace gossamer {
@@ -264,6 +265,9 @@ size_t RdbReader::ReadItem(std::string_view bytes) {
   RdbCursor at(bytes);
   if (stream_ != nullptr) {
     ReadStreamPart(&at);
+  } else if (paths_ != nullptr) {
+    error_ = paths_->ReadPart(&at);
+    if (paths_->done()) paths_.reset();
   } else {
     const uint8_t opcode = at.Byte();
     if (!MayBeOfString(opcode)) DeliverStrings();
@@ -401,6 +405,7 @@ void RdbReader::ReadKey(uint8_t type, RdbCursor* at) {
   if (!at->ok()) return;
   if (!IsOfDialect(type, redis_only_)) return Refuse(key, TypeName(type, redis_only_));
   if (FormOf(type)) return ReadElements(type, key, at);
+  if (type == rdb::kPathHashType) return BeginPathHash(key, at);
   if (rdb::IsStream(type)) {
     const uint64_t blocks = at->Length();
     if (at->ok()) stream_ = std::make_unique<RdbStreamReader>(type, key, blocks);
@@ -577,7 +582,8 @@ PayloadError ReadDumpPayload(std::string_view payload, RdbSink* sink, std::strin
   if (!TakePayloadFooter(&payload, sink->tries_any_version(), &version) || payload.empty())
     return PayloadError::kChecksum;
   const auto type = static_cast<uint8_t>(payload[0]);
-  if (type != rdb::kStringType && !FormOf(type) && !rdb::IsStream(type)) return PayloadError::kType;
+  const bool has_own_reader = rdb::IsStream(type) || type == rdb::kPathHashType;
+  if (type != rdb::kStringType && !FormOf(type) && !has_own_reader) return PayloadError::kType;
   RdbReader reader(sink);
   reader.redis_only_ =
       version >= rdb::kFirstRedisOnlyVersion && version < rdb::kFirstValkeyOnlyVersion;

@@ -24,6 +24,7 @@
 namespace gossamer {
 
 class RdbCursor;
+class RdbPathReader;
 class RdbStreamReader;
 
 // What an RDB file says of a key besides its value.
@@ -49,7 +50,8 @@ class RdbSink {
   virtual absl::Status OnString(DatabaseId database, std::string_view key, std::string_view value,
                                 const RdbKeyFacts& facts) = 0;
   // The same for a collection. Elements of a hash are fields and values in turn, those of a sorted
-  // set members and the 8 bytes of their scores.
+  // set members and the 8 bytes of their scores. A path hash has groups of a path, a decimal count,
+  // and so many fields with their values; a part may continue the last path of the one before.
   virtual absl::Status OnElements(DatabaseId database, std::string_view key, ValueType type,
                                   std::span<const std::string_view> elements,
                                   const RdbKeyFacts& facts) = 0;
@@ -105,7 +107,7 @@ class RdbReader {
   // Once done(): the bytes of the last Feed that followed the end of the RDB data.
   std::string_view rest() const { return rest_; }
   // No item is incomplete.
-  bool between_items() const { return rest_.empty() && !collection_ && stream_ == nullptr; }
+  bool between_items() const { return rest_.empty() && !collection_ && !stream_ && !paths_; }
 
  private:
   friend PayloadError ReadDumpPayload(std::string_view payload, RdbSink* sink, std::string* why);
@@ -129,6 +131,7 @@ class RdbReader {
   // Ends with an error: the key holds `what`.
   void Refuse(std::string_view key, std::string_view what);
   void ReadStreamPart(RdbCursor* at);
+  void BeginPathHash(std::string_view key, RdbCursor* at);
   size_t ReadParts(std::string_view bytes);
   // Adds the elements in a packed string, and returns false if it is malformed.
   bool AddUnpacked(uint8_t type, std::string_view packed);
@@ -194,6 +197,7 @@ class RdbReader {
   std::optional<Unfinished> collection_;
   Texts texts_;
   std::unique_ptr<RdbStreamReader> stream_;
+  std::unique_ptr<RdbPathReader> paths_;
   absl::Status error_;
 };
 

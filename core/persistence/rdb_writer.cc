@@ -13,6 +13,7 @@
 #include "core/persistence/crc64.h"
 #include "core/persistence/lzf.h"
 #include "core/persistence/rdb_format.h"
+#include "core/persistence/rdb_path_hash.h"
 #include "core/persistence/rdb_stream.h"
 #include "core/persistence/value_encoder.h"
 
@@ -69,9 +70,16 @@ rdb::Type TypeOf(const Entry& entry) {
       return rdb::kSortedSetType;
     case ValueType::kStream:
       return rdb::kStreamType2;
+    case ValueType::kPathHash:
+      return rdb::kPathHashType;
     default:
       return rdb::kStringType;
   }
+}
+
+int OldestVersionWith(rdb::Type type) {
+  if (type == rdb::kPathHashType) return rdb::kPathHashVersion;
+  return type == rdb::kExpiringHashType ? rdb::kFieldExpiryVersion : rdb::kWrittenVersion;
 }
 
 template <class AppendString>
@@ -104,6 +112,10 @@ void AppendValue(const Entry& entry, absl::FunctionRef<void(std::string_view)> a
   }
   const Collection& collection = *CollectionOf(entry);
   AppendRdbLength(collection.size(), out);
+  if (entry.type() == ValueType::kPathHash) {
+    RdbPathWriter writer(append_string, out);
+    return PathHashOf(entry).ForEach([&writer](const StoredPath& stored) { writer.Visit(stored); });
+  }
   if (entry.type() == ValueType::kList) {
     const auto& list = static_cast<const ElementList&>(collection);
     return list.ForEachBlock([&](std::string_view coded) {
@@ -174,6 +186,10 @@ void EncodeLarge(rdb::Type type, bool compress, ValueEncoder* encoder) {
   encoder->Once([size](std::string* out) { AppendRdbLength(size, out); });
   encoder->Repeat([encoder, type, append](std::string* out) {
     const auto append_string = [&](std::string_view text) { append(text, out); };
+    if (type == rdb::kPathHashType) {
+      RdbPathWriter writer(append_string, out);
+      return encoder->view<FrozenPathHash>().Next(&writer);
+    }
     if (type == rdb::kListType) {
       return encoder->view<FrozenList>().NextBlock(
           [&](std::string_view coded) { AppendListBlock(coded, append_string, out); });
@@ -219,13 +235,16 @@ void AppendDumpPayload(const Entry& entry, std::string* out) {
   out->push_back(static_cast<char>(TypeOf(entry)));
   AppendValue(
       entry, [out](std::string_view text) { AppendRdbString(text, true, out); }, [] {}, out);
-  const bool fields_expire = TypeOf(entry) == rdb::kExpiringHashType;
-  AppendPayloadFooter(before, out, fields_expire ? rdb::kFieldExpiryVersion : rdb::kWrittenVersion);
+  AppendPayloadFooter(before, out, OldestVersionWith(TypeOf(entry)));
 }
 
 void RdbWriter::Begin(bool for_valkey_9) {
-  out_ += for_valkey_9 ? "VALKEY0" + std::to_string(rdb::kFieldExpiryVersion)
-                       : "REDIS00" + std::to_string(rdb::kWrittenVersion);
+  BeginAs(for_valkey_9 ? rdb::kFieldExpiryVersion : rdb::kWrittenVersion);
+}
+
+void RdbWriter::BeginAs(int version) {
+  out_ += version >= rdb::kFirstValkeyOnlyVersion ? "VALKEY0" : "REDIS00";
+  out_ += std::to_string(version);
   Aux("redis-ver", "7.0.15");
   Aux("redis-bits", "64");
 }

@@ -16,7 +16,7 @@ constexpr size_t kLongestLine = 4096;
 constexpr size_t kIdLength = 40;
 // Whose replication commands this replica answers as. A primary from 9.0 on fails over at its
 // shutdown only when no replica is older.
-constexpr char kVersion[] = "9.1.0";
+constexpr char kVersion[] = "9.2.0";
 
 std::string Request(const std::vector<std::string>& words) {
   std::string out = "*" + std::to_string(words.size()) + "\r\n";

@@ -99,7 +99,8 @@ def measure_family(clients: list[rig.Client], family: str, size: int, total: int
     def fill() -> None:
         for client in clients:
             client("FLUSHALL", "SYNC")
-            if "HSETEX" not in FAMILIES[family].add or client("COMMAND", "INFO", "HSETEX") != [None]:
+            # An older server lacks the commands of some families.
+            if all(client("COMMAND", "INFO", name) != [None] for name in re.findall(r"call\('(\w+)'", FAMILIES[family].add)):
                 client.repeat(1, size, FAMILIES[family].add)
 
     if rows := [row for row in rows_of(family) if re.search(only, f"{family}: {row}")]:

@@ -85,6 +85,12 @@ FAMILIES = {
         XGROUP CREATE k h 0 ; XREADGROUP GROUP h c COUNT 10 STREAMS k > ; XGROUP DESTROY k h | XGROUP SETID k g $ | XSETID k @-1 |
         XGROUP CREATECONSUMER k g d ; XGROUP DELCONSUMER k g d | XADD u 1-1 f v ; XDEL u 1-1 ; DEL u | XADD k MAXLEN @ * f v |
         XADD k MAXLEN ~ @ * f v | XADD k * f v ; XTRIM k MAXLEN @"""),
+    "path hash": Family("redis.call('PHMSET', 'k', 'p' .. i, 'FIELDS', 1, 'f', i, 'wide', 'FIELDS', 1, 'f' .. i, i)", """
+        PHGET k p@ f | PHGET k wide f1 f% f@ | PHMGET k p1 FIELDS 1 f p@ FIELDS 1 f | PHGETALL k p@ | PHGETALL k wide | PHPATHEXISTS k p@ |
+        PHSET k p@ FIELDS 1 f 1 | PHSET k p@ FNX FIELDS 1 f 1 | PHMSET k p1 FIELDS 1 f 1 p% FIELDS 1 f 2 | PHPATHCOUNT k |
+        PHPATHCOUNT k PREFIX p1 | PHPREFIXES k p@x | PHPREFIXES k p@x COUNT 1 WITHVALUES | PHSCAN k wide 0 COUNT 100 |
+        PHPATHSCAN k 0 PREFIX p1 COUNT 100 | PHDEL k p% f ; PHSET k p% FIELDS 1 f 1 | PHPATHDEL k p% ; PHSET k p% FIELDS 1 f 1 |
+        COPY k t REPLACE ; PHPATHDEL t p1 WITHSUBPATHS"""),
     "HyperLogLog": Family(with_subsets("PFADD", "i"), """
         PFADD k @ | PFADD k 1 2 3 4 5 | PFCOUNT k | PFCOUNT k half | PFMERGE t k half | PFMERGE t k ; PFCOUNT t""", is_type=False),
 }

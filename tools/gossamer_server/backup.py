@@ -76,7 +76,8 @@ def quoted(key: bytes) -> str:
 def describe_error(command: Words, error: Exception) -> str:
     text = str(error)
     if "payload version" in text:
-        text += " (the target probably cannot read this RDB version; hash field expirations need Gossamer or Valkey 9)"
+        text += (" (the target probably cannot read this RDB version; hash field expirations need Gossamer or Valkey 9,"
+                 " and path hashes Gossamer or Valkey 9.2)")
     match command:
         case ("RESTORE", bytes(key), *_):
             return f"cannot restore key {quoted(key)}: {text}"
@@ -177,8 +178,8 @@ class Node:
 
     def fetch_dump(self, path: Path) -> Transfer:
         # Unless a version is announced, Valkey 9 sends RDB 11 and disconnects at the first key that this format cannot hold.
-        # RDB 11 is tried first because older servers can load it too.
-        transfer = self._sync(path) or self._sync(path, ("version", "9.0.0"))
+        # The oldest format is tried first, because more servers can load it.
+        transfer = self._sync(path) or self._sync(path, ("version", "9.0.0")) or self._sync(path, ("version", "9.2.0"))
         if not transfer:
             raise Failure(f"{self} did not send an RDB snapshot: it closed the connection; see its log")
         return transfer

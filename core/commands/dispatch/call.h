@@ -61,7 +61,7 @@ const Entry* PeekToRead(Call& call, const Key& key);
 // Counts a hit or a miss for a key that was found in another way.
 void CountRead(Call& call, const Key& key, bool found);
 
-// Returns what TYPE says: string, list, set, zset, hash, stream.
+// Returns what TYPE says: string, list, set, zset, hash, stream, pathhash.
 std::string_view TypeNameOf(ValueType type);
 // Returns what OBJECT ENCODING says of the entry.
 std::string_view EncodingOf(const DataOptions& options, const Entry& entry);

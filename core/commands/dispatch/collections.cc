@@ -12,6 +12,7 @@
 #include "core/commands/dispatch/call.h"
 #include "core/commands/state/access_clock.h"
 #include "core/commands/util/numbers.h"
+#include "core/keyspace/path_hash.h"
 #include "core/keyspace/stream.h"
 #include "core/keyspace/table_builder.h"
 
@@ -26,13 +27,25 @@ std::unique_ptr<Collection> MakeCollection(const Keyspace& keys, ValueType type,
   if (type == ValueType::kSortedSet) collection = keys.NewSorted();
   if (type == ValueType::kSet) collection = keys.NewMembers();
   if (type == ValueType::kHash) collection = keys.NewFields();
+  if (type == ValueType::kPathHash) collection = keys.NewPathHash();
   AddElements(type, elements, field_expiries, collection.get());
   return collection;
+}
+
+static void AddPaths(std::span<const std::string_view> elements, PathHash* hash) {
+  while (!elements.empty()) {
+    const auto pairs = elements.subspan(2, 2 * static_cast<size_t>(*ParseInteger(elements[1])));
+    hash->Change(elements[0], [pairs](FieldTable& fields) {
+      AddElements(ValueType::kHash, pairs, {}, &fields);
+    });
+    elements = elements.subspan(2 + pairs.size());
+  }
 }
 
 void AddElements(ValueType type, std::span<const std::string_view> elements,
                  std::span<const Expiry> field_expiries, Collection* collection) {
   if (type == ValueType::kList) return static_cast<ElementList&>(*collection).Append(elements);
+  if (type == ValueType::kPathHash) return AddPaths(elements, static_cast<PathHash*>(collection));
   auto& table = static_cast<FieldTable&>(*collection);
   if (table.size() == 0 && table.packed()) {
     return TableBuilder::Fill(
@@ -53,6 +66,17 @@ void AddElements(ValueType type, std::span<const std::string_view> elements,
     std::memcpy(&score, elements[i + 1].data(), sizeof(score));
     static_cast<SortedTable&>(table).PutScore(elements[i], score);
   }
+}
+
+size_t CountElements(ValueType type, const Collection& collection) {
+  const bool singles = type == ValueType::kList || type == ValueType::kSet;
+  size_t elements = collection.size() * (singles ? 1 : 2);
+  if (type == ValueType::kPathHash) {
+    static_cast<const PathHash&>(collection).ForEach([&elements](const StoredPath& stored) {
+      elements += 2 * stored.fields.size();
+    });
+  }
+  return elements;
 }
 
 static void DropSignsOfZeros(const DataOptions& options, SortedTable* set) {

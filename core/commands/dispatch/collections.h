@@ -19,14 +19,16 @@
 
 namespace gossamer {
 
-// Returns a collection of these elements; those of a hash are fields and values in turn, those of a
-// sorted set members and the bytes of their scores. A stream begins empty.
+// Returns a collection of these elements, which have the form of RdbSink::OnElements. A stream
+// begins empty.
 std::unique_ptr<Collection> MakeCollection(const Keyspace& keys, ValueType type,
                                            std::span<const std::string_view> elements,
                                            std::span<const Expiry> field_expiries = {});
 // Adds such elements to a collection that is no stream.
 void AddElements(ValueType type, std::span<const std::string_view> elements,
                  std::span<const Expiry> field_expiries, Collection* collection);
+// Returns how many elements describe such a collection, if none of them is repeated.
+size_t CountElements(ValueType type, const Collection& collection);
 
 // Says whether Valkey would keep a sorted set in a listpack, which turns a score of -0 into 0.
 inline bool IsListpackSize(const DataOptions& options, size_t members, size_t longest_bytes) {

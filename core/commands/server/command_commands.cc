@@ -220,10 +220,10 @@ void Count(Call& call) {
 // ---- COMMAND DOCS ----
 
 std::string_view GroupOf(const Command& command) {
-  constexpr std::array<std::string_view, 18> kGroups = {
-      "server", "server",      "bitmap",     "connection", "server", "geo",
-      "hash",   "hyperloglog", "generic",    "generic",    "list",   "scripting",
-      "set",    "generic",     "sorted-set", "stream",     "string", "transactions"};
+  constexpr std::array<std::string_view, 19> kGroups = {
+      "server",      "server",  "bitmap",  "connection",   "server",    "geo", "hash",
+      "hyperloglog", "generic", "generic", "list",         "scripting", "set", "generic",
+      "sorted-set",  "stream",  "string",  "transactions", "pathhash"};
   // The commands, with their subcommands, whose group does not follow from the ACL category.
   constexpr std::pair<std::string_view, std::string_view> kOthers[] = {
       {"asking", "cluster"},      {"client", "connection"},     {"cluster", "cluster"},

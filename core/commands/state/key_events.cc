@@ -14,16 +14,16 @@ constexpr uint32_t BitOf(KeyEventKind kind) { return static_cast<uint32_t>(kind)
 
 // In the order in which Valkey shows them.
 constexpr std::pair<char, KeyEventKind> kLetters[] = {
-    {'g', EventKind::kGeneric}, {'$', EventKind::kString},  {'l', EventKind::kList},
-    {'s', EventKind::kSet},     {'h', EventKind::kHash},    {'z', EventKind::kSortedSet},
-    {'x', EventKind::kExpired}, {'e', EventKind::kEvicted}, {'t', EventKind::kStream},
-    {'d', EventKind::kModule},  {'K', EventKind::kByKey},   {'E', EventKind::kByEvent},
-    {'m', EventKind::kMiss},    {'n', EventKind::kNew}};
-constexpr uint32_t kAll = BitOf(EventKind::kGeneric) | BitOf(EventKind::kString) |
-                          BitOf(EventKind::kList) | BitOf(EventKind::kSet) |
-                          BitOf(EventKind::kHash) | BitOf(EventKind::kSortedSet) |
-                          BitOf(EventKind::kExpired) | BitOf(EventKind::kEvicted) |
-                          BitOf(EventKind::kStream) | BitOf(EventKind::kModule);
+    {'g', EventKind::kGeneric}, {'$', EventKind::kString},   {'l', EventKind::kList},
+    {'s', EventKind::kSet},     {'h', EventKind::kHash},     {'z', EventKind::kSortedSet},
+    {'x', EventKind::kExpired}, {'e', EventKind::kEvicted},  {'t', EventKind::kStream},
+    {'d', EventKind::kModule},  {'p', EventKind::kPathHash}, {'K', EventKind::kByKey},
+    {'E', EventKind::kByEvent}, {'m', EventKind::kMiss},     {'n', EventKind::kNew}};
+constexpr uint32_t kAll =
+    BitOf(EventKind::kGeneric) | BitOf(EventKind::kString) | BitOf(EventKind::kList) |
+    BitOf(EventKind::kSet) | BitOf(EventKind::kHash) | BitOf(EventKind::kSortedSet) |
+    BitOf(EventKind::kExpired) | BitOf(EventKind::kEvicted) | BitOf(EventKind::kStream) |
+    BitOf(EventKind::kModule) | BitOf(EventKind::kPathHash);
 
 }  // namespace
 

@@ -36,6 +36,7 @@ enum class KeyEventKind : uint32_t {
   kModule = 1 << 11,
   kMiss = 1 << 12,
   kNew = 1 << 13,
+  kPathHash = 1 << 14,
 };
 
 struct KeyEvent {

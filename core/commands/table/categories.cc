@@ -15,10 +15,11 @@ std::vector<std::string_view> CategoriesOf(const Command& command) {
   if (command.Has(CommandFlag::kPubsub)) names.emplace_back("@pubsub");
   if (command.Has(CommandFlag::kBlocking)) names.emplace_back("@blocking");
   names.emplace_back(command.Has(CommandFlag::kFast) ? "@fast" : "@slow");
-  constexpr std::array<std::string_view, 18> kNames = {
-      "",      "@admin",       "@bitmap",    "@connection", "",        "@geo",
-      "@hash", "@hyperloglog", "@keyspace",  "@keyspace",   "@list",   "@scripting",
-      "@set",  "@sortedset",   "@sortedset", "@stream",     "@string", "@transaction"};
+  constexpr std::array<std::string_view, 19> kNames = {
+      "",        "@admin",     "@bitmap",      "@connection", "",
+      "@geo",    "@hash",      "@hyperloglog", "@keyspace",   "@keyspace",
+      "@list",   "@scripting", "@set",         "@sortedset",  "@sortedset",
+      "@stream", "@string",    "@transaction", "@pathhash"};
   const std::string_view own = kNames[static_cast<size_t>(command.category)];
   if (!own.empty()) names.push_back(own);
   const bool dangerous =

@@ -11,10 +11,11 @@
 namespace gossamer {
 
 // In the order of ACL CAT.
-inline constexpr std::array<std::string_view, 21> kCategoryNames = {
-    "keyspace", "read",   "write",       "set",       "sortedset",  "list",        "hash",
-    "string",   "bitmap", "hyperloglog", "geo",       "stream",     "pubsub",      "admin",
-    "fast",     "slow",   "blocking",    "dangerous", "connection", "transaction", "scripting"};
+inline constexpr std::array<std::string_view, 22> kCategoryNames = {
+    "keyspace",   "read",        "write",     "set",         "sortedset", "list",
+    "hash",       "string",      "bitmap",    "hyperloglog", "geo",       "stream",
+    "pubsub",     "admin",       "fast",      "slow",        "blocking",  "dangerous",
+    "connection", "transaction", "scripting", "pathhash"};
 
 // Returns the names with `@` before them, as COMMAND shows them.
 std::vector<std::string_view> CategoriesOf(const Command& command);

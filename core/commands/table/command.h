@@ -69,6 +69,7 @@ enum class Category : uint8_t {
   kStream,
   kString,
   kTransaction,
+  kPathHash,
 };
 
 // What a command does with its keys, as COMMAND GETKEYSANDFLAGS shows it.

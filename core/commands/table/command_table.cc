@@ -53,7 +53,7 @@ std::vector<Command> MakeRows() {
         SortedUnionCommands(), StreamCommands(),      StringCommands(),      TransactionCommands(),
         GeoCommands(),         HyperLogLogCommands(), TrackingCommands(),    SlotStatsCommands(),
         FunctionCommands(),    AclCommands(),         StreamGroupCommands(), StreamInfoCommands(),
-        StreamReadCommands(),  HashExpiryCommands(),  MigrationCommands()}) {
+        StreamReadCommands(),  HashExpiryCommands(),  MigrationCommands(),   PathHashCommands()}) {
     rows.insert(rows.end(), family.begin(), family.end());
   }
   std::sort(rows.begin(), rows.end(),

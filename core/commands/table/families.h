@@ -26,6 +26,7 @@ std::span<const Command> HyperLogLogCommands();
 std::span<const Command> KeyCommands();
 std::span<const Command> ListCommands();
 std::span<const Command> MigrationCommands();
+std::span<const Command> PathHashCommands();
 std::span<const Command> PubsubCommands();
 std::span<const Command> ScanCommands();
 std::span<const Command> ScriptCommands();

@@ -92,10 +92,9 @@ struct Payload final : RdbSink {
     absl::Status added = OnPart(database, key, value_type, elements, facts);
     ++values;
     if (!added.ok() || type == ValueType::kList) return added;
-    const size_t texts_each = type == ValueType::kSet ? 1 : 2;
     // A primary of an older release may have taken it.
     const bool distinct =
-        call.session.replays() || collection->size() * texts_each == elements.size();
+        call.session.replays() || CountElements(type, *collection) == elements.size();
     return distinct ? absl::OkStatus() : absl::DataLossError("a duplicate element");
   }
   absl::Status OnStream(DatabaseId /*database*/, std::string_view /*key*/, Stream&& stream,

@@ -274,7 +274,8 @@ std::string_view EncodingOfCollection(const DataOptions& options, const Entry& e
                  ? "listpack"
                  : "quicklist";
     case ValueType::kStream:
-      return "stream";
+    case ValueType::kPathHash:
+      return TypeNameOf(entry.type());
     case ValueType::kHash:
       return is_packed(options.packed_hash_fields, options.packed_hash_bytes) ? "listpack"
                                                                               : "hashtable";
@@ -297,8 +298,8 @@ std::string_view EncodingOfCollection(const DataOptions& options, const Entry& e
 }  // namespace
 
 std::string_view TypeNameOf(ValueType type) {
-  constexpr std::array<std::string_view, 6> kNames = {"string", "list", "set",
-                                                      "zset",   "hash", "stream"};
+  constexpr std::array<std::string_view, 7> kNames = {"string", "list",   "set",     "zset",
+                                                      "hash",   "stream", "pathhash"};
   return kNames[static_cast<size_t>(type)];
 }
 

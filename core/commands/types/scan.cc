@@ -13,6 +13,7 @@
 #include "core/commands/dispatch/call.h"
 #include "core/commands/dispatch/collections.h"
 #include "core/commands/table/families.h"
+#include "core/commands/types/field_scan.h"
 #include "core/commands/util/glob.h"
 #include "core/commands/util/numbers.h"
 #include "core/resp/double_text.h"
@@ -51,8 +52,9 @@ struct ScanOptions {
 };
 
 bool IsTypeName(std::string_view name) {
-  for (const ValueType type : {ValueType::kString, ValueType::kList, ValueType::kSet,
-                               ValueType::kSortedSet, ValueType::kHash, ValueType::kStream}) {
+  for (const ValueType type :
+       {ValueType::kString, ValueType::kList, ValueType::kSet, ValueType::kSortedSet,
+        ValueType::kHash, ValueType::kStream, ValueType::kPathHash}) {
     if (TypeNameOf(type) == name) return true;
   }
   return false;
@@ -178,29 +180,8 @@ void ScanFields(Call& call) {
   // Without a key, the options are not checked.
   const std::string error = key.value() == nullptr ? "" : ReadScanOptions(call, 3, &options);
   if (!error.empty()) return call.reply.Error(error);
-  std::vector<FieldTable::Place> found;
-  uint64_t position = 0;
-  if (key.value() != nullptr) {
-    position = key.value()->Scan(
-        ReverseBits(*cursor), static_cast<size_t>(options.count), [&](FieldTable::Place place) {
-          const Field field = key.value()->at(place);
-          if (field.expiry.IsOverAt(ExpiryClock(call))) return;
-          if (!options.pattern || GlobMatches(*options.pattern, field.name.view())) {
-            found.push_back(place);
-          }
-        });
-  }
   const bool values = type != ValueType::kSet && !options.no_values;
-  call.reply.Array(2);
-  call.reply.Bulk(std::to_string(ReverseBits(position)));
-  call.reply.Array(found.size() * (values ? 2 : 1));
-  for (const FieldTable::Place place : found) {
-    const Field field = key.value()->at(place);
-    call.reply.Bulk(field.name.view());
-    if (!values) continue;
-    call.reply.Bulk(type == ValueType::kHash ? std::string(field.value.view())
-                                             : ScannedScore(call, *key.value(), field.score));
-  }
+  ReplyScannedFields(call, key.value(), {type, *cursor, options.count, options.pattern, values});
 }
 
 // ---- CLUSTERSCAN ----
@@ -437,6 +418,27 @@ constexpr Command kScanCommands[] = {
 // clang-format on
 
 }  // namespace
+
+void ReplyScannedFields(Call& call, const FieldTable* table, const FieldScan& scan) {
+  std::vector<FieldTable::Place> found;
+  const auto add = [&](FieldTable::Place place) {
+    const Field field = table->at(place);
+    if (field.expiry.IsOverAt(ExpiryClock(call))) return;
+    if (!scan.pattern || GlobMatches(*scan.pattern, field.name.view())) found.push_back(place);
+  };
+  const auto count = static_cast<size_t>(scan.count);
+  const uint64_t next = table == nullptr ? 0 : table->Scan(ReverseBits(scan.cursor), count, add);
+  call.reply.Array(2);
+  call.reply.Bulk(std::to_string(ReverseBits(next)));
+  call.reply.Array(found.size() * (scan.values ? 2 : 1));
+  for (const FieldTable::Place place : found) {
+    const Field field = table->at(place);
+    call.reply.Bulk(field.name.view());
+    if (!scan.values) continue;
+    call.reply.Bulk(scan.type == ValueType::kHash ? std::string(field.value.view())
+                                                  : ScannedScore(call, *table, field.score));
+  }
+}
 
 std::span<const Command> ScanCommands() { return kScanCommands; }
 

@@ -5,6 +5,7 @@
 #include "core/base/bytes.h"
 #include "core/keyspace/element_list.h"
 #include "core/keyspace/field_table.h"
+#include "core/keyspace/path_hash.h"
 #include "core/keyspace/sorted_table.h"
 #include "core/keyspace/stream.h"
 
@@ -39,11 +40,21 @@ std::string ScoreText(double score) {
   return {text.data(), static_cast<size_t>(size)};
 }
 
+void JoinPath(const StoredPath& stored, Sha1Digest* digest) {
+  Sha1Digest of_path{};
+  Append(stored.path, &of_path);
+  stored.fields.ForEach([&](const Field& field) {
+    Sha1Digest all = of_path;
+    Append(field.name.view(), &all);
+    Append(field.value.view(), &all);
+    Join(BytesOfDigest(all), digest);
+  });
+}
+
 void AppendValue(const Entry& entry, Sha1Digest* digest) {
   const ValueType type = entry.type();
-  // Valkey numbers the other types alike.
-  constexpr uint32_t kStreamNumber = 6;
-  AppendNumber(type == ValueType::kStream ? kStreamNumber : static_cast<uint32_t>(type), digest);
+  // Valkey numbers the types alike, except that modules come before streams.
+  AppendNumber(static_cast<uint32_t>(type) + (type >= ValueType::kStream ? 1 : 0), digest);
   if (type == ValueType::kString) {
     Append(entry.value(), digest);
   } else if (type == ValueType::kList) {
@@ -57,6 +68,8 @@ void AppendValue(const Entry& entry, Sha1Digest* digest) {
       Append(std::to_string(one.id.ms) + "." + std::to_string(one.id.sequence), digest);
       one.ForEachText([digest](std::string_view text) { Append(text, digest); });
     });
+  } else if (type == ValueType::kPathHash) {
+    PathHashOf(entry).ForEach([digest](const StoredPath& stored) { JoinPath(stored, digest); });
   } else {
     static_cast<const FieldTable&>(*CollectionOf(entry)).ForEach([&](const Field& element) {
       if (type == ValueType::kSet) return Join(element.name.view(), digest);

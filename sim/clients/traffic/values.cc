@@ -7,6 +7,7 @@
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_join.h"
 #include "core/commands/dispatch/call.h"
+#include "core/keyspace/path_hash.h"
 #include "core/keyspace/stream.h"
 #include "core/persistence/rdb_writer.h"
 #include "sim/scenario/types/scenario.h"
@@ -54,6 +55,18 @@ std::vector<std::string> StreamParts(const gossamer::Stream& stream) {
     parts.push_back(IdText(entry.id));
     entry.ForEachText([&parts](std::string_view text) { parts.back().append(" ").append(text); });
   });
+  return parts;
+}
+
+std::vector<std::string> PathParts(const PathHash& hash) {
+  std::vector<std::string> parts;
+  hash.ForEach([&parts](const StoredPath& stored) {
+    stored.fields.ForEach([&](const Field& field) {
+      std::string& part = parts.emplace_back(stored.path);
+      part.append(" ").append(field.name.view()).append("=").append(field.value.view());
+    });
+  });
+  std::ranges::sort(parts);
   return parts;
 }
 
@@ -105,6 +118,8 @@ std::string DescribeContents(const Entry& entry, Expiry now) {
       parts.emplace_back(one);
       return true;
     });
+  } else if (entry.type() == ValueType::kPathHash) {
+    parts = PathParts(PathHashOf(entry));
   } else {
     parts =
         entry.type() == ValueType::kStream ? StreamParts(StreamOf(entry)) : FieldParts(entry, now);

@@ -3,5 +3,6 @@ gossamer_test(commands_test
     acknowledgement_test.cc bounds_test.cc migration_rig.h migration_test.cc
     acl_test.cc blocking_test.cc hash_expiry_test.cc primary_stream_test.cc replies_test.cc streams_test.cc strings_test.cc
     eviction_test.cc large_values_test.cc redis_8_test.cc cost_test.cc
+    path_hashes_test.cc
   DEPS gossamer::commands nlohmann_json::nlohmann_json
   DATA)

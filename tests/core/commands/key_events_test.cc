@@ -56,6 +56,11 @@ TEST_F(KeyEventsTest, ArePublishedForKeyChanges) {
       {"SUNIONSTORE l s", "del l"},
       {"ZADD z INCR 1 a", "zincr z"},
       {"ZPOPMIN z", "zpopmin z, del z"},
+      {"PHSET p a FIELDS 1 f v", "phset p"},
+      {"PHMSET p ab FIELDS 1 f v b FIELDS 1 f v", "phmset p"},
+      {"PHDEL p b g", ""},
+      {"PHDEL p b f", "phdel p"},
+      {"PHPATHDEL p a WITHSUBPATHS", "phpathdel p, del p"},
       {"HSET h f 1", "hset h"},
       {"HINCRBY h f 1", "hincrby h"},
       {"GET nothing", ""}};

@@ -34,6 +34,8 @@ void FillLargeValues(CommandRig* rig) {
     rig->Run({"ZADD", "{a}zset", number, element});
     rig->Run({"RPUSH", "{a}list", element});
     rig->Run({"XADD", "{a}stream", number, "f", element});
+    rig->Run({"PHMSET", "{a}paths", number, "FIELDS", "1", "f", element, "2", "FIELDS", "1",
+              element, number});
     rig->Run({"APPEND", "{a}text", element});
     std::string noise;
     while (noise.size() < 100) noise += static_cast<char>(rng.Next64());
@@ -57,12 +59,15 @@ std::string DrawLargeWrite(Rng* rng) {
       "LREM {a}list 1 @", "XADD {a}stream * f #", "XDEL {a}stream #", "XACK {a}stream g #",
       "XREADGROUP GROUP g d COUNT 5 STREAMS {a}stream >", "SETRANGE {a}text #00 x",
       "APPEND {a}text @", "SETBIT {a}noise #000 1", "BITFIELD {a}noise INCRBY u8 #000 1",
-      "EXPIRE {a}text 9#", "PERSIST {a}text"};
+      "EXPIRE {a}text 9#", "PERSIST {a}text", "PHSET {a}paths # FIELDS 1 g @",
+      "PHSET {a}paths 2 FIELDS 1 @ x", "PHDEL {a}paths 2 @", "PHDEL {a}paths # f",
+      "PHPATHDEL {a}paths # WITHSUBPATHS"};
   constexpr std::string_view kRare[] = {
       "DEL {a}set", "RENAME {a}hash {a}other", "RENAME {a}other {a}hash", "LTRIM {a}list # -1",
       "LTRIM {a}list 0 3", "ZREMRANGEBYRANK {a}zset 0 #", "XTRIM {a}stream MINID #",
       "DEL {a}stream", "SET {a}text #", "RENAME {a}noise {a}a-longer-name", "MOVE {a}text 1",
-      "BITOP NOT {a}noise {a}noise", "SET {a}zset #"};
+      "BITOP NOT {a}noise {a}noise", "SET {a}zset #", "PHPATHDEL {a}paths 2",
+      "PHPATHDEL {a}paths 2 WITHSUBPATHS"};
   // clang-format on
   std::string line;
   for (const char c : rng->Chance(1, 150) ? kRare[rng->Below(std::size(kRare))]
@@ -115,7 +120,7 @@ TEST(LargeValues, ASnapshotHasThemAsTheyWereAtItsBeginning) {
 
 TEST(LargeValues, OnceDeletedTheyCountOnlyAsMemoryOfTheSnapshot) {
   for (const std::string_view removal :
-       {"FLUSHDB", "DEL {a}set {a}hash {a}zset {a}list {a}stream {a}text {a}noise"}) {
+       {"FLUSHDB", "DEL {a}set {a}hash {a}zset {a}list {a}stream {a}paths {a}text {a}noise"}) {
     CommandRig rig;
     FillLargeValues(&rig);
     const uint64_t bytes = rig.data.keys.memory_bytes();

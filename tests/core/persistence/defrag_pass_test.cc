@@ -6,6 +6,7 @@
 #include <optional>
 #include <string>
 
+#include "core/keyspace/path_hash.h"
 #include "core/keyspace/stream.h"
 #include "core/persistence/snapshot.h"
 
@@ -50,7 +51,7 @@ class RandomWriter {
   }
 
  private:
-  static constexpr uint64_t kTypes = 6;
+  static constexpr uint64_t kTypes = 7;
 
   Expiry DrawExpiry() {
     return rng_.Below(4) == 0 ? Expiry{static_cast<int64_t>(1 + rng_.Below(1000))} : Expiry{};
@@ -60,6 +61,7 @@ class RandomWriter {
     if (type == ValueType::kList) return keys_.NewList();
     if (type == ValueType::kSet) return keys_.NewMembers();
     if (type == ValueType::kSortedSet) return keys_.NewSorted();
+    if (type == ValueType::kPathHash) return keys_.NewPathHash();
     return type == ValueType::kHash ? keys_.NewFields() : keys_.NewStream({});
   }
 
@@ -73,6 +75,9 @@ class RandomWriter {
       static_cast<SortedTable*>(value)->PutScore(name, static_cast<double>(text.size()));
     } else if (type == ValueType::kHash) {
       static_cast<FieldTable*>(value)->Put(name, text, DrawExpiry());
+    } else if (type == ValueType::kPathHash) {
+      static_cast<PathHash*>(value)->Change(name.substr(0, 1 + rng_.Below(4)),
+                                            [&](FieldTable& fields) { fields.Put(name, text); });
     } else {
       Stream& stream = static_cast<StreamValue*>(value)->stream();
       stream.entries.Erase({rng_.Below(2 * ++stream.last_id.ms), 0});
