@@ -62,6 +62,7 @@ gossamer_layer(commands
     types/bounded_increment.h
     types/dumps.cc
     types/expiry.cc
+    types/field_scan.h
     types/geo.cc
     types/group_delivery.cc
     types/hash_expiry.cc
@@ -70,6 +71,7 @@ gossamer_layer(commands
     types/hyperloglogs.cc
     types/keys.cc
     types/lists.cc
+    types/path_hashes.cc
     types/redis_writes.cc
     types/scan.cc
     types/set_expiry.cc

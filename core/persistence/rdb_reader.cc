@@ -14,6 +14,7 @@
 #include "core/persistence/rdb_cursor.h"
 #include "core/persistence/rdb_format.h"
 #include "core/persistence/rdb_forms.h"
+#include "core/persistence/rdb_path_hash.h"
 #include "core/persistence/rdb_stream.h"
 #include "core/persistence/rdb_templates.h"
 #include "core/persistence/roaring.h"
@@ -171,6 +172,9 @@ size_t RdbReader::ReadItem(std::string_view bytes) {
     ReadStreamPart(&at);
   } else if (reads_template()) {
     ReadTemplatePart(&at);
+  } else if (paths_ != nullptr) {
+    error_ = paths_->ReadPart(&at);
+    if (paths_->done()) paths_.reset();
   } else {
     const uint8_t opcode = at.Byte();
     if (!MayBeOfString(opcode)) DeliverStrings();
@@ -321,6 +325,7 @@ void RdbReader::ReadKey(uint8_t type, RdbCursor* at) {
   if (FormOf(type)) return ReadElements(type, key, at);
   if (rdb::HasTemplate(type)) return templates().BeginHash(type, key, at);
   if (type == rdb::kRedisBitmapType) return ReadBitmap(key, at);
+  if (type == rdb::kPathHashType) return BeginPathHash(key, at);
   if (rdb::IsStream(type)) {
     const uint64_t blocks = at->Length();
     if (at->ok()) stream_ = std::make_unique<RdbStreamReader>(type, key, blocks);

@@ -24,6 +24,7 @@
 namespace gossamer {
 
 class RdbCursor;
+class RdbPathReader;
 class RdbStreamReader;
 class RdbTemplates;
 
@@ -51,7 +52,8 @@ class RdbSink {
   virtual absl::Status OnString(DatabaseId database, std::string_view key, std::string_view value,
                                 const RdbKeyFacts& facts) = 0;
   // The same for a collection. Elements of a hash are fields and values in turn, those of a sorted
-  // set members and the 8 bytes of their scores.
+  // set members and the 8 bytes of their scores. A path hash has groups of a path, a decimal count,
+  // and so many fields with their values; a part may continue the last path of the one before.
   virtual absl::Status OnElements(DatabaseId database, std::string_view key, ValueType type,
                                   std::span<const std::string_view> elements,
                                   const RdbKeyFacts& facts) = 0;
@@ -113,7 +115,7 @@ class RdbReader {
   std::string_view rest() const { return rest_; }
   // No item is incomplete.
   bool between_items() const {
-    return rest_.empty() && !collection_ && stream_ == nullptr && !reads_template();
+    return rest_.empty() && !collection_ && !stream_ && !paths_ && !reads_template();
   }
 
  private:
@@ -142,6 +144,7 @@ class RdbReader {
   bool reads_template() const;
   void ReadTemplatePart(RdbCursor* at);
   void ReadBitmap(std::string_view key, RdbCursor* at);
+  void BeginPathHash(std::string_view key, RdbCursor* at);
   size_t ReadParts(std::string_view bytes);
   // Adds the elements in a packed string, and returns false if it is malformed.
   bool AddUnpacked(uint8_t type, std::string_view packed);
@@ -208,6 +211,7 @@ class RdbReader {
   Texts texts_;
   std::unique_ptr<RdbStreamReader> stream_;
   std::unique_ptr<RdbTemplates> templates_;
+  std::unique_ptr<RdbPathReader> paths_;
   absl::Status error_;
 };
 

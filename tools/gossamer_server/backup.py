@@ -76,7 +76,8 @@ def quoted(key: bytes) -> str:
 def describe_error(command: Words, error: Exception) -> str:
     text = str(error)
     if "payload version" in text:
-        text += " (the target probably cannot read this RDB version; hash field expirations need Gossamer or Valkey 9)"
+        text += (" (the target probably cannot read this RDB version; hash field expirations need Gossamer or Valkey 9,"
+                 " and path hashes Gossamer or Valkey 9.2)")
     match command:
         case ("RESTORE", bytes(key), *_):
             return f"cannot restore key {quoted(key)}: {text}"

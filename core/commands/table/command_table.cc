@@ -54,7 +54,7 @@ std::vector<Command> MakeRows() {
         SortedUnionCommands(), StreamCommands(),      StringCommands(),      TransactionCommands(),
         GeoCommands(),         HyperLogLogCommands(), TrackingCommands(),    SlotStatsCommands(),
         FunctionCommands(),    AclCommands(),         StreamGroupCommands(), StreamInfoCommands(),
-        StreamReadCommands(),  HashExpiryCommands(),  MigrationCommands(),   HotKeyCommands()}) {
+        StreamReadCommands(),  HashExpiryCommands(),  MigrationCommands(),   HotKeyCommands(), PathHashCommands()}) {
     rows.insert(rows.end(), family.begin(), family.end());
   }
   std::sort(rows.begin(), rows.end(),
