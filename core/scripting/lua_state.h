@@ -46,6 +46,8 @@ struct ScriptRun {
   uint64_t random = 0;          // the state of math.random
   size_t registered_bytes = 0;  // of LuaState::functions
   JsonOptions json;
+  std::string_view why_end = {};  // the error that ends it, once the host has given one
+  uint64_t most_loading_steps = UINT64_MAX;
 };
 
 class LuaState {

@@ -3,6 +3,7 @@
 #include <string>
 #include <utility>
 
+#include "core/base/strings.h"
 #include "core/scripting/lua_state.h"
 #include "core/scripting/replies.h"
 
@@ -15,7 +16,7 @@ ScriptFlag ReadFlags(lua_State* lua) {
   for (int i = 1;; ++i) {
     lua_rawgeti(lua, -1, i);
     const bool text = lua_type(lua, -1) == LUA_TSTRING;
-    const ScriptFlag flag = text ? ScriptFlagOf(TextAt(lua, -1)) : ScriptFlag::kNone;
+    const ScriptFlag flag = text ? ScriptFlagOf(Lower(TextAt(lua, -1))) : ScriptFlag::kNone;
     const bool end = lua_isnil(lua, -1);
     lua_pop(lua, 1);
     if (end) return flags;
@@ -69,7 +70,7 @@ FunctionFacts ReadTable(lua_State* lua) {
   lua_pushnil(lua);
   while (lua_next(lua, 1) != 0) {
     const bool text = lua_type(lua, -2) == LUA_TSTRING;
-    ReadNamed(lua, text ? TextAt(lua, -2) : std::string_view(), &facts, callback);
+    ReadNamed(lua, text ? Lower(TextAt(lua, -2)) : "", &facts, callback);
     lua_pop(lua, 1);
   }
   if (facts.name.empty()) {

@@ -1,14 +1,15 @@
 #include "core/scripting/sandbox.h"
 
-#include <algorithm>
 #include <array>
 #include <cstdint>
 #include <string_view>
 
 #include "core/scripting/lua_state.h"
+#include "core/scripting/pattern_functions.h"
 #include "core/scripting/random_numbers.h"
 #include "core/scripting/read_only_table.h"
 #include "core/scripting/script_buffer.h"
+#include "core/scripting/script_steps.h"
 
 namespace gossamer {
 namespace {
@@ -119,31 +120,6 @@ int UnpackList(lua_State* lua) {
   return static_cast<int>(count);
 }
 
-// Lua's matcher recurses once for each quantifier and each parenthesis, without a bound of its own.
-// Escaped ones count here too, which errs on the safe side.
-bool IsTooDeep(std::string_view pattern) {
-  constexpr size_t kMaxLevels = 8000;
-  if (pattern.size() <= kMaxLevels) return false;
-  const auto levels = std::count_if(pattern.begin(), pattern.end(), [](char c) {
-    return std::string_view("?*+-()").find(c) != std::string_view::npos;
-  });
-  return static_cast<size_t>(levels) > kMaxLevels;
-}
-
-// Calls the first upvalue, a function whose second argument is a pattern.
-int CallWithPattern(lua_State* lua) {
-  if (lua_type(lua, 2) == LUA_TSTRING && IsTooDeep(TextAt(lua, 2))) {
-    return luaL_error(lua, "pattern too complex");
-  }
-  return lua_tocfunction(lua, lua_upvalueindex(1))(lua);
-}
-
-// The same for string.find, the only one whose fourth argument turns the matcher off.
-int CallFind(lua_State* lua) {
-  const bool plain = lua_toboolean(lua, 4) != 0;
-  return plain ? lua_tocfunction(lua, lua_upvalueindex(1))(lua) : CallWithPattern(lua);
-}
-
 // newproxy([true | proxy]): a userdata with no metatable, a new one, or that of another proxy.
 // Unlike Lua's own it tells the state of each metatable.
 int NewProxy(lua_State* lua) {
@@ -220,8 +196,14 @@ void Open(lua_State* lua, const char* name, lua_CFunction opener) {
 void Adapt(lua_State* lua, std::string_view library) {
   if (library == "table") Wrap(lua, "insert", CallIfWritable);
   if (library == "string") {
-    Wrap(lua, "find", CallFind);
-    for (const char* name : {"match", "gmatch", "gfind", "gsub"}) Wrap(lua, name, CallWithPattern);
+    Set(lua, "find", FindPattern);
+    Set(lua, "match", MatchPattern);
+    Set(lua, "gmatch", IteratePattern);
+    Set(lua, "gfind", IteratePattern);
+    Set(lua, "gsub", ReplacePattern);
+  }
+  if (library == "coroutine") {
+    for (const char* name : {"create", "wrap"}) Wrap(lua, name, CreateCountedCoroutine);
   }
   if (library == "math") {
     Set(lua, "random", RandomNumber);
@@ -290,6 +272,7 @@ void AddBuiltins(lua_State* lua) {
   Wrap(lua, "rawset", CallIfWritable);
   Wrap(lua, "setmetatable", CallIfWritable);
   Wrap(lua, "collectgarbage", CollectGarbage);
+  Wrap(lua, "xpcall", CallWithCountedHandler);
   Set(lua, "load", Load);
   Set(lua, "loadstring", LoadString);
   Set(lua, "pcall", ProtectedCall);

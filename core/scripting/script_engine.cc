@@ -12,15 +12,16 @@
 #include "core/scripting/register_function.h"
 #include "core/scripting/replies.h"
 #include "core/scripting/sandbox.h"
+#include "core/scripting/script_steps.h"
 #include "core/scripting/server_table.h"
 
 namespace gossamer {
 namespace {
 
-// A script is asked whether it may go on every so many instructions, which take about 1 ms.
-constexpr int kStepsBetweenChecks = 100'000;
-// So many instructions a library may run while it is loaded.
+// So many steps a client's library may take while it is loaded.
 constexpr uint64_t kMaxLoadingSteps = 50'000'000;
+// A stored one may have had Valkey's 500 ms on a fast machine.
+constexpr uint64_t kMaxStoredLoadingSteps = 2'000'000'000;
 
 // In the registry: the tables that globals are looked up in while a script runs, and while a
 // library is loaded.
@@ -28,21 +29,6 @@ constexpr char kRunning[] = "gossamer.running";
 constexpr char kLoading[] = "gossamer.loading";
 // Also there: the read-only table that shows one of the two.
 constexpr char kGlobals[] = "gossamer.globals";
-
-void CheckSteps(lua_State* lua, lua_Debug* /*where*/) {
-  ScriptRun& run = LuaState::Of(lua).run;
-  run.steps += kStepsBetweenChecks;
-  std::string_view why;
-  if (run.host != nullptr) {
-    why = CallHost([&] { return run.host->WhyEnd(run.steps); });
-  } else if (run.steps > kMaxLoadingSteps) {
-    why = "ERR FUNCTION LOAD timeout";
-  }
-  if (why.empty()) return;
-  // No function of the script can catch this for long.
-  lua_sethook(lua, CheckSteps, LUA_MASKCOUNT, 1);
-  RaiseError(lua, why);
-}
 
 // Makes an error a table with its text and the place where it was raised.
 int DescribeError(lua_State* lua) {
@@ -200,11 +186,14 @@ absl::StatusOr<int> ScriptEngine::CompileScript(std::string_view body) {
   return absl::InvalidArgumentError("Error compiling script (new function): " + error);
 }
 
-absl::StatusOr<std::vector<FunctionFacts>> ScriptEngine::LoadLibrary(std::string_view code) {
+absl::StatusOr<std::vector<FunctionFacts>> ScriptEngine::LoadLibrary(std::string_view code,
+                                                                     Origin origin) {
   std::string error;
   state_->run = {};
+  state_->run.most_loading_steps =
+      origin == Origin::kClient ? kMaxLoadingSteps : kMaxStoredLoadingSteps;
   const std::string failed = state_->Protect([&](lua_State* lua) {
-    lua_sethook(lua, CheckSteps, LUA_MASKCOUNT, kStepsBetweenChecks);
+    CountInstructions(lua);
     // With setfenv a function may have put any table in their place, redis.call in it.
     lua_getfield(lua, LUA_REGISTRYINDEX, kGlobals);
     lua_replace(lua, LUA_GLOBALSINDEX);
@@ -238,7 +227,7 @@ void ScriptEngine::Run(int reference, const Arguments& arguments, ScriptHost* ho
   ReplyWriter writer(arguments.client_protocol, reply);
   const bool script = kind_ == Kind::kScripts;
   const std::string failed = state_->Protect([&](lua_State* lua) {
-    lua_sethook(lua, CheckSteps, LUA_MASKCOUNT, kStepsBetweenChecks);
+    CountInstructions(lua);
     if (insecure_ != arguments.insecure) {
       lua_getfield(lua, LUA_REGISTRYINDEX, kRunning);
       ShowInsecureBuiltins(lua, arguments.insecure);
@@ -259,6 +248,9 @@ void ScriptEngine::Run(int reference, const Arguments& arguments, ScriptHost* ho
     state_->RemoveFinalizers();
     if (status != 0) {
       writer.Error(TakeError(lua, arguments.name));
+    } else if (!state_->run.why_end.empty()) {
+      // Only a coroutine was stopped, but the result lacks its work.
+      writer.Error(state_->run.why_end);
     } else if (!WriteValueWithinLimit(lua, state_->run.protocol, arguments.client_protocol,
                                       reply)) {
       writer.Error("ERR the reply of the script exceeds the memory limit of scripts");

@@ -32,6 +32,9 @@ struct ServerNames {
 class ScriptEngine {
  public:
   enum class Kind : uint8_t { kScripts, kLibraries };
+  // Where a library comes from. One from a file or a primary was accepted before, so it may take
+  // much longer to load.
+  enum class Origin : uint8_t { kClient, kStored };
 
   struct Arguments {
     std::string_view name;  // the script or function name, for error messages
@@ -48,7 +51,8 @@ class ScriptEngine {
   // Returns the script's handle for Run, or the compile error.
   absl::StatusOr<int> CompileScript(std::string_view body);
   // Runs a library, which registers its functions.
-  absl::StatusOr<std::vector<FunctionFacts>> LoadLibrary(std::string_view code);
+  absl::StatusOr<std::vector<FunctionFacts>> LoadLibrary(std::string_view code,
+                                                         Origin origin = Origin::kClient);
   void Forget(int reference);
 
   // Runs a script or a function, and appends the reply.

@@ -31,7 +31,7 @@ class ScriptHost {
   // to replicas.
   virtual void TellOfChanges(bool file, bool replicas) = 0;
   // Is asked now and then, and returns why the script has to end, or nothing. `steps`: how many
-  // instructions it has run.
+  // instructions it has run. The text stays valid until the script has ended.
   virtual std::string_view WhyEnd(uint64_t steps) = 0;
   // A clock with an arbitrary origin that advances while the script runs.
   virtual Duration Elapsed() = 0;

@@ -17,6 +17,8 @@ namespace {
 
 using Words = std::span<const std::string_view>;
 
+constexpr char kNonLocalKey[] = "ERR Script attempted to access a non local key in a cluster node";
+
 // Returns what the script of a command says of itself. What is wrong with it is told when it runs.
 ScriptFlag DeclaredFlags(const DataState& data, const Command& command, Words words) {
   if (words.size() < 2) return ScriptFlag::kUndeclared;
@@ -127,9 +129,7 @@ std::string ScriptCaller::KeyRefusal(const Command& command) {
   if (data_.keys_of_call.empty()) return RefusalOfGate(command);
   const Slot slot = data_.keys_of_call[0].slot;
   for (const Key& key : data_.keys_of_call) {
-    if (key.slot != slot) {
-      return "ERR Script attempted to access keys that do not hash to the same slot";
-    }
+    if (key.slot != slot) return kNonLocalKey;
   }
   KeyAccess access;
   access.write = command.Has(CommandFlag::kWrite);
@@ -139,9 +139,7 @@ std::string ScriptCaller::KeyRefusal(const Command& command) {
   access.asking = data_.routing->importing.contains(slot);
   access.present = access.keys;
   access.lease_over = data_.lease_over();
-  if (!Redirection(*data_.routing, slot, access).empty()) {
-    return "ERR Script attempted to access a non local key in a cluster node";
-  }
+  if (!Redirection(*data_.routing, slot, access).empty()) return kNonLocalKey;
   if (std::string why = access.channel ? "" : RefusalOfGate(command); !why.empty()) return why;
   const bool any_slot =
       HasFlag(script_.flags, ScriptFlag::kAllowCrossSlotKeys | ScriptFlag::kUndeclared);

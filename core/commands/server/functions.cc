@@ -31,6 +31,10 @@ void WrongFunctionArity(Call& call) {
                    std::string(call.words[1]) + "'. Try FUNCTION HELP.");
 }
 
+ScriptEngine::Origin LibraryOrigin(const Call& call) {
+  return call.session.from_primary ? ScriptEngine::Origin::kStored : ScriptEngine::Origin::kClient;
+}
+
 void FunctionLoad(Call& call) {
   const bool replace = call.words.size() > 3 && IsWord(call.words[2], "replace");
   if (call.words.size() > (replace ? 4 : 3)) {
@@ -38,7 +42,7 @@ void FunctionLoad(Call& call) {
     return call.reply.Error("ERR Unknown option given: " + option);
   }
   const absl::StatusOr<std::string> name =
-      call.data.scripting.libraries.Load(call.words.back(), replace);
+      call.data.scripting.libraries.Load(call.words.back(), replace, LibraryOrigin(call));
   if (!name.ok()) return call.reply.Error("ERR " + std::string(name.status().message()));
   Changed(call);
   call.reply.Bulk(*name);
@@ -79,7 +83,8 @@ void FunctionRestore(Call& call) {
   if (const std::string wrong = ReadFunctionPayload(call.words[2], &codes); !wrong.empty()) {
     return call.reply.Error("ERR " + wrong);
   }
-  const absl::Status restored = call.data.scripting.libraries.Restore(codes, flush, replace);
+  const absl::Status restored =
+      call.data.scripting.libraries.Restore(codes, flush, replace, LibraryOrigin(call));
   if (!restored.ok()) return call.reply.Error("ERR " + std::string(restored.message()));
   Changed(call);
   call.reply.Simple("OK");

@@ -42,7 +42,8 @@ std::string FunctionLibraries::Contradiction(const std::vector<FunctionFacts>& f
   return "";
 }
 
-absl::StatusOr<std::string> FunctionLibraries::Load(std::string_view code, bool replace) {
+absl::StatusOr<std::string> FunctionLibraries::Load(std::string_view code, bool replace,
+                                                    Origin origin) {
   std::string name;
   if (const std::string wrong = ReadLibraryName(code, &name); !wrong.empty()) {
     return absl::InvalidArgumentError(wrong);
@@ -55,7 +56,7 @@ absl::StatusOr<std::string> FunctionLibraries::Load(std::string_view code, bool 
     engine_ = std::make_unique<ScriptEngine>(ScriptEngine::Kind::kLibraries, kServerNames,
                                              kMaxScriptBytes);
   }
-  absl::StatusOr<std::vector<FunctionFacts>> functions = engine_->LoadLibrary(code);
+  absl::StatusOr<std::vector<FunctionFacts>> functions = engine_->LoadLibrary(code, origin);
   if (!functions.ok()) return functions.status();
   const std::string wrong =
       Contradiction(*functions, old == libraries_.end() ? nullptr : &old->second);
@@ -85,12 +86,12 @@ bool FunctionLibraries::Delete(std::string_view name) {
 void FunctionLibraries::Clear() { *this = FunctionLibraries(); }
 
 absl::Status FunctionLibraries::Restore(const std::vector<std::string>& codes, bool flush,
-                                        bool replace) {
+                                        bool replace, Origin origin) {
   // What fails half-way must leave nothing behind, so another object is built.
   FunctionLibraries made;
   if (!flush) {
     for (const std::string& code : Codes()) {
-      if (absl::StatusOr<std::string> kept = made.Load(code, false); !kept.ok()) {
+      if (absl::StatusOr<std::string> kept = made.Load(code, false, Origin::kStored); !kept.ok()) {
         return kept.status();
       }
     }
@@ -100,7 +101,7 @@ absl::Status FunctionLibraries::Restore(const std::vector<std::string>& codes, b
     if (ReadLibraryName(code, &name).empty() && !replace && made.libraries_.contains(name)) {
       return absl::InvalidArgumentError("Library " + name + " already exists");
     }
-    if (absl::StatusOr<std::string> loaded = made.Load(code, replace); !loaded.ok()) {
+    if (absl::StatusOr<std::string> loaded = made.Load(code, replace, origin); !loaded.ok()) {
       return loaded.status();
     }
   }

@@ -26,15 +26,18 @@ class FunctionLibraries {
     std::vector<FunctionFacts> functions;
   };
   using ByName = std::map<std::string, Library, std::less<>>;
+  using Origin = ScriptEngine::Origin;
 
   // Adds a library and returns its name. `replace` allows overwriting one of the same name. Changes
   // nothing on error.
-  absl::StatusOr<std::string> Load(std::string_view code, bool replace);
+  absl::StatusOr<std::string> Load(std::string_view code, bool replace,
+                                   Origin origin = Origin::kClient);
   bool Delete(std::string_view name);
   void Clear();
   // Loads these libraries. `flush` drops all existing ones; `replace` allows overwriting those of
   // the same name. Changes nothing on error.
-  absl::Status Restore(const std::vector<std::string>& codes, bool flush, bool replace);
+  absl::Status Restore(const std::vector<std::string>& codes, bool flush, bool replace,
+                       Origin origin = Origin::kStored);
 
   // Looks up a function by name, ignoring case. Returns null if there is none.
   const FunctionFacts* Find(std::string_view name) const;

@@ -1,3 +1,3 @@
 gossamer_test(scripting_test
-  SOURCES script_engine_test.cc script_facts_test.cc
-  DEPS gossamer::scripting)
+  SOURCES pattern_functions_test.cc script_engine_test.cc script_facts_test.cc
+  DEPS gossamer::scripting Lua::lua)

@@ -262,6 +262,43 @@ TEST(ScriptEngine, EndsWhatTakesTooLong) {
   EXPECT_EQ(run("return 1"), ":1\r\n");
 }
 
+TEST(ScriptEngine, EndsWorkThatLuasHookDoesNotSee) {
+  Engine run;
+  run.host.most_steps = 300'000;
+  const std::string definitions =
+      "local text, slow = ('a'):rep(60), ('.-'):rep(30) .. 'b' "
+      "local function spin() while true do end end "
+      "local function tree(depth) for i = 1, depth > 0 and 4 or 0 do "
+      "coroutine.resume(coroutine.create(tree), depth - 1) end end ";
+  for (const char* script :
+       {"tree(30)", "coroutine.resume(coroutine.create(spin)) return 1", "xpcall(spin, spin)",
+        "xpcall(error, spin)", "text:find(slow)", "text:match(slow)", "text:gsub(slow, '')",
+        "text:gmatch(slow)()", "while true do pcall(string.find, text, slow) end",
+        "('('):rep(10000):find('%b()')"}) {
+    const std::string reply = run(definitions + "local _ = 0; " + script);
+    EXPECT_TRUE(reply.starts_with("-ERR enough")) << script << ": " << reply;
+  }
+  EXPECT_EQ(run("return select(2, xpcall(function() error('a', 0) end, string.upper))"),
+            "$1\r\nA\r\n");
+}
+
+TEST(ScriptEngine, OnlyAStoredLibraryMayLoadForLong) {
+  ScriptEngine engine(ScriptEngine::Kind::kLibraries, kNames, size_t{1} << 20);
+  const char* const code = "for i = 1, 51e6 do end redis.register_function('f', function() end)";
+  EXPECT_EQ(engine.LoadLibrary(code).status().message(),
+            "Error registering functions: ERR FUNCTION LOAD timeout");
+  EXPECT_TRUE(engine.LoadLibrary(code, ScriptEngine::Origin::kStored).ok());
+}
+
+TEST(ScriptEngine, NamedArgumentsOfAFunctionIgnoreCase) {
+  ScriptEngine engine(ScriptEngine::Kind::kLibraries, kNames, size_t{1} << 20);
+  const auto functions = engine.LoadLibrary(
+      "redis.register_function{Function_Name='F', CALLBACK=function() end, Flags={'No-Writes'}}");
+  ASSERT_TRUE(functions.ok()) << functions.status().message();
+  EXPECT_EQ(functions->front().name, "F");
+  EXPECT_EQ(functions->front().flags, ScriptFlag::kNoWrites);
+}
+
 TEST(ScriptEngine, DeepValuesDoNotEndTheProcess) {
   Engine run(size_t{64} << 20);
   EXPECT_NE(run("local t = {} t[1] = t return t").find("ERR reached lua stack limit"),
