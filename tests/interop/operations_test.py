@@ -14,7 +14,7 @@ import time
 
 import bus_peer
 import case
-from servers import PATIENCE, PATIENCE_MS, Client, Reply, set_node_timeout, until
+from servers import PATIENCE, PATIENCE_MS, Client, Reply, set_node_timeout, until, until_ok
 
 MEGABYTE = "x" * (1 << 20)
 LIBRARY = "#!lua name=one\nredis.register_function('one', function() return 1 end)"
@@ -678,6 +678,7 @@ class Slots(Operations):
         primary("SET", "hello", "last")
 
         self.assertRaisesRegex(Reply, "Errors trying to SHUTDOWN", primary, "SHUTDOWN", "SAFE")
+        replica("CONFIG", "SET", "cluster-replica-no-failover", "no")
         self.assertRaises(ConnectionError, primary, "SHUTDOWN", "FAILOVER")
         until(lambda: replica.role == "master", "the replica to take over")
         for node in (replica, primary):
@@ -685,6 +686,30 @@ class Slots(Operations):
             written = b"".join(path.read_bytes() for path in pathlib.Path(node.directory).glob("appendonlydir/*.incr.aof"))
             self.assertNotIn(b"CLUSTER", written)
         self.assertIn(b"last", written)
+
+    def test_a_shutdown_passes_over_replicas_that_must_not_fail_over(self):
+        nodes = [self.fleet.ours(shutdown_timeout=1) for _ in range(5)]
+        primary, unwilling, willing = nodes[0], *nodes[3:]
+        unwilling("CONFIG", "SET", "cluster-replica-no-failover", "yes")
+        self.fleet.form(nodes[:3], nodes[3:])
+        for replica in (unwilling, willing):
+            self.fleet.attach(replica, primary, nodes)
+
+        def shut_down(node, replicas, expected):
+            until(lambda: [r for r in replicas if "nofailover" in node.nodes()[r.id]["flags"]] == [unwilling], "the flags")
+            until(lambda: node("INFO").count("state=online") == len(replicas), "the replicas")
+            node("SET", "hello", 1)
+            self.assertEqual(node("WAIT", len(replicas), PATIENCE_MS), len(replicas))
+            self.assertRaises(ConnectionError, node, "SHUTDOWN", "NOSAVE", "FAILOVER")
+            self.assertIn(expected, node.log())
+
+        shut_down(primary, [unwilling, willing], f"Replica {willing.id} was asked to take over\n")
+        until(lambda: willing.role == "master", "the willing replica to take over")
+        until_ok(nodes[1:])
+        shut_down(willing, [unwilling], "unless it still has the flag nofailover")
+        until(lambda: unwilling.replication()["master_link_status"] == "down", "the replica to read the rest of the stream")
+        self.assertNotIn("has asked this replica to take over", unwilling.log())
+        self.assertEqual(unwilling.role, "slave")
 
     def test_no_message_comes_between_the_cluster_commands_of_a_transaction(self):
         server, other = nodes = [self.fleet.ours() for _ in range(2)]

@@ -35,6 +35,7 @@ struct KnownNode {
   int64_t heard_ms = 0;               // when a message last came from it, by the monotonic clock
   std::optional<uint32_t> link = {};  // identifies its current connection to this node
   bool foreign = false;               // it is known not to run Gossamer
+  bool no_failover = false;           // its last heartbeat had the flag nofailover
 };
 
 // Why this node's data are not the last copy, or no longer wanted.

@@ -51,7 +51,7 @@ HostCommands::HostCommands(ServerConfig* config, const Environment& env)
       env_(env),
       log_(env.log),
       shutdown_(
-          *config, &log_, [this](const DataState& data) { return SaveAtEnd(data); },
+          *config, &log_, this, [this](const DataState& data) { return SaveAtEnd(data); },
           [this] { env_.process.Exit(); }),
       handover_(config, &log_, [this](DataState* data) { FollowConfigured(data); }),
       migrator_(&env.dialer),
@@ -96,6 +96,7 @@ std::optional<KnownNode> HostCommands::FindNode(std::string_view id) {
     known->claimed -= member.state().slots.not_claiming();
     if (peers.HasInLink(node)) known->link = peers.in_link(node).value;
     known->foreign = IsForeign(member.state(), node);
+    known->no_failover = peers.Has(node, flag::kNoFailover);
   });
   return known;
 }
@@ -274,9 +275,11 @@ void HostCommands::WriteLog(ScriptLogLevel level, std::string_view text) {
 }
 
 bool HostCommands::WhileScriptRuns(Call& call, uint64_t /*steps*/, RunningScript* running) {
-  running->runs_for = ScriptClock() - running->began;
+  const Duration before = std::exchange(running->runs_for, ScriptClock() - running->began);
   const int64_t threshold_ms = config_.busy_script_ms;
   if (threshold_ms == 0 || running->runs_for < Millis(threshold_ms)) return true;
+  // The script asks every few microseconds, and would spend most of its time on other clients.
+  if (running->runs_for.ms() == before.ms()) return true;
   // The primary's stream and files have no client; they have to be obeyed first.
   Connection* const client = parts_.clients->Find(reloads_for_.value_or(call.session.id));
   if (client != nullptr) {
@@ -293,6 +296,7 @@ bool HostCommands::WhileScriptRuns(Call& call, uint64_t /*steps*/, RunningScript
     env_.process.ServeOthers(client->socket());
     call.data.now = now;
     parts_.replica_links->PublishFollowers();
+    running->runs_for = ScriptClock() - running->began;
   }
   // Half of what a script changes must not be saved.
   if (!env_.process.exiting() || (running->wrote && shutdown_.saves())) return true;

@@ -32,9 +32,9 @@ bool KeepsVoting(const ServerConfig& config, const DataState& data) {
 
 }  // namespace
 
-Shutdown::Shutdown(const ServerConfig& config, Log* log, std::function<bool(const DataState&)> save,
-                   std::function<void()> end)
-    : config_(config), log_(*log), save_(std::move(save)), end_(std::move(end)) {}
+Shutdown::Shutdown(const ServerConfig& config, Log* log, CommandHost* host,
+                   std::function<bool(const DataState&)> save, std::function<void()> end)
+    : config_(config), log_(*log), host_(*host), save_(std::move(save)), end_(std::move(end)) {}
 
 void Shutdown::Run(Call& call) {
   // The command runs again only when writes do, so the server has not ended.
@@ -137,8 +137,14 @@ void Shutdown::Finish(DataState* data) {
 // Primaries that shut down together may be the majority that their replicas need.
 void Shutdown::AwaitSuccessor(const DataState& data) {
   // The time counts from the turn after the save, which may have been long.
-  if (deadline_ == kNever) deadline_ = data.now.mono + Seconds(config_.shutdown_timeout_s);
-  if (OwnsSlots(*data.routing) || AwaitsDrop(data)) {
+  if (deadline_ == kNever) {
+    ordered_ = data.now.mono;
+    deadline_ = ordered_ + Seconds(config_.shutdown_timeout_s);
+  }
+  // A replica that takes over also sends messages without flags, but it is done within a second.
+  const std::optional<KnownNode> unwilling = FindUnwilling(successor_);
+  const bool refuses = unwilling && unwilling->heard_ms > (ordered_ + Seconds(1)).us / 1000;
+  if ((OwnsSlots(*data.routing) && !refuses) || AwaitsDrop(data)) {
     if (data.now.mono < deadline_) return;
     log_.Warning({DataEventType::kShutdownFailoverTimedOut},
                  "No replica has taken over within shutdown-timeout");
@@ -161,24 +167,41 @@ bool Shutdown::HandOver(DataState* data) {
                  "Skipping failover on shutdown: a replica is older than Valkey 9");
     return false;
   }
-  const auto has_all = [&](const ConnectedReplica& one) {
-    // An asynchronous successor would end synchronous replication.
-    if (data->commit.enabled() && one.sync_copy == 0) return false;
-    return one.online && one.acknowledged >= last_write_ && !one.node_id.empty();
-  };
-  auto successor = std::ranges::find_if(all, [&](const ConnectedReplica& one) {
-    return has_all(one) && std::ranges::count(data->commit.successors, one.sync_copy) != 0;
-  });
-  if (successor == all.end()) successor = std::ranges::find_if(all, has_all);
-  if (successor == all.end()) {
-    log_.Warning({DataEventType::kShutdownWithoutSuccessor},
-                 "Skipping failover on shutdown: no replica has received all writes");
+  const ConnectedReplica* const successor = ChooseSuccessor(*data);
+  if (successor == nullptr) {
+    log_.Warning(
+        {DataEventType::kShutdownWithoutSuccessor},
+        "Skipping failover on shutdown: no replica has received all writes and may fail over");
     return false;
   }
+  successor_ = successor->node_id;
   log_.Notice({DataEventType::kShutdownFailoverRequested},
-              "Replica " + successor->node_id + " was asked to take over");
-  OrderReplicas({"CLUSTER", "FAILOVER", "FORCE", "REPLICAID", successor->node_id}, data);
+              "Replica " + successor_ + " was asked to take over" +
+                  (FindUnwilling(successor_) ? ", unless it still has the flag nofailover" : ""));
+  OrderReplicas({"CLUSTER", "FAILOVER", "FORCE", "REPLICAID", successor_}, data);
   return true;
+}
+
+const ConnectedReplica* Shutdown::ChooseSuccessor(const DataState& data) const {
+  enum class Fitness : uint8_t { kNone, kLastResort, kWilling, kPreferred };
+  const auto fitness = [&](const ConnectedReplica& one) {
+    // An asynchronous successor would end synchronous replication.
+    if (data.commit.enabled() && one.sync_copy == 0) return Fitness::kNone;
+    if (!one.online || one.acknowledged < last_write_ || one.node_id.empty()) return Fitness::kNone;
+    if (std::ranges::contains(data.commit.successors, one.sync_copy)) return Fitness::kPreferred;
+    const std::optional<KnownNode> unwilling = FindUnwilling(one.node_id);
+    if (!unwilling) return Fitness::kWilling;
+    // Gossamer also has the flag during its first sync, and until its next heartbeat. It ignores
+    // the order if its configuration is the reason, but Valkey would obey.
+    return unwilling->foreign ? Fitness::kNone : Fitness::kLastResort;
+  };
+  const auto best = std::ranges::max_element(data.followers, {}, fitness);
+  return best == data.followers.end() || fitness(*best) == Fitness::kNone ? nullptr : &*best;
+}
+
+std::optional<KnownNode> Shutdown::FindUnwilling(const std::string& node_id) const {
+  const std::optional<KnownNode> node = host_.FindNode(node_id);
+  return node && node->no_failover ? node : std::nullopt;
 }
 
 void Shutdown::GiveUp(std::string_view why, DataState* data) {

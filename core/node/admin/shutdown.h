@@ -24,10 +24,10 @@ namespace gossamer::server {
 
 class Shutdown {
  public:
-  // `config` and `log` outlive this. `save` writes the RDB file and returns whether it succeeded;
-  // `end` stops the server after this turn.
-  Shutdown(const ServerConfig& config, Log* log, std::function<bool(const DataState&)> save,
-           std::function<void()> end);
+  // `config`, `log` and `host` outlive this. `save` writes the RDB file and returns whether it
+  // succeeded; `end` stops the server after this turn.
+  Shutdown(const ServerConfig& config, Log* log, CommandHost* host,
+           std::function<bool(const DataState&)> save, std::function<void()> end);
 
   void Run(Call& call);
   // Starts a shutdown for a client, which gets a reply only if it fails.
@@ -53,12 +53,17 @@ class Shutdown {
   void Finish(DataState* data);
   // Returns whether a replica was told to take over.
   bool HandOver(DataState* data);
+  // Returns null if no replica can take over.
+  const ConnectedReplica* ChooseSuccessor(const DataState& data) const;
+  // Returns what is known of the replica if it has the flag nofailover.
+  std::optional<KnownNode> FindUnwilling(const std::string& node_id) const;
   void AwaitSuccessor(const DataState& data);
   void End();
   void GiveUp(std::string_view why, DataState* data);
 
   const ServerConfig& config_;
   Log& log_;
+  CommandHost& host_;
   std::function<bool(const DataState&)> save_;
   std::function<void()> end_;
   std::function<void()> refused_;
@@ -67,6 +72,8 @@ class Shutdown {
   Instant deadline_;
   int64_t last_write_ = 0;                 // replication offset of the last write
   int64_t asked_until_ = -1;               // offset after the last REPLCONF GETACK
+  std::string successor_;                  // the node ID of the replica that was told to take over
+  Instant ordered_;                        // when it was told
   std::set<uint64_t> clients_;             // IDs of the clients blocked in SHUTDOWN
   std::optional<uint64_t> saved_changes_;  // DataStats::changes, when Save succeeded
 };

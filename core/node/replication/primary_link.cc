@@ -496,7 +496,7 @@ void PrimaryLink::Take(std::string_view bytes) {
             failure);
   }
   // The primary may be gone already, and the answer then ends the link.
-  const bool takes_over = stream_->TakeFailoverRequest();
+  const bool takes_over = stream_->TakeFailoverRequest() && !config_.cluster.replica_no_failover;
   // Clients of the primary wait for this.
   if (up() && !claim_->empty()) out += session_->Ack();
   Write(out);
