@@ -396,6 +396,7 @@ void DataNode::Cron() {
       !data_.writes_paused() && !CannotCommit(data_)) {
     ExpireKeys();
   }
+  data_.tracking.Step(static_cast<size_t>(data_.options.most_tracked_keys));
   NotifyClients();
   discards_.Step();
   // A restarted primary would serve the values of its last full sync.

@@ -1,7 +1,9 @@
 // CLIENT TRACKING and what belongs to it: clients that keep copies of values are told when these
 // change. SOURCE: Valkey 9.1, networking.c clientTrackingCommand() and tracking.c.
 #include <algorithm>
+#include <iterator>
 #include <optional>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -50,24 +52,34 @@ std::string ReadMode(Call& call, TrackingMode* mode, Session** target) {
   return "";
 }
 
+// Returns the first of the sorted prefixes that overlaps with `prefix`, or null. `next` is the
+// first one that is not less than `prefix`. Only the empty prefix can overlap with others among
+// them.
+template <class Sorted>
+const std::string* FindOverlap(const Sorted& sorted, typename Sorted::const_iterator next,
+                               const std::string& prefix) {
+  if (next != sorted.begin()) {
+    if (sorted.begin()->empty()) return &*sorted.begin();
+    if (prefix.starts_with(*std::prev(next))) return &*std::prev(next);
+  }
+  return next != sorted.end() && next->starts_with(prefix) ? &*next : nullptr;
+}
+
 // Says which of a client's prefixes overlap, as it would be told of some keys twice.
 std::string Overlap(const std::vector<std::string>& old, const std::vector<std::string>& wanted) {
-  const auto overlap = [](const std::string& a, const std::string& b) {
-    return a.starts_with(b) || b.starts_with(a);
-  };
   const auto text = [](const std::string& a, const char* which, const std::string& b) {
     return "ERR Prefix '" + a + "' overlaps with " + which + " prefix '" + b +
            "'. Prefixes for a single client must not overlap.";
   };
-  for (size_t i = 0; i < wanted.size(); ++i) {
-    for (const std::string& known : old) {
-      if (overlap(wanted[i], known)) {
-        return text(wanted[i], "an existing", known);
-      }
+  std::set<std::string> earlier;
+  for (const std::string& prefix : wanted) {
+    if (const auto* known = FindOverlap(old, std::ranges::lower_bound(old, prefix), prefix)) {
+      return text(prefix, "an existing", *known);
     }
-    for (size_t j = i + 1; j < wanted.size(); ++j) {
-      if (overlap(wanted[i], wanted[j])) return text(wanted[i], "another provided", wanted[j]);
+    if (const auto* other = FindOverlap(earlier, earlier.lower_bound(prefix), prefix)) {
+      return text(*other, "another provided", prefix);
     }
+    earlier.insert(prefix);
   }
   return "";
 }
@@ -104,15 +116,6 @@ void Tracking(Call& call) {
   if (!error.empty()) return call.reply.Error(error);
   if (on) {
     if (mode.broadcast && mode.prefixes.empty()) mode.prefixes.emplace_back();
-    // More prefixes are added to those of before.
-    for (const std::string& prefix : now.prefixes) {
-      const auto& wanted = mode.prefixes;
-      if (std::find(wanted.begin(), wanted.end(), prefix) == wanted.end()) {
-        mode.prefixes.push_back(prefix);
-      }
-    }
-    // An error names the first one that overlaps.
-    std::ranges::sort(mode.prefixes);
     call.data.tracking.Enable(mode, &call.session, target);
   } else if (now.on) {
     call.data.tracking.Disable(&call.session);

@@ -1,5 +1,7 @@
 #include "core/commands/state/key_tracking.h"
 
+#include <algorithm>
+#include <iterator>
 #include <utility>
 
 #include "core/resp/reply_writer.h"
@@ -20,15 +22,20 @@ size_t TrackedBytes(std::string_view key, size_t readers) {
 // ---- Who tracks ----
 
 void KeyTracking::Enable(const TrackingMode& mode, Session* session, Session* target) {
-  Disable(session);
+  std::vector<std::string> prefixes = std::move(session->tracking.prefixes);
+  const auto known = std::ssize(prefixes);
+  for (const std::string& prefix : mode.prefixes) {
+    if (!mode.broadcast || !prefixes_[prefix].insert(session->id).second) continue;
+    prefixes.push_back(prefix);
+    session->name_bytes += NameBytes(prefix);
+  }
+  std::ranges::sort(prefixes.begin() + known, prefixes.end());
+  std::ranges::inplace_merge(prefixes, prefixes.begin() + known);
   session->tracking = mode;
   session->tracking.on = true;
-  for (const std::string& prefix : mode.prefixes) session->name_bytes += NameBytes(prefix);
+  session->tracking.prefixes = std::move(prefixes);
   clients_[session->id] = session;
   if (target != nullptr) targets_[target->id] = target;
-  if (mode.broadcast) {
-    for (const std::string& prefix : mode.prefixes) prefixes_[prefix].insert(session->id);
-  }
   keys_.Observe(this, true);
 }
 
@@ -40,6 +47,7 @@ void KeyTracking::Disable(Session* session) {
     found->second.erase(session->id);
     if (found->second.empty()) prefixes_.erase(found);
   }
+  departed_ = departed_ || !session->tracking.broadcast;
   session->tracking = {};
   clients_.erase(session->id);
   if (!clients_.empty()) return;
@@ -67,6 +75,7 @@ void KeyTracking::End(Session* session) {
 void KeyTracking::Remember(const Session& session, std::span<const Key> keys, size_t most_keys) {
   const TrackingMode& mode = session.tracking;
   if (mode.broadcast || (mode.opt_in && !mode.caching) || (mode.opt_out && mode.caching)) return;
+  const size_t bytes_before = bytes_;
   for (const Key& key : keys) {
     auto found = readers_.find(key.text);
     if (found == readers_.end()) {
@@ -77,10 +86,11 @@ void KeyTracking::Remember(const Session& session, std::span<const Key> keys, si
     ++items_;
     bytes_ += kReaderBytes;
   }
-  Limit(most_keys, keys.back().text);
+  // This frees at least as many keys and bytes as were added. Step takes care of the rest.
+  Limit(most_keys, keys.back().text, (bytes_ - bytes_before) / kTrackedKeyBytes + 1);
 }
 
-void KeyTracking::Limit(size_t most_keys, std::string_view behind) {
+void KeyTracking::Limit(size_t most_keys, std::string_view behind, size_t budget) {
   const auto too_large = [&] {
     const size_t kept = readers_.size() - evicted_.size();
     return (most_keys != 0 && kept > most_keys) ||
@@ -88,19 +98,50 @@ void KeyTracking::Limit(size_t most_keys, std::string_view behind) {
   };
   if (!too_large()) return;
   auto next = readers_.upper_bound(behind);
-  while (too_large()) {
+  while (budget != 0 && too_large()) {
     if (next == readers_.end()) next = readers_.begin();
     if (evicted_.insert(next->first).second) {
       evicted_bytes_ += TrackedBytes(next->first, next->second.size());
+      --budget;
     }
     ++next;
   }
 }
 
+void KeyTracking::Step(size_t most_keys) {
+  // The sizes of evicted keys must not change before the next Tell.
+  if (evicted_.empty()) Sweep();
+  Limit(most_keys);
+}
+
+void KeyTracking::Sweep() {
+  if (!next_to_sweep_ && std::exchange(departed_, false)) next_to_sweep_.emplace();
+  if (!next_to_sweep_) return;
+  auto at = readers_.lower_bound(*next_to_sweep_);
+  for (size_t visited = 0; visited < kKeysPerStep && at != readers_.end();) {
+    auto& [key, ids] = *at;
+    visited += ids.size();
+    const size_t gone = std::erase_if(ids, [this](uint64_t id) { return !clients_.contains(id); });
+    items_ -= gone;
+    bytes_ -= ids.empty() ? TrackedBytes(key, gone) : gone * kReaderBytes;
+    at = ids.empty() ? readers_.erase(at) : std::next(at);
+  }
+  next_to_sweep_ = at == readers_.end() ? std::nullopt : std::optional(at->first);
+}
+
 void KeyTracking::OnChange(DatabaseId /*database*/, std::string_view key) {
   if (readers_.find(key) != readers_.end()) changed_.emplace(key);
-  for (const auto& [prefix, clients] : prefixes_) {
-    if (key.starts_with(prefix)) changed_by_prefix_[prefix].emplace(key);
+  // The longest prefix of `rest` is the last entry up to `rest`, or also a prefix of that entry.
+  std::string_view rest = key;
+  for (auto above = prefixes_.upper_bound(rest); above != prefixes_.begin();
+       above = prefixes_.upper_bound(rest)) {
+    const std::string& prefix = std::prev(above)->first;
+    auto common = static_cast<size_t>(std::ranges::mismatch(rest, prefix).in1 - rest.begin());
+    if (common == prefix.size()) {
+      changed_by_prefix_[prefix].emplace(key);
+      if (common-- == 0) return;
+    }
+    rest = rest.substr(0, common);
   }
 }
 

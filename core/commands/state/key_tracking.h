@@ -10,6 +10,7 @@
 #include <cstddef>
 #include <cstdint>
 #include <map>
+#include <optional>
 #include <set>
 #include <span>
 #include <string>
@@ -24,10 +25,14 @@ namespace gossamer {
 
 class KeyTracking final : public Keyspace::Observer {
  public:
+  static constexpr size_t kKeysPerStep = 2000;
+
   // Observes `keys` while anybody tracks them.
   explicit KeyTracking(Keyspace* keys) : keys_(*keys) {}
 
-  // Enables tracking or updates its options. `target` is the REDIRECT client, or null.
+  // Enables tracking or updates its options. The session keeps the keys that it has read, and the
+  // prefixes of `mode` are added to its own, which stay sorted. `target` is the REDIRECT client, or
+  // null.
   void Enable(const TrackingMode& mode, Session* session, Session* target);
   void Disable(Session* session);
   // Forgets a session that ends, as a client and as a target.
@@ -38,8 +43,11 @@ class KeyTracking final : public Keyspace::Observer {
   // Records that a key has expired. This also notifies the client whose command is running.
   void NoteExpired(std::string_view key);
   // Evicts tracked keys above the limit (0: no limit). The choice is arbitrary, and starts after
-  // the key `behind`.
-  void Limit(size_t most_keys, std::string_view behind = {});
+  // the key `behind`. One call evicts at most `budget` keys.
+  void Limit(size_t most_keys, std::string_view behind = {}, size_t budget = kKeysPerStep);
+  // Does a bounded part of the background work: it applies a lowered limit, and removes the entries
+  // of clients that no longer track.
+  void Step(size_t most_keys);
   // Has Limit bound memory_bytes(), too.
   void set_most_bytes(size_t bytes) { most_bytes_ = bytes; }
   // Returns whether invalidations are pending.
@@ -68,6 +76,7 @@ class KeyTracking final : public Keyspace::Observer {
   // Sends an invalidation to the key's readers and stops tracking it.
   void TellReaders(CommandHost* host, const std::string& key, const Session* except);
   void ForgetReaders();
+  void Sweep();
 
   Keyspace& keys_;
   std::map<uint64_t, Session*> clients_;  // sessions with tracking enabled
@@ -86,6 +95,9 @@ class KeyTracking final : public Keyspace::Observer {
   size_t bytes_ = 0;          // of readers_
   size_t evicted_bytes_ = 0;  // of those, what the next Tell frees for evicted_
   size_t most_bytes_ = SIZE_MAX;
+
+  bool departed_ = false;                     // a client has left since the current sweep began
+  std::optional<std::string> next_to_sweep_;  // the key at which the current sweep continues
 };
 
 }  // namespace gossamer

@@ -134,5 +134,65 @@ TEST_F(Tracking, ForgetsKeysAboveTheLimitInBytes) {
   EXPECT_EQ(rig.data.tracking.memory_bytes(), 0U);
 }
 
+TEST_F(Tracking, ChangingItsOptionsKeepsTheKeysThatWereRead) {
+  rig("CLIENT TRACKING ON");
+  rig("GET a");
+  rig("CLIENT TRACKING ON NOLOOP");
+  Other("SET a 1");
+  EXPECT_EQ(News(), About("a"));
+}
+
+TEST_F(Tracking, SwappingDatabasesInvalidatesEverything) {
+  rig("CLIENT TRACKING ON");
+  rig("GET a");
+  Other("SWAPDB 0 1");
+  EXPECT_EQ(News(), ">2\r\n$10\r\ninvalidate\r\n_\r\n");
+}
+
+TEST_F(Tracking, AppliesALoweredLimitInSteps) {
+  constexpr size_t kStep = KeyTracking::kKeysPerStep;
+  KeyTracking& tracking = rig.data.tracking;
+  rig("CLIENT TRACKING ON");
+  for (size_t i = 0; i < 2 * kStep; ++i) rig("GET " + std::to_string(i));
+  for (const size_t left : {kStep, size_t{5}, size_t{5}}) {
+    tracking.Step(5);
+    tracking.Tell(&rig, nullptr);
+    EXPECT_EQ(tracking.known_keys(), left);
+  }
+}
+
+TEST_F(Tracking, RemovesTheEntriesOfAClientThatHasLeft) {
+  KeyTracking& tracking = rig.data.tracking;
+  rig("CLIENT TRACKING ON");
+  rig("GET 7");
+  const size_t own_bytes = tracking.memory_bytes();
+  Other("CLIENT TRACKING ON");
+  for (size_t i = 0; i < KeyTracking::kKeysPerStep + 100; ++i) Other("GET " + std::to_string(i));
+  tracking.End(&other);
+  tracking.Step(0);
+  EXPECT_GT(tracking.known_keys(), 100U);
+  tracking.Step(0);
+  EXPECT_EQ(tracking.known_items(), 1U);
+  EXPECT_EQ(tracking.memory_bytes(), own_bytes);
+  Other("SET 7 x");
+  EXPECT_EQ(News(), About("7"));
+}
+
+TEST_F(Tracking, FindsEveryPrefixOfAKeyAmongOthers) {
+  rig("CLIENT TRACKING ON BCAST PREFIX b PREFIX abc");
+  rig("CLIENT TRACKING ON BCAST PREFIX abd PREFIX aa");
+  EXPECT_EQ(rig.session.tracking.prefixes, (std::vector<std::string>{"aa", "abc", "abd", "b"}));
+  for (const char* line : {"PREFIX ab", "PREFIX abde", "PREFIX b", "PREFIX xy PREFIX c PREFIX x"}) {
+    EXPECT_TRUE(rig("CLIENT TRACKING ON BCAST " + std::string(line)).contains("overlaps")) << line;
+  }
+  Other("CLIENT TRACKING ON BCAST PREFIX a");
+  other.protocol = 3;
+  EXPECT_EQ(Other("SET abde 1"), "+OK\r\n" + About("abde"));
+  EXPECT_EQ(News(), About("abde"));
+  EXPECT_EQ(Other("SET abe 1"), "+OK\r\n" + About("abe"));
+  EXPECT_EQ(Other("SET c 1"), "+OK\r\n");
+  EXPECT_EQ(News(), "");
+}
+
 }  // namespace
 }  // namespace gossamer
