@@ -190,6 +190,16 @@ std::optional<int64_t> PrimaryStream::synced() const {
 
 namespace {
 
+// No server replicates the other administrative commands. One like REPLICAOF would destroy this
+// stream while it runs.
+bool IsForOperators(const DataState& data, const Request& request) {
+  const Command* const command =
+      request.command->container ? data.commands.FindCalled(request.words) : request.command;
+  if (command == nullptr || !command->Has(CommandFlag::kAdmin)) return false;
+  return !command->Has(CommandFlag::kWrite) && command->name != "cluster|setslot" &&
+         command->name != "cluster|syncslots";
+}
+
 void NoteForeignWrite(const Request& request, DataState* data) {
   const Slot slot = request.key.slot;
   if (!data->routing->in_cluster || request.key.text.empty() || IsOfMyShard(*data->routing, slot))
@@ -254,6 +264,10 @@ absl::Status PrimaryStream::Apply(std::span<const std::string_view> words) {
     return Diverge("the primary sent " + std::string(words[0].substr(0, 64)) +
                    ", which this build does not support" +
                    (request.command == nullptr ? FirstKeyNote(words) : ""));
+  }
+  if (IsForOperators(data_, request)) {
+    return Diverge("the primary sent the administrative command " +
+                   std::string(request.command->name) + ", but only writes are expected");
   }
   if (data_.Has(Bug::kFailedWriteAcknowledged) && request.command->Has(CommandFlag::kDenyOom) &&
       !FitsMaxMemory(data_)) {

@@ -35,6 +35,7 @@ TEST(PrimaryStreamTest, StopsBeforeWhatItCannotApply) {
   for (const std::string bad :
        {"NOSUCH a\r\n", "INCR a\r\n", "SET a\r\n", "SELECT 99\r\n", "MULTI\r\nNOSUCH a\r\nEXEC\r\n",
         "MULTI\r\nSET b 1\r\nLPUSH a 1\r\nEXEC\r\n", "FUNCTION DELETE missing\r\n",
+        "REPLICAOF NO ONE\r\n", "MULTI\r\nCLIENT KILL TYPE primary\r\nEXEC\r\n",
         "EVALSHA 0123456789012345678901234567890123456789 0\r\n"}) {
     SCOPED_TRACE(bad);
     CommandRig replica;
