@@ -136,6 +136,7 @@ RequestReader::Result RequestReader::ReadLine(std::string_view bytes, const Limi
     wanted_bytes_ = bytes.size() + 1;
     return bytes.size() > limits.inline_bytes ? Fail("too big inline request") : Result::kNeedMore;
   }
+  if (line.contains('\0')) return Fail("embedded NUL byte in inline request");
   line_words_.clear();
   if (!SplitQuotedWords(line, &line_words_)) return Fail("unbalanced quotes in request");
   words->insert(words->end(), line_words_.begin(), line_words_.end());

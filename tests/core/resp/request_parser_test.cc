@@ -72,6 +72,7 @@ TEST(RequestParser, ProtocolErrors) {
       {"*1\r\n$4\r\nPING\rx", "invalid CRLF in request"},
       {"set \"a\r\n", "unbalanced quotes in request"},
       {"set 'a\r\n", "unbalanced quotes in request"},
+      {std::string("del a\0b\r\n", 9), "embedded NUL byte in inline request"},
   };
   for (const Row& row : rows) {
     for (const size_t piece : {1, 100000}) {
