@@ -71,7 +71,8 @@ constexpr CommandEntry kTable[] = {
     {"getslotmigrations", 2, NoDataPlane, "GETSLOTMIGRATIONS",
      "Return recent atomic slot migrations from and to this node."},
     {"migrateslots", -4, NoDataPlane,
-     "MIGRATESLOTS SLOTSRANGE <start> <end> [<start> <end> ...] NODE <node-id> [SLOTSRANGE ...]",
+     "MIGRATESLOTS SLOTSRANGE <start> <end> [<start> <end> ...] NODE <node-id> "
+     "[AUTH <username> <password>] [SLOTSRANGE ...]",
      "Migrate slots and their keys to other nodes atomically."},
     {"slot-stats", -4, NoDataPlane, "", ""},
     {"sync", 3, NoDataPlane, "SYNC (ENABLE|DISABLE)",

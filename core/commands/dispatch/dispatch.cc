@@ -301,9 +301,7 @@ class Dispatcher {
       if (!gate_error_.empty()) return std::string(gate_error_);
     }
     if (session_.from_primary || session_.state_checked) return {};
-    if (IsRedirected()) {
-      return "REDIRECT " + data_.primary.ip + ":" + std::to_string(data_.primary.port);
-    }
+    if (IsRedirected()) return RedirectionToPrimary(data_, session_);
     if (!data_.routing->in_cluster) return {};
     return command_->name == "exec" ? ExecRedirection() : RedirectionOf(data_.keys_of_call);
   }
@@ -385,9 +383,11 @@ class Dispatcher {
     reply_.Raw(std::exchange(session_.messages, {}));
   }
 
-  // Outside of a cluster a client may ask to be sent on to the primary.
+  // A client may ask to be sent on to the primary.
   bool IsRedirected() const {
-    if (!data_.replica || !session_.follows_redirects || data_.routing->in_cluster) return false;
+    if (!data_.replica || !session_.follows_redirects) return false;
+    if (data_.routing->in_cluster && !MayRedirectInCluster(data_, session_, *command_))
+      return false;
     return Runs(CommandFlag::kWrite) || (!session_.readonly && Runs(CommandFlag::kReadOnly));
   }
 
@@ -420,7 +420,7 @@ class Dispatcher {
     if (data_.lease_end != kNever) NoteLease(call);
     if (ends && !session_.runs_anew()) show();
     if (session_.tracking.on && command_->Has(CommandFlag::kReadOnly) && !call.keys.empty() &&
-        !RunsScript(*command_)) {
+        !RunsScript(*command_) && !HasUse(command_->keys[0].use, KeyUse::kNotKey)) {
       data_.tracking.Remember(session_, call.keys,
                               static_cast<size_t>(data_.options.most_tracked_keys));
     }

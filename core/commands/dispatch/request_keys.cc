@@ -54,6 +54,20 @@ std::vector<Key> QueuedKeys(const DataState& data, const Session& session) {
   return keys;
 }
 
+bool MayRedirectInCluster(const DataState& data, const Session& session, const Command& command) {
+  if (session.readonly || data.routing->my_primary == Routing::kNobody) return false;
+  return data.keys_of_call.empty() && (command.name != "exec" || QueuedKeys(data, session).empty());
+}
+
+std::string RedirectionToPrimary(const DataState& data, const Session& session) {
+  const Routing& routing = *data.routing;
+  if (!routing.in_cluster) {
+    return "REDIRECT " + data.primary.ip + ":" + std::to_string(data.primary.port);
+  }
+  const Routing::Place& place = PlaceOf(routing, routing.my_primary, session.tls);
+  return "REDIRECT " + (session.ipv6 ? place.ipv6 : place.ipv4);
+}
+
 bool UsesGrantedSlot(const DataState& data, const Session& session, const Command& command) {
   if (data.migrations.under_way().empty() || data.commit.enabled()) return false;
   if (session.in_script() || command.Has(CommandFlag::kPubsub)) return false;

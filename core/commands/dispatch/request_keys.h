@@ -5,6 +5,7 @@
 #define GOSSAMER_CORE_COMMANDS_DISPATCH_REQUEST_KEYS_H_
 
 #include <span>
+#include <string>
 #include <string_view>
 #include <vector>
 
@@ -15,6 +16,12 @@ namespace gossamer {
 
 // Returns the keys of all commands that the session has queued.
 std::vector<Key> QueuedKeys(const DataState& data, const Session& session);
+
+// Says whether a cluster replica may answer the request with REDIRECT: it has no keys, for which
+// there is MOVED, and the client has not sent READONLY.
+bool MayRedirectInCluster(const DataState& data, const Session& session, const Command& command);
+// Returns the REDIRECT error of a replica. REQUIRES: in a cluster, it knows its primary.
+std::string RedirectionToPrimary(const DataState& data, const Session& session);
 
 // Says whether the request's keys are in a slot that this node has granted to the target of a
 // migration, which may acknowledge writes before its claim arrives here. With synchronous

@@ -99,7 +99,7 @@ SlotSet SlotsUnderWay(const DataState& data, bool exports) {
 
 // ---- What operators ask ----
 
-// Reads SLOTSRANGE first last ... NODE id.
+// Reads SLOTSRANGE first last ... NODE id [AUTH user password].
 bool ReadExport(Call& call, size_t* at, SlotMigration* one) {
   std::string_view word = call.words[(*at)++];
   // valkey-cli 9.1 sends the end of its C string, too.
@@ -124,7 +124,12 @@ bool ReadExport(Call& call, size_t* at, SlotMigration* one) {
   *at += 2;
   if (target.size() != kNameLength) return Reject(call, "ERR Invalid node name: " + target);
   if (!call.host.FindNode(target)) return Reject(call, "ERR Unknown node name: " + target);
-  return target != one->source || Reject(call, "ERR Target node can not be this node.");
+  if (target == one->source) return Reject(call, "ERR Target node can not be this node.");
+  if (*at == call.words.size() || !IsWord(call.words[*at], "auth")) return true;
+  if (*at + 2 >= call.words.size()) return Reject(call, kSyntaxError);
+  one->credentials = {std::string(call.words[*at + 1]), std::string(call.words[*at + 2])};
+  *at += 3;
+  return true;
 }
 
 // Only lists the exports, all or none. The host gives each a connection.

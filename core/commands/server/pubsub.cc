@@ -4,6 +4,7 @@
 #include <string>
 #include <vector>
 
+#include "core/bus/codec.h"
 #include "core/commands/dispatch/arguments.h"
 #include "core/commands/dispatch/call.h"
 #include "core/commands/dispatch/dispatch.h"
@@ -62,10 +63,16 @@ void Unsubscribe(Call& call) {
 }
 
 // PUBLISH and SPUBLISH.
+// The other nodes would close the link of a longer frame. Its body begins with two lengths.
+constexpr size_t kMaxPublishedBytes = kMaxFrameBytes - kHeaderBytes - 2 * sizeof(uint32_t);
+
 void Publish(Call& call) {
   const bool sharded = call.command.name == "spublish";
   const std::string_view channel = call.words[1];
   const std::string_view message = call.words[2];
+  if (call.data.routing->in_cluster && channel.size() + message.size() > kMaxPublishedBytes) {
+    return call.reply.Error("ERR Publish message is too large for the cluster bus");
+  }
   const int64_t receivers = call.data.subscriptions.Publish(&call.host, sharded, channel, message);
   call.reply.Integer(receivers);
   if (sharded && !call.data.slot_stats.empty()) {

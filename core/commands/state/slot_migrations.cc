@@ -58,6 +58,7 @@ void SlotMigrations::Enter(SlotMigration* migration, MigrationState state) {
   if (migration->over()) {
     migration->unsent_bytes = 0;
     migration->checked = nullptr;
+    migration->credentials = {};
   }
   // Another node has chosen the name, and perhaps the message.
   std::string& line = news_.emplace_back(migration->exports ? "Export " : "Import ");

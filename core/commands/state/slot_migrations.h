@@ -96,6 +96,9 @@ struct SlotMigration {
   Instant awaits_since = {};  // of `answer_at`
   Instant next_cleanup = {};
 
+  // Of an export: the user and the password that MIGRATESLOTS named, until they are sent.
+  std::vector<std::string> credentials = {};
+
   bool over() const { return state >= MigrationState::kSuccess; }
   // True for an import that another node or an earlier process has run.
   bool inherited() const { return !exports && source.empty(); }

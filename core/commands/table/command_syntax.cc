@@ -40,7 +40,8 @@ constexpr SyntaxRow kSyntaxRows[] = {
     {"clusterscan", "cursor [MATCH pattern] [COUNT count] [TYPE type] [SLOT slot]"},
     {"cluster|addslotsrange cluster|delslotsrange", "(start end)..."},
     {"cluster|flushslot", "slot [ASYNC|SYNC]"},
-    {"cluster|migrateslots", "(SLOTSRANGE (start end)... NODE node-id)..."},
+    {"cluster|migrateslots",
+     "(SLOTSRANGE (start end)... NODE node-id [AUTH username password])..."},
     {"cluster|addslots cluster|delslots", "slot..."},
     {"cluster|canremove cluster|count-failure-reports cluster|forget cluster|replicas "
      "cluster|slaves",

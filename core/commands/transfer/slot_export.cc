@@ -28,9 +28,14 @@ void SlotExport::Fail(std::string_view why) {
 
 void SlotExport::OnConnected() {
   if (!needs_connection()) return;
-  if (options_.password.empty()) return Establish();
-  out_ += options_.user.empty() ? WireCommand({"AUTH", options_.password})
-                                : WireCommand({"AUTH", options_.user, options_.password});
+  std::vector<std::string> words = std::exchange(migration_->credentials, {});
+  if (words.empty()) {
+    if (options_.password.empty()) return Establish();
+    if (!options_.user.empty()) words.push_back(options_.user);
+    words.push_back(options_.password);
+  }
+  words.insert(words.begin(), "AUTH");
+  out_ += WireCommand(words);
   Enter(MigrationState::kAuthenticating);
 }
 

@@ -47,6 +47,11 @@ std::vector<std::string_view> WithoutSecrets(std::span<const std::string_view> w
     cover(at + 1, values);
     at += values;
   }
+  const bool migrates =
+      IsWord(name, "cluster") && words.size() > 1 && IsWord(words[1], "migrateslots");
+  for (size_t at = 2; migrates && at < words.size(); ++at) {
+    if (IsWord(words[at], "auth")) cover(at + 1, 2);
+  }
   if (IsWord(name, "config") && words.size() > 1 && IsWord(words[1], "set")) {
     for (size_t at = 2; at < words.size(); at += 2) {
       if (IsSecretDirective(words[at])) cover(at + 1, 1);

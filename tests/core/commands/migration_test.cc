@@ -3,11 +3,13 @@
 #include <string_view>
 #include <vector>
 
+#include "core/bus/codec.h"
 #include "core/commands/dispatch/data_orders.h"
 #include "core/commands/dispatch/eviction.h"
 #include "core/commands/dispatch/slot_import.h"
 #include "core/commands/transfer/aof_replay.h"
 #include "core/commands/util/data_digest.h"
+#include "core/commands/util/secrets.h"
 #include "gmock/gmock.h"
 #include "gtest/gtest.h"
 #include "tests/core/commands/migration_rig.h"
@@ -335,6 +337,63 @@ TEST_F(HalfMigrated, FailsWhenTooManyChangesAreBuffered) {
   EXPECT_EQ(source.state(), "failed");
   EndSession(&target.data, &link);
   ExpectRolledBack("Connection lost");
+}
+
+TEST(Migration, TheCommandMayNameItsOwnCredentials) {
+  MigrationNode source(0);
+  source.data.migrations.options().password = "configured";
+  const std::string command = "CLUSTER MIGRATESLOTS SLOTSRANGE 0 0 NODE " + MigrationNode::Id(1);
+  EXPECT_EQ(source(command + " AUTH user"), "ERR syntax error");
+  EXPECT_EQ(source(command + " AUTH user secret SLOTSRANGE 1 1 NODE " + MigrationNode::Id(2)),
+            "OK");
+  std::vector<std::string> sent;
+  for (const SlotMigrations::Ref& one : std::vector(source.data.migrations.under_way())) {
+    SlotExport slot_export(one, &source.data, &source);
+    slot_export.OnConnected();
+    sent.emplace_back(slot_export.unsent());
+    EXPECT_THAT(one->credentials, testing::IsEmpty());
+  }
+  EXPECT_THAT(sent, testing::ElementsAre(WireCommand({"AUTH", "user", "secret"}),
+                                         WireCommand({"AUTH", "configured"})));
+  const std::vector<std::string_view> words = {"cluster", "migrateslots", "auth", "u", "p", "x"};
+  EXPECT_THAT(WithoutSecrets(words), testing::ElementsAre("cluster", "migrateslots", "auth",
+                                                          "(redacted)", "(redacted)", "x"));
+}
+
+TEST(ClusterReplica, RedirectsCommandsWithoutKeysIfTheClientAsks) {
+  MigrationNode replica(1);
+  auto routing = std::make_shared<Routing>(*replica.data.routing);
+  routing->my_primary = 0;
+  replica.data.routing = routing;
+  replica.data.replica = true;
+  EXPECT_EQ(replica("DBSIZE"), "0");
+  replica("CLIENT CAPA redirect");
+  EXPECT_EQ(replica("DBSIZE"), "REDIRECT a:1");
+  EXPECT_EQ(replica("FLUSHALL"), "REDIRECT a:1");
+  EXPECT_EQ(replica("GET a"), "MOVED 15495 a:1");
+  EXPECT_EQ(replica("PING"), "PONG");
+  for (const char* line : {"READONLY", "MULTI", "DBSIZE", "READWRITE"}) replica(line);
+  EXPECT_EQ(replica("EXEC"), "[0 OK]");
+  replica("READONLY");
+  EXPECT_TRUE(replica("FLUSHALL").starts_with("READONLY"));
+}
+
+TEST(ClusterScan, ItsCursorIsNotTrackedAsAKey) {
+  MigrationNode node(0);
+  node("CLIENT TRACKING ON");
+  node("CLUSTERSCAN 0-{06S}-0");
+  node("GET a");
+  EXPECT_EQ(node.data.tracking.known_keys(), 1U);
+}
+
+TEST(ClusterPublish, RefusesAMessageThatOtherNodesWouldNotRead) {
+  MigrationNode node(0);
+  // The bytes are never read, so they take no memory.
+  const auto bytes = std::make_unique_for_overwrite<char[]>(kMaxFrameBytes);
+  const std::string_view half(bytes.get(), kMaxFrameBytes / 2);
+  EXPECT_EQ(node.Run({"PUBLISH", half, half}),
+            "ERR Publish message is too large for the cluster bus");
+  EXPECT_EQ(node.published, "");
 }
 
 }  // namespace
