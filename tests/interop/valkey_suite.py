@@ -28,9 +28,10 @@ COLUMNS = ("pass", "unlisted", *KINDS)
 UNIT_TIMEOUT_S = 1800
 # With more, bus ports would be among those that the kernel gives to outgoing connections.
 PORTS = 1500
-# These steer Valkey's fork, or wait for it. Outside of a test, their error would end the unit.
+# These steer Valkey's fork or its background work, or wait for them. Outside of a test, their error would end the unit.
 FORK_COMMANDS = {"debug pause-after-fork": "echo", "debug delay-rdb-client-free-seconds": "echo",
-                 "wait_process_paused -1": "list", 'wait_for_log_messages 0 {"*Done loading RDB*"} $replica_loglines': "list"}
+                 "wait_process_paused [srv -1 pid]": "list", 'wait_for_log_messages 0 {"*Done loading RDB*"} $replica_loglines': "list",
+                 "r debug sweep-tracking-table": "after 1000"}
 # Tests that look for a line of Valkey's log look for our line about the same event.
 LOG_WORDS = {
     "AOF background was scheduled": "its first rewrite is scheduled",
@@ -56,7 +57,9 @@ LOG_WORDS = {
     "Start of election": "Election for the failed primary",
     "This is the best ranked replica and can initiate the election immediately": "), as the best ranked replica",
     "Timeout connecting to the PRIMARY": "Connection with primary lost: no data",
-    "Unable to find a replica to perform the auto failover on shutdown": "no replica has received all writes",
+    '"*Unable to find a replica to perform the auto failover on shutdown*"':
+        '"*no replica has received all writes*" "*unless it still has the flag nofailover*"',
+    "<lua> before": "before",
     "At least one hash slot is not served by any available node": "fail (not-full-coverage)",
     "*minority partition*": "*fail (minority)*",
     "Sending ping packet to node": "PING sent to node",
@@ -196,7 +199,7 @@ def print_row(title, cells):
 def parse_options():
     parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
     parser.add_argument("server", type=pathlib.Path, help="gossamer-server")
-    parser.add_argument("source", type=pathlib.Path, help="a tree of Valkey 9.1 with its tests")
+    parser.add_argument("source", type=pathlib.Path, help="a tree of Valkey 9.2 with its tests")
     parser.add_argument("units", nargs="*", help="such as unit/type/hash; default: all")
     parser.add_argument("--programs", type=pathlib.Path, help="the directory of valkey-cli and its kin; default: SOURCE/src")
     parser.add_argument("--logs", type=pathlib.Path, help="keeps the suite's output; a unit that has its log there is only counted")
