@@ -1,6 +1,6 @@
 // The functions of Lua's string library that take a pattern. They behave like the originals, but a
-// script can be ended while they search. SOURCE: Lua 5.1 Reference Manual, 5.4. Thread safety: that
-// of the state.
+// script can be ended while they search. SOURCE: https://www.lua.org/manual/5.1/manual.html#5.4.
+// Thread safety: that of the state.
 #ifndef GOSSAMER_CORE_SCRIPTING_PATTERN_FUNCTIONS_H_
 #define GOSSAMER_CORE_SCRIPTING_PATTERN_FUNCTIONS_H_
 

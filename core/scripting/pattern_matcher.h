@@ -3,7 +3,8 @@
 // Backtracking can take exponential time, and nothing can interrupt the matcher of Lua's library.
 // This one gives the same results and errors, but counts its work as steps of the script, so it
 // must run under LuaState::Protect. As in Lua, a malformed part is an error only when a match
-// reaches it. SOURCE: Lua 5.1 Reference Manual, 5.4.1. Thread safety: that of the state.
+// reaches it. SOURCE: https://www.lua.org/manual/5.1/manual.html#5.4.1. Thread safety: that of the
+// state.
 #ifndef GOSSAMER_CORE_SCRIPTING_PATTERN_MATCHER_H_
 #define GOSSAMER_CORE_SCRIPTING_PATTERN_MATCHER_H_
 

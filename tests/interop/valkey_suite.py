@@ -59,7 +59,7 @@ LOG_WORDS = {
     "Timeout connecting to the PRIMARY": "Connection with primary lost: no data",
     '"*Unable to find a replica to perform the auto failover on shutdown*"':
         '"*no replica has received all writes*" "*unless it still has the flag nofailover*"',
-    "<lua> before": "before",
+    "*<lua> ": "*",
     "At least one hash slot is not served by any available node": "fail (not-full-coverage)",
     "*minority partition*": "*fail (minority)*",
     "Sending ping packet to node": "PING sent to node",

@@ -114,15 +114,16 @@ int64_t SetSlotTimeoutMs(const Call& call) {
 }
 
 // Has the replicas obey SETSLOT before this node does, so that its successor knows who has
-// the slot. Returns true when the command waits for them, or has failed for lack of them. SOURCE:
-// Valkey 9.1, cluster_legacy.c clusterCommandSetSlot().
+// the slot. Returns true when the command waits for them, or has failed for lack of them. In a
+// transaction or a script it is only sent to them. SOURCE: Valkey 9.2, cluster_legacy.c
+// clusterCommandSetSlot().
 bool LacksReplicas(Call& call) {
   constexpr uint32_t kFirstToObey = 0x70300;
   Session& s = call.session;
   if (!IsWord(call.words[1], "setslot")) return false;
   const bool resumed = std::exchange(s.resumed, false);
-  if (s.from_primary || s.in_exec || call.data.replica) return false;
-  if (resumed) {
+  if (s.from_primary || call.data.replica) return false;
+  if (resumed && !s.in_exec) {
     if (HasCopies(call.data, s)) return false;
     call.reply.Error(kNoGoodReplicas);
     return true;
@@ -137,12 +138,19 @@ bool LacksReplicas(Call& call) {
       });
   if (able == 0) return false;
   // While writes are paused the stream must not go on.
+  if (s.in_exec && call.data.writes_paused()) {
+    call.reply.Error("TRYAGAIN SETSLOT cannot wait in a transaction or script for paused writes");
+    return true;
+  }
   if (WaitsForWrites(&call.data, &s)) return true;
   ClusterCommand command = CommandOf(call);
   command.only_checks = true;
   if (!call.host.RunCluster(command, CountKeys(call)).ok()) return false;
+  // Otherwise the log would hold the command back, and its offset would be unknown.
+  if (s.in_exec) call.data.log.OpenTransaction();
   call.data.log.Append(s.database.value, call.words);
   call.data.aof.LeaveOut(call.data.log.end(), WireBytes(call.words));
+  if (s.in_exec) return false;
   s.wait_offset = call.data.log.end();
   s.wait_replicas = able;
   s.wait_disk.reset();

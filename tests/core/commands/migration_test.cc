@@ -373,9 +373,26 @@ TEST(ClusterReplica, RedirectsCommandsWithoutKeysIfTheClientAsks) {
   EXPECT_EQ(replica("GET a"), "MOVED 15495 a:1");
   EXPECT_EQ(replica("PING"), "PONG");
   for (const char* line : {"READONLY", "MULTI", "DBSIZE", "READWRITE"}) replica(line);
-  EXPECT_EQ(replica("EXEC"), "[0 OK]");
+  EXPECT_EQ(replica("EXEC"), "[0, OK]");
   replica("READONLY");
   EXPECT_TRUE(replica("FLUSHALL").starts_with("READONLY"));
+}
+
+TEST(ClusterSetSlot, ATransactionSendsItToReplicasWithoutWaiting) {
+  MigrationNode node(0);
+  node.data.log.Activate();
+  ConnectedReplica& replica = node.data.followers.emplace_back();
+  replica.online = true;
+  replica.version = 0x90200;
+  const auto transaction = [&node] {
+    for (const char* line : {"MULTI", "CLUSTER SETSLOT 5 STABLE"}) node(line);
+    return node("EXEC");
+  };
+  EXPECT_EQ(transaction(), "[OK]");
+  EXPECT_THAT(node.Logged(), testing::HasSubstr("CLUSTER SETSLOT 5 STABLE"));
+  node("CLIENT PAUSE 1000 WRITE");
+  EXPECT_THAT(transaction(), testing::StartsWith("[TRYAGAIN"));
+  EXPECT_EQ(node.Logged(), "");
 }
 
 TEST(ClusterScan, ItsCursorIsNotTrackedAsAKey) {
