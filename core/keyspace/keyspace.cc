@@ -250,7 +250,7 @@ void Keyspace::Schedule(Database* database, const Entry& hash, Expiry due) {
 }
 
 void Keyspace::Forget(Database* database, const Entry& entry) {
-  if (entry.type() == ValueType::kHash) Schedule(database, entry, {});
+  if (MayHaveExpiringFields(entry.type())) Schedule(database, entry, {});
   if (entry.type() == ValueType::kPathHash) --database->path_hashes;
 }
 

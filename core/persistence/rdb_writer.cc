@@ -82,7 +82,7 @@ rdb::Type TypeOf(const Entry& entry) {
 
 int OldestVersionWith(rdb::Type type) {
   if (type == rdb::kPathHashType) return rdb::kPathHashVersion;
-  return type == rdb::kExpiringHashType ? rdb::kFieldExpiryVersion : rdb::kWrittenVersion;
+  return HasExpiries(type) ? rdb::kFieldExpiryVersion : rdb::kWrittenVersion;
 }
 
 template <class AppendString>
