@@ -15,14 +15,15 @@ set_target_properties(gossamer_shim PROPERTIES LIBRARY_OUTPUT_DIRECTORY "${CMAKE
 set(shim "${CMAKE_CURRENT_BINARY_DIR}/libgossamer_shim.so")
 
 add_library(gossamer_guest STATIC EXCLUDE_FROM_ALL
-  calls/application_calls.cc
   calls/call.cc calls/call.h
+  calls/copy_calls.cc
   calls/descriptor_calls.cc
   calls/execute_call.cc
   calls/file_calls.cc
   calls/file_status_calls.cc
   calls/injected_errors.cc calls/injected_errors.h
   calls/lock_calls.cc
+  calls/optional_calls.cc
   calls/paths.cc calls/paths.h
   calls/process_calls.cc
   calls/ready_sockets.cc calls/ready_sockets.h

@@ -44,14 +44,14 @@ absl::Status Machine::Start(const Executable& executable, std::span<const std::s
   auto host = HostProcess::Launch(executable, arguments, rng_.Next64());
   if (!host.ok()) return host.status();
   paused_ = hangs_ = false;
-  if (executable.is_application) kernel_.PrepareFor(executable);
+  kernel_.PrepareFor(executable);
   Process& process = kernel_.AddProcess({.host = *std::move(host)});
-  if (executable.is_application) {
-    // As in a container. A program may close every descriptor up to the limit.
-    process.open_files = {1 << 16, 1 << 16};
-    process.directory = executable.directory;
-    kernel_.NoteProgram(&process, executable.path);
-  }
+  const std::string directory =
+      executable.is_application ? executable.directory : FileSystem::kHome;
+  process.directory = kernel_.disk.Find(kernel_.disk.Canonical(directory, true).value_or(""));
+  // As in a container. A program may close every descriptor up to the limit.
+  if (executable.is_application) process.open_files = {1 << 16, 1 << 16};
+  kernel_.NoteProgram(&process, executable.path);
   const FilePtr log = NewOutput();
   process.files = {NewNullDevice(), log, log};
   return absl::OkStatus();
@@ -76,9 +76,7 @@ FilePtr Machine::NewOutput() {
 
 void Machine::Signal(int signal) {
   GOSSAMER_CHECK(running());
-  const PendingSignal from_init = {signal, SI_USER, 1};
-  kernel_.Signal(&kernel_.processes.front(),
-                 kernel_.is_application ? from_init : PendingSignal{signal});
+  kernel_.Signal(&kernel_.processes.front(), {signal, SI_USER, /*sender=*/1});
 }
 
 void Machine::ReportAwaitedSockets() const {
@@ -96,19 +94,23 @@ void Machine::ReportAwaitedSockets() const {
 
 std::vector<uint16_t> Machine::ListeningPorts() const {
   std::vector<uint16_t> ports;
-  for (const auto& [port, listener] : kernel_.tcp.listening) ports.push_back(port);
+  for (const auto& [port, socket] : kernel_.tcp.bound) {
+    if (socket->listening() && (ports.empty() || ports.back() != port)) ports.push_back(port);
+  }
   return ports;
 }
 
 sim::SocketPtr Machine::ConnectTo(uint16_t port) {
-  const auto found = kernel_.tcp.listening.find(port);
-  return found == kernel_.tcp.listening.end() ? nullptr : found->second->ConnectFromHost();
+  TcpSocket* const listener = kernel_.tcp.ChooseListener(std::nullopt, port);
+  return listener == nullptr ? nullptr : listener->ConnectFromHost();
 }
 
 void Machine::Kill() { kernel_.EndAll(); }
 
 void Machine::LosePower() {
+  kernel_.tcp.is_losing_power = true;
   Kill();
+  kernel_.tcp.is_losing_power = false;
   kernel_.environment.streams().LoseMachine(options_.node);
   kernel_.disk.LosePower(&rng_);
   ++kernel_.reboots;
@@ -148,7 +150,9 @@ std::optional<Instant> Machine::SleepsUntil() const {
   for (const Thread& thread : kernel_.threads) {
     if (thread.ended() || !thread.wait || thread.process != &kernel_.processes.front()) continue;
     if (!WaitsForEvents(thread)) continue;
-    until = std::min(until.value_or(kNever), thread.wait->deadline);
+    Instant due = thread.wait->deadline;
+    for (const auto& [file, changes] : thread.wait->files) due = std::min(due, file->due_at());
+    until = std::min(until.value_or(kNever), due);
   }
   return until;
 }
@@ -194,7 +198,7 @@ void Machine::RunThreads() {
   }
   if (program.host == nullptr) return OnProgramEnded(program.wait_status);
   kernel_.threads.remove_if([](const Thread& thread) { return thread.ended(); });
-  kernel_.processes.remove_if([](const Process& one) { return !one.host && one.parent == 0; });
+  kernel_.processes.remove_if([](const Process& one) { return one.is_reaped(); });
   if (!wake_pending_ && !hangs_ && std::exchange(has_run_, false))
     kernel_.environment.OnBlocked(options_.node);
 }
@@ -204,9 +208,9 @@ void Machine::OnProgramEnded(int wait_status) {
   Kill();
   const std::optional<std::string> cause = kernel_.refusals.CauseOfFailure(kernel_.now());
   if (wait_status == 0 || !cause) return kernel_.environment.OnExit(options_.node, wait_status);
-  kernel_.environment.OnFailure(options_.node, {Failure::Kind::kUnsupported,
-                                                absl::StrCat("it fails with the error of ", *cause,
-                                                             ", which is not simulated")});
+  kernel_.environment.OnExitAfterRefusal(
+      options_.node, wait_status,
+      absl::StrCat("it fails with the error of ", *cause, ", which is not simulated"));
 }
 
 // A loop that makes calls may be waiting for another thread too. One that keeps getting EAGAIN
@@ -265,17 +269,13 @@ bool Machine::Delay(Thread* thread) {
 
 std::optional<int64_t> Machine::Execute(Thread* thread) {
   const Channel& channel = *thread->channel;
-  const SystemCall* const known = FindSystemCall(channel.number, kernel_.is_application);
+  const SystemCall* const known = FindSystemCall(channel.number);
   Call call(&kernel_, thread);
   // An I/O thread may poll on behalf of the event loop.
   thread->has_event_loop |= WaitsForEvents(*thread) && call.Int(3) != 0;
   Result result = InjectError(call);
-  if (known == nullptr) {
-    call.Fail({Failure::Kind::kUnsupported,
-               absl::StrCat("system call ", channel.number, " is not simulated")});
-  } else if (!result) {
-    result = known->run(call);
-  }
+  if (!result) result = known != nullptr ? known->run(call) : Missing(call);
+  if (result == -ENOENT) result = call.missing_file_error;
   if (std::exchange(kernel_.has_torn_write, false)) call.Fail({Failure::Kind::kTornWrite, {}});
   if (call.failure() && !failure_) failure_ = call.failure();
   if (call.faulted()) result = -EFAULT;
@@ -344,7 +344,7 @@ void Machine::Await(Thread* thread) {
   HostProcess& host = *thread->process->host;
   switch (host.Await(thread->channel, options_.cpu_limit, [&] { return OthersCanRun(*thread); })) {
     case HostProcess::Stop::kCall:
-      thread->process->ignored_signals = thread->channel->ignored_signals;
+      thread->process->dispositions = thread->channel->dispositions;
       return ExecuteBatch(thread);
     case HostProcess::Stop::kEnded:
       return kernel_.End(thread->process, host.wait_status());

@@ -15,9 +15,9 @@ constexpr Duration kProofTime = Seconds(1);
 // Runtimes try these at every start, or get a success, so they explain no failure.
 bool IsRoutine(std::string_view call) {
   constexpr std::string_view kPrefixes[] = {
-      "io_uring_setup",  "membarrier",          "get_mempolicy",        "mbind",
-      "openat2",         "epoll_pwait2",        "perf_event_open",      "pidfd_open",
-      "copy_file_range", "setsockopt with SO_", "setsockopt with TCP_", "UDP to "};
+      "io_uring_setup", "membarrier",          "get_mempolicy",        "mbind",
+      "openat2",        "epoll_pwait2",        "perf_event_open",      "pidfd_open",
+      "splice",         "setsockopt with SO_", "setsockopt with TCP_", "UDP to "};
   return std::ranges::any_of(kPrefixes, [call](auto prefix) { return call.starts_with(prefix); });
 }
 

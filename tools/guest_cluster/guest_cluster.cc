@@ -511,7 +511,10 @@ void GuestCluster::OnExit(uint32_t node, int wait_status) {
   if (wait_status == 0 || (wait_status == SIGTERM && n.watch->starting())) return;
   std::string text = n.crash.Text(wait_status);
   if (n.watch->starting() && !n.crash.has_crashed()) text += FileDamageOf(&nodes_[node].machine);
-  const std::string excuse = WhyMayExit(node, text);
+  const std::string refusal = std::exchange(n.refusal, {});
+  const std::string excuse =
+      refusal.empty() ? WhyMayExit(node, text) : "call that is not simulated";
+  if (!refusal.empty()) text += "; " + refusal;
   const bool had_errors = n.machine.errors().last_error_at() >= n.started_at;
   if (!had_errors && !n.has_damaged_files &&
       (n.crash.rejects_configuration() || (!begun_ && !n.crash.has_crashed()))) {
@@ -548,7 +551,6 @@ std::string GuestCluster::WhyMayExit(uint32_t node, const std::string& text) con
 void GuestCluster::OnFailure(uint32_t node, const Failure& failure) {
   if (failure.kind == Failure::Kind::kTornWrite)
     return WhileRunning(node, now(), [this, node] { world_.hosts->Kill(node); });
-  // A crash report may use calls that the program otherwise does not.
   if (nodes_[node].crash.has_crashed()) return OnExit(node, SIGABRT);
   WhileRunning(node, now(), [this, node] { world_.hosts->Pause(node, kPausedByHang); });
   Report(node, failure, "");

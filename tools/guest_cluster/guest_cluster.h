@@ -12,6 +12,7 @@
 #include <string_view>
 #include <vector>
 
+#include "core/base/utf8.h"
 #include "sim/clients/operators.h"
 #include "sim/model/host/guests.h"
 #include "tools/guest/host/core_binding.h"
@@ -84,6 +85,7 @@ class GuestCluster final : public sim::Guests, private Environment, private Topo
     const Binary* binary = nullptr;
     std::unique_ptr<NodeWatch> watch;
     real::CrashLog crash;
+    std::string refusal;     // see OnExitAfterRefusal
     std::string memory_map;  // from the beginning of a crash
     Instant started_at;
     bool started_on_full_disk = false;
@@ -114,6 +116,14 @@ class GuestCluster final : public sim::Guests, private Environment, private Topo
   void OnLog(uint32_t node, std::string_view line) override;
   void OnExit(uint32_t node, int wait_status) override;
   void OnFailure(uint32_t node, const Failure& failure) override;
+  void OnExitAfterRefusal(uint32_t node, int wait_status, const std::string& why) override {
+    nodes_[node].refusal = why;
+    OnExit(node, wait_status);
+  }
+  void OnIgnoredCall(uint32_t node, std::string_view what) override {
+    // A crash report tries calls that the program otherwise does not need.
+    if (!nodes_[node].crash.has_crashed()) report_.not_simulated.insert(EscapeBytes(what));
+  }
   void OnBlocked(uint32_t node) override;
 
   const sim::Servers& servers() const { return *world_.servers; }

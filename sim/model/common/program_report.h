@@ -27,6 +27,8 @@ struct ProgramReport {
   std::optional<GroupReport> group;
   HistoryVerdict one_leader;
   HistoryVerdict group_settles;
+  // The system calls and options that have failed or had no effect, because they are not simulated.
+  std::set<std::string> not_simulated;
 };
 
 }  // namespace gossamer::sim

@@ -8,6 +8,7 @@
 #include "core/base/utf8.h"
 #include "sim/model/common/application.h"
 #include "sim/model/common/group_report.h"
+#include "sim/model/common/program_report.h"
 #include "sim/report/common/application_text.h"
 #include "sim/scenario/expect/run_values.h"
 
@@ -134,6 +135,10 @@ void ProgramFields(const RunReport& run, JsonFields& out) {
       binary.Add("programs", RulesText(run), "versions and hashes of the binaries");
       binary.List("failures", run.result.program_failures, "crashes, error exits and hangs",
                   ProgramFailureFields);
+      std::vector<std::string> calls;
+      if (const auto& found = run.result.programs)
+        calls.assign(found->not_simulated.begin(), found->not_simulated.end());
+      binary.Add("not_simulated", calls, "system calls and options that failed or had no effect");
     });
   }
   if (out.Optional(run.app.has_value()))

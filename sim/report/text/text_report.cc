@@ -10,6 +10,7 @@
 #include "absl/strings/str_format.h"
 #include "core/base/strings.h"
 #include "sim/measure/impact.h"
+#include "sim/model/common/program_report.h"
 #include "sim/report/common/application_text.h"
 #include "sim/report/common/client_report.h"
 #include "sim/report/common/group_text.h"
@@ -136,6 +137,13 @@ std::string MemoryLine(const RunReport& report) {
     items.push_back("process " + MemoryText(report.environment.peak_rss_bytes));
   }
   return WrapItems("Peak memory:", items, ",", 0);
+}
+
+std::string NotSimulatedLine(const RunReport& report) {
+  const auto& programs = report.result.programs;
+  if (programs == nullptr || programs->not_simulated.empty()) return "";
+  return WrapItems(
+      "Not simulated:", {programs->not_simulated.begin(), programs->not_simulated.end()}, ",", 0);
 }
 
 std::string ProcessorParagraph(const RunReport& report, const Paint& paint) {
@@ -368,7 +376,8 @@ std::string TextReport(const RunReport& report, Internals internals, const Paint
   WriteTraffic(report, &traffic);
   return out + StepsText(report, paint) + totals.str() + "\n" +
          paint.First(Tone::kTitle, "Traffic", traffic.str()) + "\n" +
-         ProcessorParagraph(report, paint) + (all ? MemoryLine(report) : "") + RunLine(report) +
+         ProcessorParagraph(report, paint) + NotSimulatedLine(report) +
+         (all ? MemoryLine(report) : "") + RunLine(report) +
          "Digest: " + DigestText(report.result.digest) + "\n\n" +
          (all ? InvariantsText(report, paint) : "") + ViolationsText(report, paint) +
          ExpectationsText(report, paint) + VerdictText(report, paint);

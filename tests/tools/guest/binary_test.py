@@ -218,12 +218,23 @@ class Failures(Case):
             self.assertIn(text, failure["text"])
             self.assertRegex(" ".join(failure["backtrace"]), r"Misbehave at faulty_server.cc:1\d")
 
-    def test_an_unknown_call_ends_all_seeds_with_one_message(self):
-        done = self.sim("run", "s.json", "--binary", self.faulty("unknown-call"), "--seeds", "1..5", code=2)
-        self.assertEqual(done.stderr.count("system call 425 is not simulated"), 1)
+    def test_an_optional_call_is_listed_and_the_run_goes_on(self):
+        server = self.faulty("optional-call")
+        binary = self.report(server)["binary"]
+        self.assertEqual((binary["not_simulated"], binary["failures"]), (["io_uring_setup"], []))
+        self.assertIn("Not simulated: io_uring_setup", self.sim("run", "s.json", "--binary", server).stdout)
+
+    def test_a_failure_with_the_error_of_a_refused_call_is_exempt(self):
+        (failure,) = self.report(self.faulty("needed-call"))["binary"]["failures"]
+        self.assertEqual(failure["exemption"], "call that is not simulated")
+        self.assertIn("the error of io_uring_setup", failure["text"])
+
+    def test_a_limit_of_the_kernel_ends_all_seeds_with_one_message(self):
+        done = self.sim("run", "s.json", "--binary", self.faulty("stop"), "--seeds", "1..5", code=2)
+        self.assertEqual(done.stderr.count("tgkill with a stop signal is not simulated"), 1)
 
     def test_a_campaign_that_stops_on_an_error_does_not_claim_success(self):
-        output = self.sim("fuzz", "--binary", self.faulty("unknown-call"), "--seeds", "1..1", "--nodes", 3, code=2).stdout
+        output = self.sim("fuzz", "--binary", self.faulty("stop"), "--seeds", "1..1", "--nodes", 3, code=2).stdout
         self.assertIn("The campaign is incomplete", output)
         self.assertNotIn("Nothing broke", output)
 

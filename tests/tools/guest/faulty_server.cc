@@ -2,6 +2,7 @@
 #include <sys/syscall.h>
 #include <unistd.h>
 
+#include <csignal>
 #include <cstdio>
 #include <cstdlib>
 #include <string_view>
@@ -9,7 +10,12 @@
 extern "C" void Misbehave(std::string_view fault) {
   for (volatile bool loops = fault == "hang"; loops;) {
   }
-  if (fault == "unknown-call") syscall(SYS_io_uring_setup, 0, nullptr);
+  if (fault.ends_with("-call")) syscall(SYS_io_uring_setup, 0, nullptr);
+  if (fault == "needed-call") {
+    std::perror("ring");
+    std::abort();
+  }
+  if (fault == "stop") std::raise(SIGSTOP);
   // Thread IDs are those of the real machine.
   if (fault == "differ") dprintf(STDOUT_FILENO, "%d\n", gettid());
   volatile char bytes[8] = {};

@@ -213,6 +213,142 @@ print(b.recv(2), b.recv(9))
                       "b'abcd' b'e'\nb'x' 1 b'z' b'y'\nb'ab' b'd'\n");
 }
 
+TEST_F(LinuxTest, AParentThatIgnoresItsChildrenHasNoZombies) {
+  ExpectOnBothKernels(R"(
+import ctypes, signal, struct
+def forks(count):
+    for _ in range(count):
+        reader, writer = os.pipe()
+        os.fork() or os._exit(3)
+        os.close(writer), os.read(reader, 1), os.close(reader)
+    ended = result(os.wait)
+    print(ended if ended == "ECHILD" else ended[1])
+signal.signal(signal.SIGCHLD, signal.SIG_IGN)
+forks(300)
+os.system("exec grep -c 'SigIgn:.*1....$' /proc/%d/status" % os.getpid())
+signal.signal(signal.SIGCHLD, signal.SIG_DFL)
+forks(1)
+SA_NOCLDWAIT = 2
+ctypes.CDLL(None).sigaction(signal.SIGCHLD, struct.pack("136xi12x", SA_NOCLDWAIT), None)
+forks(1)
+)",
+                      "ECHILD\n1\n768\nECHILD\n");
+}
+
+TEST_F(LinuxTest, OpenAndWorkingDirectoriesFollowARename) {
+  ExpectOnBothKernels(R"(
+top = os.getcwd()
+os.makedirs("a/b")
+fd = os.open("a/b", os.O_RDONLY)
+os.chdir("a/b")
+listener = create_server("socket", family=AF_UNIX)
+os.rename(top + "/a", top + "/c")
+os.makedirs(top + "/a/b")
+os.mknod("file")
+print(os.getcwd()[len(top):], sorted(os.listdir(fd)), os.stat("file", dir_fd=fd).st_size)
+print(socket(AF_UNIX).connect(top + "/c/b/socket"), os.listdir(top + "/a/b"))
+os.remove("file"), os.remove("socket"), os.rmdir(top + "/c/b"), os.mkdir(top + "/c/b")
+print(result(os.getcwd), result(os.mknod, "file"), result(lambda: os.mknod("file", dir_fd=fd)))
+)",
+                      "/c/b ['file', 'socket'] 0\nNone []\nENOENT ENOENT ENOENT\n");
+}
+
+TEST_F(LinuxTest, PathsFailWithTheErrorOfTheirFirstBadPart) {
+  ExpectOnBothKernels(R"(
+os.mknod("file"), os.symlink("nothing", "link"), os.symlink("loop", "loop")
+print(result(os.open, "link", os.O_CREAT | os.O_EXCL), result(os.mkdir, "link"),
+      result(os.link, "file", "link"), result(socket(AF_UNIX).bind, "link"), os.path.exists("link"))
+print(*(result(os.stat, name) for name in ("file/a", "file/a/b", "file/", "file/..", "nothing/..")))
+print(*(result(call, "file/a") for call in (open, os.remove, os.chdir, os.readlink)))
+print(result(os.stat, "loop"), result(os.stat, "x" * 256), result(os.open, "new/", os.O_CREAT))
+print(*(result(lambda: os.stat("a", dir_fd=fd)) for fd in (os.open("file", os.O_RDONLY), 99)))
+)",
+                      "EEXIST EEXIST EEXIST EADDRINUSE False\n"
+                      "ENOTDIR ENOTDIR ENOTDIR ENOTDIR ENOENT\nENOTDIR ENOTDIR ENOTDIR ENOTDIR\n"
+                      "ELOOP ENAMETOOLONG EISDIR\nENOTDIR EBADF\n");
+}
+
+TEST_F(LinuxTest, ProcDescribesEachProcess) {
+  ExpectOnBothKernels(R"(
+import subprocess, threading
+threading.Thread(target=threading.Event().wait, daemon=True).start()
+status = dict(line.split()[:2] for line in open("/proc/self/status") if line.split()[1:])
+print(status["Pid:"] == str(os.getpid()), status["Threads:"], int(status["VmRSS:"]) > 0)
+child = subprocess.Popen(["cat"], stdin=-1, stdout=-1, bufsize=0)
+child.stdin.write(b"x"), child.stdout.read(1)
+def read(name): return open(f"/proc/{child.pid}/{name}").read()
+fields = read("stat").split()
+print(fields[1], int(fields[3]) == os.getpid(), len(fields), read("cmdline")[:3])
+child.stdin.close()
+os.waitid(os.P_PID, child.pid, os.WEXITED | os.WNOWAIT)
+print(read("stat").split()[2], str(child.pid) in os.listdir("/proc"))
+print(child.wait(), result(read, "stat"))
+)",
+                      "True 2 True\n(cat) True 52 cat\nZ True\n0 ENOENT\n");
+}
+
+TEST_F(LinuxTest, ListenersShareAPort) {
+  ExpectOnBothKernels(R"(
+import select
+first = create_server(("127.0.0.1", 0), reuse_port=True)
+address = first.getsockname()
+second = create_server(address, reuse_port=True)
+print(result(create_server, address), first.getsockopt(SOL_SOCKET, SO_REUSEPORT))
+def takers(*listeners):
+    found = set()
+    for _ in range(50):
+        with create_connection(address):
+            (ready,), *_ = select.select(listeners, [], [])
+            ready.accept()[0].close()
+        found.add(listeners.index(ready))
+    return sorted(found)
+print(takers(first, second), first.close(), takers(second))
+print(takers(create_server(("127.0.0.2", address[1])), second))
+bound = socket()
+bound.bind(("127.0.0.1", 0))
+print(result(socket().bind, bound.getsockname()))
+)",
+                      "EADDRINUSE 1\n[0, 1] None [0]\n[1]\nEADDRINUSE\n");
+}
+
+TEST_F(LinuxTest, SocketsDescribeThemselvesAndDeferAnAccept) {
+  ExpectOnBothKernels(R"(
+import select, struct
+listener, local = create_server(("127.0.0.1", 0)), create_server("socket", family=AF_UNIX)
+print([s.getsockopt(SOL_SOCKET, SO_ACCEPTCONN) for s in (listener, local, socket())])
+def peer(s): return struct.unpack("3i", s.getsockopt(SOL_SOCKET, SO_PEERCRED, 12))
+if (child := os.fork()) == 0:
+    client = socket(AF_UNIX)
+    client.connect("socket")
+    os._exit(peer(client)[0] != os.getppid())
+print(peer(local.accept()[0]) == (child, os.getuid(), os.getgid()), os.wait()[1], peer(socket()))
+listener.setsockopt(IPPROTO_TCP, TCP_DEFER_ACCEPT, 100)
+client = create_connection(listener.getsockname())
+print(listener.getsockopt(IPPROTO_TCP, TCP_DEFER_ACCEPT), select.select([listener], [], [], 0.02)[0])
+client.send(b"x")
+print(listener.accept()[0].recv(1))
+)",
+                      "[1, 1, 0]\nTrue 0 (0, -1, -1)\n127 []\nb'x'\n");
+}
+
+TEST_F(LinuxTest, ADeferredConnectionIsAcceptedWithoutDataInTheEnd) {
+  Run(R"(
+listener = create_server(("127.0.0.1", 0))
+listener.setsockopt(IPPROTO_TCP, TCP_DEFER_ACCEPT, 5)
+client = create_connection(listener.getsockname())
+attempt(lambda: listener.accept()[1][0])
+)");
+  EXPECT_EQ(result_.log, "127.0.0.1 7.0\n");
+}
+
+TEST_F(LinuxTest, NodeCopiesAFile) {
+  if (!ResolveCommand("node", {}).ok()) GTEST_SKIP() << "node is not in PATH";
+  directory_.Write("a", "text");
+  world_.StartApplication(R"(node -p 'fs.copyFileSync("a", "b"); fs.readFileSync("b", "utf8")')");
+  world_.RunFor(Seconds(10));
+  EXPECT_EQ(result_.log, "text\n") << failure();
+}
+
 TEST_F(LinuxTest, TimePassesInALoopThatPollsButAnEndlessOneHangs) {
   world_.application_call_limit = 20'000;
   Run(R"(

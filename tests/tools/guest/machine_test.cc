@@ -122,13 +122,38 @@ TEST(MachineTest, AHangIsReportedWithABacktrace) {
 
 TEST(MachineTest, WhatIsNotSimulatedIsNamedAndIsNoFaultOfTheGuest) {
   for (const auto& [mode, text] :
-       {std::pair("unknown-call", "system call 425 is not simulated"),
-        std::pair("unknown-option", "setsockopt with TCP_CORK is not simulated"),
+       {std::pair("needed-call", "the error of system call 999, which is not simulated"),
         std::pair("count-for-thread", "preemption is not simulated")}) {
     const Failure failure = FailureOf(mode);
     EXPECT_EQ(failure.kind, Failure::Kind::kUnsupported) << mode;
     EXPECT_THAT(failure.text, HasSubstr(text));
   }
+}
+
+TEST(MachineTest, AnOptionalCallIsListedOnceAndTheProgramGoesOn) {
+  const TestWorld::Node node = RunGuest("optional-calls");
+  EXPECT_EQ(node.log,
+            "call ENOSYS\ncall ENOSYS\nnewer call ENOSYS\ninert option 0\n"
+            "newer option ENOPROTOOPT\nflag EOPNOTSUPP\n");
+  EXPECT_THAT(node.events, testing::ElementsAre("ignored io_uring_setup", "ignored system call 999",
+                                                "ignored setsockopt with TCP_CORK",
+                                                "ignored setsockopt with option 999 of level 6",
+                                                "ignored sendto with flags 0x20000000"));
+  EXPECT_THAT(node.wait_status, Optional(0));
+}
+
+TEST(MachineTest, AnEventLoopSleepsUntilItsTimerFileExpires) {
+  TestWorld world(1);
+  world.Start(0, TEST_GUEST, {"await-timer"});
+  world.RunFor(Seconds(1));
+  EXPECT_EQ(world.machines[0].SleepsUntil(), Instant{} + Seconds(7));
+}
+
+TEST(MachineTest, SynchronousWritesAreDurable) {
+  TestWorld world(1);
+  world.Start(0, TEST_GUEST, {"sync-writes"});
+  world.RunFor(Seconds(1));
+  EXPECT_EQ(world.machines[0].disk().DurableBytes("/data/log"), "durable");
 }
 
 TEST(MachineTest, APowerLossKeepsWhatWasSyncedAndAKillEverything) {

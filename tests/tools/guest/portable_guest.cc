@@ -3,16 +3,20 @@
 // only its working directory and the loopback interface.
 #include <arpa/inet.h>
 #include <fcntl.h>
+#include <netdb.h>
 #include <netinet/tcp.h>
 #include <poll.h>
+#include <spawn.h>
 #include <sys/epoll.h>
 #include <sys/eventfd.h>
 #include <sys/file.h>
 #include <sys/ioctl.h>
 #include <sys/resource.h>
 #include <sys/select.h>
+#include <sys/sendfile.h>
 #include <sys/socket.h>
 #include <sys/stat.h>
+#include <sys/timerfd.h>
 #include <sys/un.h>
 #include <sys/wait.h>
 #include <unistd.h>
@@ -322,13 +326,82 @@ void Timers() {
   Print("signal", sigwaitinfo(&signals, nullptr));
 }
 
+// A connection is reset if its data, or the connection itself, were never taken.
+void Resets() {
+  Listener listener;
+  const int client = listener.Connect();
+  const int server = listener.Accept();
+  Write(client, "unread");
+  Await(server, POLLIN);
+  close(server);
+  Print("unread data", Read(client));
+  const int waiting = listener.Connect();
+  close(listener.fd);
+  Print("never accepted", Read(waiting));
+  int ends[2];
+  if (socketpair(AF_UNIX, SOCK_STREAM, 0, ends) != 0) return;
+  Write(ends[0], "unread");
+  Write(ends[1], "ab");
+  close(ends[1]);
+  for (int i = 0; i < 3; ++i) Print("unix", Read(ends[0]));
+}
+
+void Copies() {
+  const int from = open("a", O_CREAT | O_RDWR, 0644);
+  const int to = open("b", O_CREAT | O_RDWR, 0644);
+  Write(from, std::string(200'000, 'x') + "end");
+  off_t offset = 1;
+  Print("range", copy_file_range(from, &offset, to, nullptr, 1 << 30, 0));
+  Print("offset", offset);
+  Print("at the end", copy_file_range(from, nullptr, to, nullptr, 9, 0));
+  off_t other = offset = 0;
+  Print("overlap", copy_file_range(to, &offset, to, &other, 9, 0));
+  lseek(from, -3, SEEK_END);
+  Print("sendfile", sendfile(to, from, nullptr, 9));
+  Print("size", SizeOf("b"));
+  int ends[2];
+  if (socketpair(AF_UNIX, SOCK_STREAM, 0, ends) != 0) return;
+  // It is more than the socket holds, so the call blocks.
+  Print("fallocate", fallocate(from, 0, 0, 1 << 20));
+  if (fork() == 0) _exit(sendfile(ends[1], from, &offset, 1 << 20) == 1 << 20 ? 0 : 1);
+  close(ends[1]);
+  int64_t total = 0;
+  for (int64_t bytes = 0; (bytes = Read(ends[0], 50'000)) > 0;) total += bytes;
+  Print("received", total);
+  int status = -1;
+  wait(&status);
+  Print("status", status);
+}
+
+void Services() {
+  const int timer = timerfd_create(CLOCK_MONOTONIC, TFD_CLOEXEC);
+  const itimerspec soon = {{}, {0, 1'000'000}};
+  timerfd_settime(timer, 0, &soon, nullptr);
+  Print("timer", Read(timer));
+  Print("closes on exec", fcntl(timer, F_GETFD));
+  Print("named pipe", mkfifo("pipe", 0600));
+  Print("no permission", access("pipe", X_OK));
+  const hostent* const host = gethostbyname("localhost");
+  Print("localhost", host == nullptr ? -1 : host->h_addr_list[0][0]);
+  Print("unknown call", syscall(999));
+  char program[] = "/bin/false";
+  char* const arguments[] = {program, nullptr};
+  pid_t child = 0;
+  Print("spawn", posix_spawn(&child, program, nullptr, nullptr, arguments, arguments + 1));
+  int status = 0;
+  wait(&status);
+  Print("exit", WEXITSTATUS(status));
+}
+
 }  // namespace
 
 int main(int argc, char** argv) {
   const std::map<std::string, void (*)()> modes = {
-      {"--version", [] {}}, {"contents", Contents},       {"names", Names}, {"epoll", Epoll},
-      {"sockets", Sockets}, {"descriptors", Descriptors}, {"fork", Fork},   {"unix", UnixSockets},
-      {"links", Links},     {"options", Options}, {"states", States}, {"timers", Timers}};
+      {"--version", [] {}}, {"contents", Contents}, {"names", Names},
+      {"epoll", Epoll},     {"sockets", Sockets},   {"descriptors", Descriptors},
+      {"fork", Fork},       {"unix", UnixSockets},  {"links", Links},
+      {"options", Options}, {"states", States},     {"timers", Timers},
+      {"resets", Resets},   {"copies", Copies},     {"services", Services}};
   if (argc != 2) return EXIT_FAILURE;
   modes.at(argv[1])();
 }

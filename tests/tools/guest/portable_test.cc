@@ -40,7 +40,7 @@ void ExpectOfApplication(const std::string& mode, const std::string& expected) {
 
 void ExpectOnBothKernels(const std::string& mode, const std::string& expected) {
   EXPECT_EQ(OutputOnLinux(mode), expected);
-  if (mode != "unix" && mode != "links") ExpectOfServer(mode, expected);
+  ExpectOfServer(mode, expected);
   ExpectOfApplication(mode, expected);
 }
 
@@ -170,6 +170,40 @@ both have ended 7
 }
 
 TEST(PortableTest, Timers) { ExpectOnBothKernels("timers", "create 0\nset 0\nsignal 38\n"); }
+
+TEST(PortableTest, Resets) {
+  ExpectOnBothKernels("resets", R"(unread data ECONNRESET
+never accepted ECONNRESET
+unix 2
+unix ECONNRESET
+unix 0
+)");
+}
+
+TEST(PortableTest, CopiesWithinTheKernel) {
+  ExpectOnBothKernels("copies", R"(range 200002
+offset 200003
+at the end 0
+overlap EINVAL
+sendfile 3
+size 200005
+fallocate 0
+received 1048576
+status 0
+)");
+}
+
+TEST(PortableTest, ServersAndApplicationsHaveTheSameCalls) {
+  ExpectOnBothKernels("services", R"(timer 8
+closes on exec 1
+named pipe 0
+no permission EACCES
+localhost 127
+unknown call ENOSYS
+spawn 0
+exit 1
+)");
+}
 
 TEST(PortableTest, Fork) {
   ExpectOnBothKernels("fork", R"(read 1048576

@@ -8,6 +8,7 @@
 #include <sys/random.h>
 #include <sys/socket.h>
 #include <sys/syscall.h>
+#include <sys/timerfd.h>
 #include <unistd.h>
 #include <x86intrin.h>
 
@@ -136,6 +137,16 @@ void Signals() {
   if (pipe(ends) == 0 && close(ends[0]) == 0) Write(ends[1], "x");
 }
 
+void AwaitTimer() {
+  const int timer = timerfd_create(CLOCK_MONOTONIC, 0);
+  const itimerspec later = {{}, {7, 0}};
+  timerfd_settime(timer, 0, &later, nullptr);
+  const int poll = epoll_create1(0);
+  epoll_event event = {EPOLLIN, {}};
+  epoll_ctl(poll, EPOLL_CTL_ADD, timer, &event);
+  epoll_wait(poll, &event, 1, -1);
+}
+
 void SleepWithChild() {
   fork();
   for (;;) Print("awake", sleep(1));
@@ -187,7 +198,29 @@ void CallForever() {
   for (;;) getuid();
 }
 
+// ---- What is not simulated ----
+
+void OptionalCalls() {
+  const int fd = socket(AF_INET, SOCK_STREAM, 0);
+  const int on = 1;
+  for (int i = 0; i < 2; ++i) Print("call", syscall(SYS_io_uring_setup, 0, nullptr));
+  Print("newer call", syscall(999));
+  Print("inert option", setsockopt(fd, IPPROTO_TCP, TCP_CORK, &on, sizeof on));
+  Print("newer option", setsockopt(fd, IPPROTO_TCP, 999, &on, sizeof on));
+  Print("flag", send(fd, "x", 1, MSG_FASTOPEN));
+}
+
+void NeededCall() {
+  Print("call", syscall(999));
+  _exit(1);
+}
+
 // ---- Files ----
+
+void SyncWrites() {
+  Write(open("log", O_CREAT | O_WRONLY | O_DSYNC, 0644), "durable");
+  pause();
+}
 
 void Files() {
   const int fd = open("synced", O_CREAT | O_WRONLY | O_APPEND, 0644);
@@ -195,7 +228,7 @@ void Files() {
   fsync(fd);
   Print("synced", NowMs());
   Write(fd, std::string(1000, '?'));
-  Print("host", open("/etc/passwd", O_RDONLY));
+  Print("host", open("/etc/os-release", O_RDONLY));
   Print("bad address", syscall(SYS_write, fd, 8, 8));
   std::filesystem::create_directory("folder");
   for (const auto& entry : std::filesystem::directory_iterator(".")) {
@@ -293,33 +326,33 @@ static void OrderOfEvents() {
 }
 
 int main(int argc, char** argv) {
-  const std::map<std::string, void (*)()> modes = {
-      {"--version", [] {}},
-      {"clocks", Clocks},
-      {"entropy", Entropy},
-      {"threads", Threads},
-      {"signals", Signals},
-      {"sleep", SleepWithChild},
-      {"crash", [] { WriteTo(nullptr); }},
-      {"abort", std::abort},
-      {"spin", Spin},
-      {"spin-for-thread", SpinForThread},
-      {"count-for-thread", CountUntilThreadRuns},
-      {"call-for-thread", CallUntilThreadRuns},
-      {"poll-each-other", PollEachOther},
-      {"call-forever", CallForever},
-      {"unknown-call", [] { syscall(SYS_io_uring_setup, 0, nullptr); }},
-      {"unknown-option",
-       [] { SetOption(socket(AF_INET, SOCK_STREAM, 0), IPPROTO_TCP, TCP_CORK, 1); }},
-      {"files", Files},
-      {"order-of-events", OrderOfEvents},
-      {"repeat-calls", RepeatCalls},
-      {"receive", Receive},
-      {"send", SendAndHalfClose},
-      {"send-twice", SendTwice<0>},
-      {"send-twice-no-delay", SendTwice<1>},
-      {"await-input", AwaitInput},
-      {"connect-in-vain", ConnectInVain}};
+  const std::map<std::string, void (*)()> modes = {{"--version", [] {}},
+                                                   {"clocks", Clocks},
+                                                   {"entropy", Entropy},
+                                                   {"threads", Threads},
+                                                   {"signals", Signals},
+                                                   {"sleep", SleepWithChild},
+                                                   {"crash", [] { WriteTo(nullptr); }},
+                                                   {"abort", std::abort},
+                                                   {"spin", Spin},
+                                                   {"spin-for-thread", SpinForThread},
+                                                   {"count-for-thread", CountUntilThreadRuns},
+                                                   {"call-for-thread", CallUntilThreadRuns},
+                                                   {"poll-each-other", PollEachOther},
+                                                   {"call-forever", CallForever},
+                                                   {"optional-calls", OptionalCalls},
+                                                   {"needed-call", NeededCall},
+                                                   {"sync-writes", SyncWrites},
+                                                   {"await-timer", AwaitTimer},
+                                                   {"files", Files},
+                                                   {"order-of-events", OrderOfEvents},
+                                                   {"repeat-calls", RepeatCalls},
+                                                   {"receive", Receive},
+                                                   {"send", SendAndHalfClose},
+                                                   {"send-twice", SendTwice<0>},
+                                                   {"send-twice-no-delay", SendTwice<1>},
+                                                   {"await-input", AwaitInput},
+                                                   {"connect-in-vain", ConnectInVain}};
   if (argc != 2) return EXIT_FAILURE;
   NowMs();
   modes.at(argv[1])();

@@ -31,7 +31,7 @@ class TestWorld final : public Environment, private sim::Servers {
     std::string log;
     std::optional<int> wait_status;
     std::optional<Failure> failure;
-    // Of an application: ignored calls, unknown names, and what happens to its connections.
+    // Ignored calls, and of an application also unknown names and what happens to its connections.
     std::vector<std::string> events;
   };
 
@@ -135,6 +135,9 @@ class TestWorld final : public Environment, private sim::Servers {
   }
   void OnCall(uint32_t node, const CallRecord& call) override {
     digest = CombineHash(digest, call.hash + node);
+  }
+  void OnIgnoredCall(uint32_t node, std::string_view what) override {
+    nodes[node].events.push_back("ignored " + std::string(what));
   }
   void OnLog(uint32_t node, std::string_view line) override {
     nodes[node].log.append(line).append("\n");

@@ -39,6 +39,7 @@ void FuzzBlock::Add(const FuzzBlock& next) {
   for (const auto& [checker, count] : next.judged_on_base) judged_on_base[checker] += count;
   new_observations.insert(next.new_observations.begin(), next.new_observations.end());
   for (const auto& [line, count] : next.changed_lines) changed_lines[line] += count;
+  for (const auto& [call, count] : next.not_simulated) not_simulated[call] += count;
   runs += next.runs;
   virtual_us += next.virtual_us;
   for (size_t i = 0; i < sim::kClasses; ++i) class_runs[i] += next.class_runs[i];

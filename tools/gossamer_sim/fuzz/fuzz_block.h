@@ -74,6 +74,8 @@ struct FuzzBlock {
   std::map<std::string, uint64_t> new_observations;
   // The runs that reached each line of --diff, including those that none has reached.
   std::map<std::string, uint64_t> changed_lines;
+  // The runs with each of sim::ProgramReport::not_simulated.
+  std::map<std::string, uint64_t> not_simulated;
 
   // Adds the block that follows.
   void Add(const FuzzBlock& next);

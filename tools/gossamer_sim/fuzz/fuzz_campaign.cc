@@ -294,6 +294,9 @@ void FuzzCampaign::Take(Trial* trial, size_t jobs) {
     one.kept = 1;
     corpus_[CorpusOf(sim::ProfileOf(drawn), sim::HasProcedure(drawn))].push_back(drawn);
   }
+  if (const auto& programs = report.result.programs) {
+    for (const std::string& call : programs->not_simulated) one.not_simulated[call] = 1;
+  }
   if (const auto& programs = report.result.programs; programs && !programs->changed_lines.empty()) {
     for (const std::string& line : programs->changed_lines) one.changed_lines[line] = 1;
     if (wishes_.can_be_varied()) change_corpus_.emplace_back(drawn, programs->changed_lines);

@@ -165,6 +165,8 @@ ExitCode PrintFuzzReport(const FuzzPlan& plan, const FuzzBlock& found, const std
     PrintUnreachedPaths(found, verbose);
   PrintFaultModel(found.fault_model);
   plan.application.empty() ? PrintIdleCheckers(plan, found) : PrintJudgedApplication(found);
+  PrintRunCounts("Not simulated, so these calls have failed or had no effect:",
+                 found.not_simulated);
   PrintRunCounts("Known bugs, which are no findings (see evidence/bugs.md in the manual):",
                  found.known_bugs);
   PrintRunCounts("Violated by the base too (without --against, these are findings):",

@@ -83,16 +83,19 @@ Result Call::BlockUntil(Instant deadline) {
   return std::nullopt;
 }
 
-Result Call::Unsupported(const std::string& what) {
-  const std::string name(FindSystemCall(thread.channel->number)->name);
-  return Fail({Failure::Kind::kUnsupported, absl::StrCat(name, " ", what, " is not simulated")});
+std::string Call::Describe(const std::string& what) const {
+  const SystemCall* const known = FindSystemCall(thread.channel->number);
+  if (known == nullptr) return absl::StrCat("system call ", thread.channel->number);
+  return absl::StrCat(std::string(known->name), what.empty() ? "" : " ", what);
 }
 
 Result Call::Ignored(const std::string& what, int64_t result) {
-  if (!kernel.is_application) return Unsupported(what);
-  const std::string name(FindSystemCall(thread.channel->number)->name);
-  kernel.ReportIgnored(absl::StrCat(name, " ", what), result < 0 ? static_cast<int>(-result) : 0);
+  kernel.ReportIgnored(Describe(what), result < 0 ? static_cast<int>(-result) : 0);
   return result;
+}
+
+Result Call::Unsupported(const std::string& what) {
+  return Fail({Failure::Kind::kUnsupported, Describe(what) + " is not simulated"});
 }
 
 Result Call::Fail(Failure failure) {
@@ -115,20 +118,18 @@ Duration TimeUntil(Call& call, bool wall_clock, const timespec& time) {
   return DurationOf(time) - Micros(wall_clock ? now.wall.us : (now.mono + Kernel::kUptime).us);
 }
 
-const SystemCall* FindSystemCall(int64_t number, bool of_application) {
+const SystemCall* FindSystemCall(int64_t number) {
   static const auto* const kByNumber = [] {
     auto* const all = new std::map<int64_t, const SystemCall*>;
-    for (const auto table :
-         {DescriptorCalls(), FileCalls(), FileStatusCalls(), ProcessCalls(), SignalCalls(),
-          TimerCalls(), SocketCalls(), SocketOptionCalls(), SystemInfoCalls()}) {
+    for (const auto table : {CopyCalls(), DescriptorCalls(), FileCalls(), FileStatusCalls(),
+                             ProcessCalls(), SignalCalls(), TimerCalls(), SocketCalls(),
+                             SocketOptionCalls(), SystemInfoCalls(), OptionalCalls()}) {
       for (const SystemCall& call : table) all->emplace(call.number, &call);
     }
     return all;
   }();
-  if (const auto found = kByNumber->find(number); found != kByNumber->end()) return found->second;
-  const std::span<const SystemCall> more = ApplicationCalls();
-  const auto found = std::ranges::find(more, number, &SystemCall::number);
-  return of_application && found != more.end() ? &*found : nullptr;
+  const auto found = kByNumber->find(number);
+  return found == kByNumber->end() ? nullptr : found->second;
 }
 
 }  // namespace gossamer::guest

@@ -80,10 +80,11 @@ class Call {
   Result Polling(Result result);
   // Blocks until the deadline of the first attempt, whatever signals come. Returns 0 then.
   Result BlockUntil(Instant deadline);
-  // Stops the machine. `what` follows the call's name in the message.
-  Result Unsupported(const std::string& what);
-  // The same for a server. For an application, it reports the call and returns `result`.
+  // Lists the call as not simulated, and returns `result`, which Linux must allow. `what` follows
+  // the call's name in the list, and may be empty.
   Result Ignored(const std::string& what, int64_t result);
+  // Stops the machine. It is only for what a program cannot expect to fail.
+  Result Unsupported(const std::string& what);
   Result Fail(Failure failure);
   // Makes bytes that leave the guest part of the call's record.
   void Record(std::string_view bytes);
@@ -97,8 +98,11 @@ class Call {
   Process& process;
   bool writes_short = false;  // a write transfers only some of its bytes
   bool records_result = true;
+  int missing_file_error = -ENOENT;  // replaces that result; see ResolvePath
 
  private:
+  std::string Describe(const std::string& what) const;
+
   bool faulted_ = false;
   std::optional<Failure> failure_;
   uint64_t hash_ = 0;
@@ -116,6 +120,7 @@ struct SystemCall {
 };
 
 // A new call needs a row in one of these tables.
+std::span<const SystemCall> CopyCalls();
 std::span<const SystemCall> DescriptorCalls();
 std::span<const SystemCall> FileCalls();
 std::span<const SystemCall> FileStatusCalls();
@@ -125,16 +130,15 @@ std::span<const SystemCall> TimerCalls();
 std::span<const SystemCall> SocketCalls();
 std::span<const SystemCall> SocketOptionCalls();
 std::span<const SystemCall> SystemInfoCalls();
-// A server that makes one of these is stopped.
-std::span<const SystemCall> ApplicationCalls();
+std::span<const SystemCall> OptionalCalls();
 
 // These have their rows in the tables of other files.
 Result ExecuteProgram(Call& call);
 Result LockWholeFile(Call& call);
 Result LockRecord(Call& call);  // for the commands of fcntl
 
-// Returns null if it is not simulated.
-const SystemCall* FindSystemCall(int64_t number, bool of_application = true);
+// Returns null if it has no row. Such a call is Missing.
+const SystemCall* FindSystemCall(int64_t number);
 
 // For calls whose result never changes.
 template <int64_t kResult>
@@ -143,10 +147,7 @@ Result Always(Call& /*call*/) {
 }
 
 // For calls that a kernel may lack, so that their callers fall back.
-inline Result Missing(Call& call) {
-  call.kernel.ReportIgnored(std::string(FindSystemCall(call.thread.channel->number)->name), ENOSYS);
-  return -ENOSYS;
-}
+inline Result Missing(Call& call) { return call.Ignored("", -ENOSYS); }
 
 // Runs `kRun` if the first argument is a socket.
 template <Result (*kRun)(Call&, SocketFile&)>

@@ -118,8 +118,6 @@ Result ControlFile(Call& call) {
       if (call.Int(2) < 0) return -EINVAL;
       return call.Open(file, call.Int(1) == F_DUPFD ? 0 : O_CLOEXEC, call.Int(2));
     case F_GETFD:
-      // A server cannot execute a program, so the flag means nothing to it.
-      if (!call.kernel.is_application) return 0;
       return call.process.closed_on_exec.contains(call.Int(0)) ? FD_CLOEXEC : 0;
     case F_SETFD:
       call.process.SetClosesOnExec(call.Int(0), (call.Int(2) & FD_CLOEXEC) != 0);
@@ -185,7 +183,7 @@ Result ControlDevice(Call& call) {
 }
 
 Result MakePipe(Call& call, int flags) {
-  if ((flags & ~(O_NONBLOCK | O_CLOEXEC)) != 0) return call.Unsupported("in packet mode");
+  if ((flags & ~(O_NONBLOCK | O_CLOEXEC)) != 0) return call.Ignored("in packet mode", -EINVAL);
   const auto pipe = std::make_shared<Pipe>();
   const FilePtr reader = std::make_shared<PipeEnd>(pipe, O_RDONLY, call.kernel.wake);
   const FilePtr writer = std::make_shared<PipeEnd>(pipe, O_WRONLY, call.kernel.wake);

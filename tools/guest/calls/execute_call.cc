@@ -1,4 +1,4 @@
-// execve, for applications. The new program is launched as the first one was, and the process keeps
+// execve. The new program is launched as the first one was, and the process keeps
 // its ID, its descriptors and the rest of what the kernel has of it.
 #include <elf.h>
 #include <unistd.h>
@@ -44,18 +44,25 @@ std::vector<std::string> InterpreterIn(const std::string& head) {
 }
 
 // Follows `#!` lines to an ELF file, and changes the arguments as they say. Returns 0 or an error.
+// The path is left empty for a file that the host does not have.
 // SOURCE: https://man7.org/linux/man-pages/man2/execve.2.html
-int FindElfFile(Call& call, std::string name, std::vector<std::string>* arguments, InodePtr* file) {
+int FindElfFile(Call& call, std::string name, std::vector<std::string>* arguments,
+                std::string* host_path) {
   constexpr int kMostScripts = 5;
   constexpr size_t kHeadBytes = 256;
   for (int scripts = 0; scripts <= kMostScripts; ++scripts) {
-    const InodePtr inode = *file = call.kernel.disk.Find(ResolvePath(call, AT_FDCWD, name));
+    const std::string path = ResolvePath(call, AT_FDCWD, name);
+    const InodePtr inode = Find(call, path);
     if (inode == nullptr) return -ENOENT;
     if (TypeOf(*inode) != S_IFREG || !Permits(*inode, X_OK)) return -EACCES;
     if (const int error = UseContents(call, inode.get(), /*changes=*/false)) return error;
     std::string head;
     inode->Read(0, kHeadBytes, &head);
-    if (head.starts_with(ELFMAG)) return 0;
+    if (head.starts_with(ELFMAG)) {
+      if (inode->origin) *host_path = inode->origin->path;
+      if (call.kernel.libraries.contains(path)) *host_path = path;
+      return 0;
+    }
     if (!head.starts_with("#!")) return -ENOEXEC;
     const std::vector<std::string> interpreter = InterpreterIn(head);
     arguments->front() = std::exchange(name, interpreter.front());
@@ -97,21 +104,20 @@ Result ExecuteProgram(Call& call) {
   Executable program = {.path = "",
                         .arguments = LoadTexts(call, call.Word(1)),
                         .environment = LoadVariables(call),
-                        .is_application = true,
+                        .is_application = kernel.is_application,
                         .blocked_signals = call.thread.channel->blocked_signals,
-                        .ignored_signals = call.process.ignored_signals};
+                        .ignored_signals = call.process.dispositions.ignored};
   if (call.faulted()) return -EFAULT;
   if (program.arguments.empty()) program.arguments = {""};
-  InodePtr file;
-  if (const int error = FindElfFile(call, name, &program.arguments, &file)) return error;
-  if (!file->origin)
+  if (const int error = FindElfFile(call, name, &program.arguments, &program.path)) return error;
+  if (program.path.empty())
     return CannotExecute(call, Quoted(name) + ", which it has written itself; build it beforehand");
-  program.path = file->origin->path;
   const absl::StatusOr<bool> is_static = IsStaticallyLinked(program.path);
   if (!is_static.ok()) return CannotExecute(call, std::string(is_static.status().message()));
   program.is_static = *is_static;
   // Only the dynamic loader sees this directory.
-  if (FindHostFile(call.process.directory)) program.directory = call.process.directory;
+  const std::string directory = kernel.disk.PathOf(call.process.directory.get());
+  if (kernel.disk.shows_host() && FindHostFile(directory)) program.directory = directory;
   auto host = HostProcess::Launch(program, {}, kernel.entropy.Next64());
   if (!host.ok())
     return CannotExecute(call, absl::StrCat(Quoted(name), ", but ", host.status().message()));

@@ -36,7 +36,7 @@ int AfterChange(Call& call, const std::string& path, int result) {
 int Create(Call& call, const std::string& path, bool is_directory, int mode) {
   if (const int error = CheckDirectoryOf(call, path)) return error;
   const int result = AfterChange(call, path, call.kernel.disk.Create(path, is_directory));
-  if (result != 0 || !call.kernel.is_application) return result;
+  if (result != 0) return result;
   Inode& inode = *call.kernel.disk.Find(path);
   inode.permissions = static_cast<mode_t>(mode) & ALLPERMS & ~call.process.umask;
   inode.is_guarded = true;
@@ -78,7 +78,7 @@ Result OpenInode(Call& call, const std::string& path, const InodePtr& inode, int
   }
   if (const int error = PrepareContents(call, inode.get(), flags)) return error;
   auto file = std::make_shared<DiskFile>(path, inode, &call.kernel);
-  file->flags = flags & (O_ACCMODE | O_APPEND);
+  file->flags = flags & (O_ACCMODE | O_APPEND | O_SYNC);
   return call.Open(std::move(file), flags);
 }
 
@@ -91,10 +91,8 @@ Result Open(Call& call, const std::string& path, int flags, int mode) {
   if (FilePtr device = OpenDevice(call, path))
     return call.Open(std::move(device), flags & O_CLOEXEC);
   if ((flags & O_TMPFILE) == O_TMPFILE) return call.Ignored("with O_TMPFILE", -EOPNOTSUPP);
-  if ((flags & (O_DSYNC | O_DIRECT | O_PATH)) != 0 &&
-      !call.Ignored("with O_SYNC, O_DIRECT or O_PATH", 0)) {
-    return std::nullopt;
-  }
+  if ((flags & (O_DIRECT | O_PATH)) != 0) call.Ignored("with O_DIRECT or O_PATH", 0);
+  if ((flags & O_DSYNC) != 0) call.Ignored("with O_SYNC, whose writes take no time", 0);
   if (LookupFails(call, path)) return -EIO;
   const bool reads = (flags & O_ACCMODE) != O_WRONLY;
   const bool writes = (flags & O_ACCMODE) != O_RDONLY;
@@ -107,6 +105,15 @@ Result Open(Call& call, const std::string& path, int flags, int mode) {
   if (ChangeFails(call, path)) return -EIO;
   if (const int error = Create(call, path, /*is_directory=*/false, mode)) return error;
   return OpenInode(call, path, kernel.disk.Find(path), flags);
+}
+
+// The name is relative to the directory with that descriptor.
+Result OpenName(Call& call, int directory_fd, uint64_t address, int flags, int mode) {
+  const std::string name = call.LoadText(address);
+  const bool creates = (flags & O_CREAT) != 0;
+  if (creates && name.ends_with('/')) return -EISDIR;
+  const bool follows = (flags & O_NOFOLLOW) == 0 && !(creates && (flags & O_EXCL) != 0);
+  return Open(call, ResolvePath(call, directory_fd, name, follows), flags, mode);
 }
 
 Result Rename(Call& call, const std::string& from, const std::string& to) {
@@ -130,7 +137,6 @@ Result MakeDirectory(Call& call, const std::string& path, int mode) {
 
 // An ordinary user cannot make a device.
 Result MakeNode(Call& call, const std::string& path, int mode) {
-  if (!call.kernel.is_application) return call.Unsupported("in a server");
   const int type = mode & S_IFMT;
   if (type != 0 && type != S_IFREG && type != S_IFIFO) return -EPERM;
   if (const int error = Create(call, path, /*is_directory=*/false, mode)) return error;
@@ -148,7 +154,6 @@ Result ReadLink(Call& call, const std::string& path, size_t i) {
 }
 
 Result MakeLink(Call& call, const std::string& path) {
-  if (!call.kernel.is_application) return call.Unsupported("in a server");
   const std::string target = call.LoadText(call.Word(0));
   if (target.empty()) return -ENOENT;
   if (const int error = Create(call, path, /*is_directory=*/false, 0)) return error;
@@ -158,15 +163,16 @@ Result MakeLink(Call& call, const std::string& path) {
   return 0;
 }
 
-Result ChangeDirectory(Call& call, const std::string& path) {
-  const InodePtr inode = call.kernel.disk.Find(path);
+Result ChangeDirectory(Call& call, const InodePtr& inode) {
   if (inode == nullptr || !inode->is_directory()) return inode == nullptr ? -ENOENT : -ENOTDIR;
-  call.process.directory = path;
+  call.process.directory = inode;
   return 0;
 }
 
 Result GetDirectory(Call& call) {
-  const std::string text = call.process.directory + '\0';
+  const std::string path = call.kernel.disk.PathOf(call.process.directory.get());
+  if (path.empty()) return -ENOENT;
+  const std::string text = path + '\0';
   if (text.size() > call.Word(1)) return -ERANGE;
   call.StoreBytes(call.Word(0), text);
   return std::ssize(text);
@@ -185,12 +191,13 @@ std::vector<std::string> NamesIn(Call& call, const std::string& directory) {
 Result ListDirectory(Call& call) {
   const auto directory = call.FileAt<DiskFile>(0);
   if (directory == nullptr || directory->type() != S_IFDIR) return -ENOTDIR;
-  if (LookupFails(call, directory->path())) return -EIO;
+  const std::string path = call.kernel.disk.PathOf(&directory->inode());
+  if (path.empty()) return -ENOENT;
+  if (LookupFails(call, path)) return -EIO;
   // An unrelated file in a directory of the host must not change the digest.
-  call.records_result = !call.kernel.is_application;
+  call.records_result = !call.kernel.disk.shows_host();
   // A program that removes the files as it reads their names must not miss any.
-  if (directory->offset == 0 || directory->names.empty() || !call.kernel.is_application)
-    directory->names = NamesIn(call, directory->path());
+  if (directory->offset == 0 || directory->names.empty()) directory->names = NamesIn(call, path);
   const std::vector<std::string>& names = directory->names;
   std::string entries;
   for (; directory->offset < names.size(); ++directory->offset) {
@@ -272,7 +279,6 @@ Result Resize(Call& call, const std::string& path, Inode* inode, int64_t size) {
 }
 
 Result Allocate(Call& call, const std::shared_ptr<DiskFile>& file) {
-  if (!call.kernel.is_application) return call.Unsupported("in a server");
   if (!file->writable()) return -EBADF;
   if (call.Long(2) < 0 || call.Long(3) <= 0) return -EINVAL;
   if (call.Int(1) == FALLOC_FL_KEEP_SIZE) return 0;
@@ -298,6 +304,12 @@ Result Sync(Call& call, const std::shared_ptr<DiskFile>& file) {
   file->inode().Sync(call.thread.wait->bytes);
   call.kernel.disk.SyncNames();
   return 0;
+}
+
+Result SyncDisk(Call& call) {
+  const Result result = call.BlockUntil(call.kernel.SyncedAt(FileSystem::kHome));
+  if (result) call.kernel.disk.SyncAll();
+  return result;
 }
 
 // The shim has mapped anonymous memory at the first argument.
@@ -329,20 +341,18 @@ Result ShareHostPath(Call& call, const std::shared_ptr<DiskFile>& file) {
 }
 
 Result EnterDirectory(Call& call, const std::shared_ptr<DiskFile>& file) {
-  return ChangeDirectory(call, file->path());
+  return ChangeDirectory(call, file->shared_inode());
 }
 
 constexpr SystemCall kFileCalls[] = {
     {SYS_open, "open",
-     [](Call& c) {
-       return Open(c, PathIn(c, 0, (c.Int(1) & O_NOFOLLOW) == 0), c.Int(1), c.Int(2));
-     }},
+     [](Call& c) { return OpenName(c, AT_FDCWD, c.Word(0), c.Int(1), c.Int(2)); }},
     {SYS_openat, "openat",
-     [](Call& c) {
-       return Open(c, PathAt(c, 1, (c.Int(2) & O_NOFOLLOW) == 0), c.Int(2), c.Int(3));
-     }},
+     [](Call& c) { return OpenName(c, c.Int(0), c.Word(1), c.Int(2), c.Int(3)); }},
     {SYS_creat, "creat",
-     [](Call& c) { return Open(c, PathIn(c, 0), O_CREAT | O_WRONLY | O_TRUNC, c.Int(1)); }},
+     [](Call& c) {
+       return OpenName(c, AT_FDCWD, c.Word(0), O_CREAT | O_WRONLY | O_TRUNC, c.Int(1));
+     }},
     {SYS_rename, "rename",
      [](Call& c) {
        const std::string from = NameIn(c, 0);
@@ -355,27 +365,28 @@ constexpr SystemCall kFileCalls[] = {
      }},
     {SYS_linkat, "linkat",
      [](Call& c) -> Result {
-       const std::string from = NameAt(c, 1);
+       const std::string from = PathAt(c, 1, (c.Int(4) & AT_SYMLINK_FOLLOW) != 0);
        return ChangeFails(c, from) ? -EIO : c.kernel.disk.Link(from, NameAt(c, 3));
      }},
     {SYS_symlink, "symlink", [](Call& c) { return MakeLink(c, NameIn(c, 1)); }},
     {SYS_symlinkat, "symlinkat", [](Call& c) { return MakeLink(c, NameAt(c, 2)); }},
     {SYS_link, "link",
      [](Call& c) -> Result {
-       const std::string from = PathIn(c, 0);
-       return ChangeFails(c, from) ? -EIO : c.kernel.disk.Link(from, PathIn(c, 1));
+       const std::string from = NameIn(c, 0);
+       return ChangeFails(c, from) ? -EIO : c.kernel.disk.Link(from, NameIn(c, 1));
      }},
     {SYS_unlink, "unlink", [](Call& c) { return Remove(c, NameIn(c, 0), false); }},
     {SYS_rmdir, "rmdir", [](Call& c) { return Remove(c, NameIn(c, 0), true); }},
     {SYS_unlinkat, "unlinkat",
      [](Call& c) { return Remove(c, NameAt(c, 1), (c.Int(2) & AT_REMOVEDIR) != 0); }},
-    {SYS_mkdir, "mkdir", [](Call& c) { return MakeDirectory(c, PathIn(c, 0), c.Int(1)); }},
+    {SYS_mkdir, "mkdir", [](Call& c) { return MakeDirectory(c, NameIn(c, 0), c.Int(1)); }},
     {SYS_mkdirat, "mkdirat", [](Call& c) { return MakeDirectory(c, NameAt(c, 1), c.Int(2)); }},
     {SYS_mknod, "mknod", [](Call& c) { return MakeNode(c, NameIn(c, 0), c.Int(1)); }},
     {SYS_mknodat, "mknodat", [](Call& c) { return MakeNode(c, NameAt(c, 1), c.Int(2)); }},
     {SYS_readlink, "readlink", [](Call& c) { return ReadLink(c, NameIn(c, 0), 1); }},
     {SYS_readlinkat, "readlinkat", [](Call& c) { return ReadLink(c, NameAt(c, 1), 2); }},
-    {SYS_chdir, "chdir", [](Call& c) { return ChangeDirectory(c, PathIn(c, 0)); }},
+    {SYS_chdir, "chdir",
+     [](Call& c) { return ChangeDirectory(c, c.kernel.disk.Find(PathIn(c, 0))); }},
     {SYS_fchdir, "fchdir", OnDiskFile<EnterDirectory, ENOTDIR>},
     {SYS_getcwd, "getcwd", GetDirectory},
     {SYS_getdents64, "getdents64", ListDirectory},
@@ -393,12 +404,11 @@ constexpr SystemCall kFileCalls[] = {
     {SYS_ftruncate, "ftruncate", OnDiskFile<ResizeFile, EINVAL>},
     {SYS_fsync, "fsync", OnDiskFile<Sync, EINVAL>},
     {SYS_fdatasync, "fdatasync", OnDiskFile<Sync, EINVAL>},
+    {SYS_sync, "sync", SyncDisk},
+    {SYS_syncfs, "syncfs", [](Call& c) { return c.FileAt(0) == nullptr ? -EBADF : SyncDisk(c); }},
     {SYS_flock, "flock", LockWholeFile},
     {SYS_mmap, "mmap", Map},
     {kHostPathOf, "mmap", OnDiskFile<ShareHostPath, ENODEV>},
-    // A caller falls back to read and write.
-    {SYS_sendfile, "sendfile", Missing},
-    {SYS_copy_file_range, "copy_file_range", Missing},
     // These two promise nothing about durability.
     {SYS_sync_file_range, "sync_file_range", Always<0>},
     {SYS_fadvise64, "fadvise64", Always<0>},

@@ -1,4 +1,4 @@
-// The system calls for the status of files. Those of a server have fixed permissions and no times.
+// The system calls for the status of files.
 #include <sys/statfs.h>
 #include <sys/syscall.h>
 #include <unistd.h>
@@ -43,7 +43,7 @@ Result StoreStatus(Call& call, mode_t type, const Inode* inode, uint64_t address
   status.st_nlink = 1;
   status.st_rdev = device;
   status.st_blksize = kBlockBytes;
-  if (call.kernel.is_application) status.st_uid = status.st_gid = kUser;
+  status.st_uid = status.st_gid = kUser;
   if (inode != nullptr) {
     status.st_ino = inode->number();
     status.st_size = static_cast<off_t>(inode->size() + inode->link_target.size());
@@ -80,8 +80,7 @@ Result StatusOfFile(Call& call, const FilePtr& file, uint64_t address) {
 
 Result StatusOfPath(Call& call, const std::string& path, uint64_t address) {
   if (LookupFails(call, path)) return -EIO;
-  const FilePtr device = call.kernel.is_application ? OpenDevice(call, path) : nullptr;
-  if (device != nullptr) return StatusOfFile(call, device, address);
+  if (const FilePtr device = OpenDevice(call, path)) return StatusOfFile(call, device, address);
   const InodePtr inode = Find(call, path);
   return inode == nullptr ? -ENOENT : StoreStatus(call, TypeOf(*inode), inode.get(), address);
 }
@@ -98,7 +97,7 @@ Result CheckAccess(Call& call, const std::string& path, int wanted) {
   if (LookupFails(call, path)) return -EIO;
   const InodePtr inode = Find(call, path);
   if (inode == nullptr) return -ENOENT;
-  return !call.kernel.is_application || Permits(*inode, wanted) ? 0 : -EACCES;
+  return Permits(*inode, wanted) ? 0 : -EACCES;
 }
 
 // Runs `change` on the file with that path, or with that descriptor if there is no path.
@@ -110,7 +109,7 @@ Result ChangeStatus(Call& call, const std::optional<std::string>& path, const Ch
   if (!path && call.FileAt(0) == nullptr) return -EBADF;
   const auto file = !path ? call.FileAt<DiskFile>(0) : nullptr;
   Inode* const inode = file != nullptr ? &file->inode() : named.get();
-  if (inode == nullptr || !call.kernel.is_application) return 0;
+  if (inode == nullptr) return 0;
   change(inode);
   inode->changed = call.kernel.FileTime();
   return 0;

@@ -3,6 +3,8 @@
 #include <elf.h>
 #include <unistd.h>
 
+#include <algorithm>
+#include <expected>
 #include <filesystem>
 #include <fstream>
 #include <iterator>
@@ -15,6 +17,7 @@
 #include "core/base/words.h"
 #include "tools/guest/kernel/devices.h"
 #include "tools/guest/kernel/disk_file.h"
+#include "tools/guest/kernel/system_files.h"
 
 namespace gossamer::guest {
 namespace {
@@ -41,9 +44,14 @@ InodePtr FindLibrary(Kernel* kernel, const std::string& path) {
 }
 
 // Sanitizers read their options and the layout of their memory there.
-InodePtr FindProcFile(const Process& process, const std::string& name) {
+InodePtr FindProcFile(const Call& call, const std::filesystem::path& path) {
+  const std::string name = path.filename();
   if (name != "maps" && name != "environ" && name != "cmdline") return nullptr;
-  std::ifstream file(absl::StrCat("/proc/", process.host->pid(), "/", name), std::ios::binary);
+  const auto process = std::ranges::find_if(call.kernel.processes, [&](const Process& one) {
+    return one.host != nullptr && path.parent_path() == DirectoryInProc(one, call.process);
+  });
+  if (process == call.kernel.processes.end()) return nullptr;
+  std::ifstream file(absl::StrCat("/proc/", process->host->pid(), "/", name), std::ios::binary);
   auto inode = std::make_shared<Inode>(/*number=*/0, /*is_directory=*/false);
   for (std::string line; std::getline(file, line);) {
     if (name == "maps") {
@@ -68,23 +76,28 @@ InodePtr BootIdFile(const Kernel& kernel) {
 }  // namespace
 
 std::string ResolvePath(Call& call, int directory_fd, const std::string& name, bool follows) {
-  const auto directory = std::dynamic_pointer_cast<DiskFile>(call.process.FileOf(directory_fd));
-  std::filesystem::path base = call.process.directory;
-  if (directory_fd != AT_FDCWD) base = directory == nullptr ? "" : directory->path();
-  if (name.empty() || (base / name).is_relative()) return "";
-  call.kernel.ShowAsSelf(call.process);
-  std::string path = call.kernel.disk.Canonical(base / name, follows);
-  call.Record(path);
-  return path;
+  const auto fail = [&call](int error) {
+    call.missing_file_error = error;
+    return std::string();
+  };
+  if (name.empty()) return "";
+  const Inode* base = call.process.directory.get();
+  if (directory_fd != AT_FDCWD && !name.starts_with('/')) {
+    const FilePtr file = call.process.FileOf(directory_fd);
+    if (file == nullptr || file->type() != S_IFDIR) return fail(file ? -ENOTDIR : -EBADF);
+    base = &static_cast<const DiskFile&>(*file).inode();
+  }
+  const std::expected<std::string, int> path = call.kernel.Resolve(base, name, follows);
+  if (!path) return fail(path.error());
+  call.Record(*path);
+  return *path;
 }
 
 InodePtr Find(Call& call, const std::string& path) {
   if (path == "/proc/sys/kernel/random/boot_id") return BootIdFile(call.kernel);
-  constexpr std::string_view kOwnProcess = "/proc/self/";
   if (InodePtr inode = call.kernel.disk.Find(path)) return inode;
-  if (path.starts_with(kOwnProcess))
-    return FindProcFile(call.process, std::filesystem::path(path).filename());
-  return call.kernel.is_application ? nullptr : FindLibrary(&call.kernel, path);
+  if (path.starts_with("/proc/")) return FindProcFile(call, path);
+  return call.kernel.disk.shows_host() ? nullptr : FindLibrary(&call.kernel, path);
 }
 
 bool LookupFails(Call& call, const std::string& path) {
@@ -99,7 +112,6 @@ FilePtr OpenDevice(Call& call, const std::string& path) {
   constexpr std::string_view kDescriptors = "/proc/self/fd/";
   if (path == "/dev/null") return NewNullDevice();
   if (path == "/dev/urandom" || path == "/dev/random") return NewRandomDevice(&call.kernel.entropy);
-  if (!call.kernel.is_application) return nullptr;
   if (path == "/dev/zero") return NewZeroDevice();
   if (path == "/dev/stdin") return call.process.FileOf(STDIN_FILENO);
   if (path == "/dev/stdout") return call.process.FileOf(STDOUT_FILENO);

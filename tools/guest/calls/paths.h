@@ -1,5 +1,5 @@
 // How system calls find the files that their arguments name. Of the host's files a server sees only
-// shared libraries, their index and a part of /proc/self. Thread safety: none.
+// programs, shared libraries and their index. Thread safety: none.
 #ifndef GOSSAMER_TOOLS_GUEST_CALLS_PATHS_H_
 #define GOSSAMER_TOOLS_GUEST_CALLS_PATHS_H_
 
@@ -13,7 +13,8 @@
 
 namespace gossamer::guest {
 
-// Returns an absolute path, or an empty one that names no file.
+// Returns an absolute path, or an empty one that names no file. In that case, the reason replaces
+// the call's ENOENT.
 std::string ResolvePath(Call& call, int directory_fd, const std::string& name, bool follows = true);
 
 // The path in argument `i`, relative to the working directory, or to the directory before it.

@@ -36,9 +36,7 @@ Result SleepByClock(Call& call) {
 
 // ---- Threads ----
 
-bool IsShared(const Call& call) {
-  return call.kernel.is_application && (call.Int(1) & FUTEX_PRIVATE_FLAG) == 0;
-}
+bool IsShared(const Call& call) { return (call.Int(1) & FUTEX_PRIVATE_FLAG) == 0; }
 
 Result WakeFutex(Call& call) {
   const int woken = call.kernel.WakeFutex(call.process, call.Word(0), call.Int(2));
@@ -68,10 +66,10 @@ Result AwaitFutex(Call& call, bool absolute) {
 Result Futex(Call& call) {
   const int operation = call.Int(1) & FUTEX_CMD_MASK;
   const bool has_bits = operation == FUTEX_WAIT_BITSET || operation == FUTEX_WAKE_BITSET;
-  if (has_bits && call.Int(5) != -1) return call.Unsupported("with a bit mask");
+  if (has_bits && call.Int(5) != -1) return call.Ignored("with a bit mask", -ENOSYS);
   if (operation == FUTEX_WAIT || operation == FUTEX_WAIT_BITSET) return AwaitFutex(call, has_bits);
   if (operation == FUTEX_WAKE || operation == FUTEX_WAKE_BITSET) return WakeFutex(call);
-  return call.Unsupported(absl::StrCat("with operation ", operation));
+  return call.Ignored(absl::StrCat("with operation ", operation), -ENOSYS);
 }
 
 // Work can come only from another thread, but this one may be waiting for the clock after all.
@@ -82,13 +80,14 @@ Result AwaitActivity(Call& call) {
 
 // The shim creates the real thread or process.
 Result Clone(Call& call) {
-  constexpr size_t kMostProcesses = 256;
+  constexpr int kMostProcesses = 256;
   const uint64_t flags = call.Word(0);
   const bool is_thread = (flags & CLONE_THREAD) != 0;
-  const bool may_share_memory = call.kernel.is_application && (flags & CLONE_VFORK) != 0;
+  const bool may_share_memory = (flags & CLONE_VFORK) != 0;
   if (!is_thread && (flags & (may_share_memory ? CLONE_FILES : CLONE_VM | CLONE_FILES)) != 0)
-    return call.Unsupported("of a process that shares memory or descriptors");
-  if (!is_thread && call.kernel.processes.size() >= kMostProcesses)
+    return call.Ignored("of a process that shares memory or descriptors", -EINVAL);
+  if (!is_thread &&
+      std::ranges::count(call.kernel.processes, false, &Process::is_reaped) >= kMostProcesses)
     return call.Unsupported(absl::StrCat("beyond ", kMostProcesses, " processes"));
   Process& parent = call.process;
   Channel* const channel = parent.host->NewChannel(call.thread.channel);
@@ -99,8 +98,9 @@ Result Clone(Call& call) {
   }
   return call.kernel
       .AddProcess({0, parent.pid, parent.host->ExpectChild(channel), 0, parent.directory,
-                   parent.files, parent.open_files, parent.umask, parent.ignored_signals,
-                   parent.closed_on_exec, parent.program, parent.group, parent.session})
+                   parent.files, parent.open_files, parent.umask, parent.dispositions,
+                   parent.closed_on_exec, parent.program, parent.name, parent.group,
+                   parent.session})
       .pid;
 }
 
@@ -208,6 +208,7 @@ constexpr SystemCall kProcessCalls[] = {
      [](Call& c) { return c.BlockUntil(c.kernel.now() + Micros(1)); }},
     {SYS_futex, "futex", Futex},
     {SYS_clone, "clone", Clone},
+    {SYS_execve, "execve", ExecuteProgram},
     {SYS_exit, "exit", ExitThread},
     {SYS_exit_group, "exit_group", ExitProcess},
     {kAwaitExec, "vfork", AwaitExec},

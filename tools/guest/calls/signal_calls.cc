@@ -20,13 +20,11 @@ Result SignalProcesses(Call& call) {
   if (number < 0 || number >= NSIG) return -EINVAL;
   if (Stops(number)) return call.Unsupported("with a stop signal");
   const int group = which == 0 ? call.process.group : -which;
-  PendingSignal signal = {number};
-  if (call.kernel.is_application) signal = {number, SI_USER, call.process.pid};
+  const PendingSignal signal = {number, SI_USER, call.process.pid};
   int64_t result = -ESRCH;
   for (Process& process : call.kernel.processes) {
     const bool is_in_group = which == -1 ? &process != &call.process : process.group == group;
-    const bool is_reaped = process.host == nullptr && process.parent == 0;
-    if (is_reaped || (which > 0 ? process.pid != which : !is_in_group)) continue;
+    if (process.is_reaped() || (which > 0 ? process.pid != which : !is_in_group)) continue;
     if (number != 0) call.kernel.Signal(&process, signal);
     result = 0;
   }
@@ -37,11 +35,11 @@ Result SignalProcesses(Call& call) {
 Result SignalThread(Call& call, int tid, int signal) {
   if (signal < 0 || signal >= NSIG) return -EINVAL;
   if (Stops(signal)) return call.Unsupported("with a stop signal");
-  const bool is_application = call.kernel.is_application;
   // Go preempts a running thread with it, but all other threads are in a call.
-  if (is_application && signal == SIGURG) signal = 0;
+  if (signal == SIGURG) signal = 0;
   for (Thread& thread : call.kernel.threads) {
-    if (thread.ended() || (is_application ? thread.channel->tid : thread.channel->host_tid) != tid)
+    if (thread.ended()) continue;
+    if ((thread.channel->tid != 0 ? thread.channel->tid : thread.channel->host_tid) != tid)
       continue;
     if (signal != 0) call.kernel.Signal(&thread, {signal});
     return 0;

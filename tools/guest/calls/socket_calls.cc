@@ -1,5 +1,5 @@
-// The system calls for sockets. A server has TCP over IPv4, and an application also has Unix stream
-// sockets, UDP for its name server, and netlink for the list of its interfaces.
+// The system calls for sockets: TCP over IPv4, Unix stream sockets, UDP for the name server, and
+// netlink for the list of interfaces.
 #include <linux/netlink.h>
 #include <netinet/in.h>
 #include <sys/socket.h>
@@ -33,27 +33,24 @@ SocketAddress LoadAddress(Call& call, uint64_t address, uint64_t length) {
 Result MakeSocket(Call& call) {
   const int family = call.Int(0);
   const int type = call.Int(1) & ~kSocketFlags;
-  const bool is_application = call.kernel.is_application;
   FilePtr socket;
   if (family == AF_INET && type == SOCK_STREAM) {
-    if (call.Int(2) != 0 && call.Int(2) != IPPROTO_TCP) return -EPROTONOSUPPORT;
+    if (call.Int(2) != 0 && call.Int(2) != IPPROTO_TCP)
+      return call.Ignored(absl::StrCat("with protocol ", call.Int(2)), -EPROTONOSUPPORT);
     socket = std::make_shared<TcpSocket>(&call.kernel.tcp);
-  } else if (is_application && family == AF_INET && type == SOCK_DGRAM) {
+  } else if (family == AF_INET && type == SOCK_DGRAM) {
     socket = std::make_shared<UdpSocket>(&call.kernel);
-  } else if (is_application && family == AF_UNIX && type == SOCK_STREAM) {
+  } else if (family == AF_UNIX && type == SOCK_STREAM) {
     socket = std::make_shared<UnixSocket>(&call.kernel);
-  } else if (is_application && family == AF_NETLINK && call.Int(2) == NETLINK_ROUTE) {
+  } else if (family == AF_NETLINK && call.Int(2) == NETLINK_ROUTE) {
     socket = std::make_shared<RouteSocket>(&call.kernel);
+  } else if (family == AF_INET6) {
+    // A machine without IPv6 is nothing unusual, so it is not listed.
+    call.kernel.refusals.Add("IPv6", Refusals::TextsOf(EAFNOSUPPORT), call.kernel.now());
+    return -EAFNOSUPPORT;
   } else {
-    // A machine without IPv6 is nothing unusual.
-    const int error = family == AF_INET ? ESOCKTNOSUPPORT : EAFNOSUPPORT;
-    if (family != AF_INET6) {
-      call.kernel.ReportIgnored(absl::StrCat("socket of family ", family, " and type ", type),
-                                error);
-    } else if (is_application) {
-      call.kernel.refusals.Add("IPv6", Refusals::TextsOf(error), call.kernel.now());
-    }
-    return -error;
+    return call.Ignored(absl::StrCat("of family ", family, " and type ", type),
+                        family == AF_INET ? -ESOCKTNOSUPPORT : -EAFNOSUPPORT);
   }
   return call.Open(std::move(socket), call.Int(1));
 }
@@ -107,10 +104,14 @@ Result GetPeerAddress(Call& call, SocketFile& socket) {
 
 // ---- Data ----
 
+Result RefuseFlags(Call& call, int flags) {
+  return call.Ignored(absl::StrCat("with flags 0x", absl::Hex(flags)), -EOPNOTSUPP);
+}
+
 Result Send(Call& call, SocketFile& socket, std::span<const iovec> parts, int flags,
             const SocketAddress& to) {
   if ((flags & ~(MSG_DONTWAIT | MSG_NOSIGNAL | MSG_MORE | MSG_EOR)) != 0)
-    return call.Unsupported(absl::StrCat("with flags 0x", absl::Hex(flags)));
+    return RefuseFlags(call, flags);
   if ((flags & MSG_MORE) != 0) call.kernel.ReportIgnored("MSG_MORE");
   if (auto* const udp = dynamic_cast<UdpSocket*>(&socket))
     udp->set_destination(InetAddress::From(to));
@@ -171,7 +172,7 @@ Result SendOne(Call& call, SocketFile& socket, int flags) {
   };
   if (message.msg_controllen != 0 && (!call.thread.wait || call.thread.wait->bytes == 0)) {
     auto files = LoadRights(call, message);
-    if (!files || local == nullptr) return call.Unsupported("with control data");
+    if (!files || local == nullptr) return call.Ignored("with control data", -EINVAL);
     if (std::ranges::count(*files, nullptr) > 0) return -EBADF;
     local->files_to_send = *std::move(files);
   }
@@ -198,7 +199,7 @@ Result SendMessages(Call& call, SocketFile& socket) {
 Result Receive(Call& call, SocketFile& socket, std::span<const iovec> parts, int flags,
                uint64_t address, uint64_t length_address) {
   if ((flags & ~(MSG_DONTWAIT | MSG_PEEK | MSG_NOSIGNAL | MSG_CMSG_CLOEXEC | MSG_WAITALL)) != 0)
-    return call.Unsupported(absl::StrCat("with flags 0x", absl::Hex(flags)));
+    return RefuseFlags(call, flags);
   const Result result = ReadInto(
       call, &socket, parts,
       {.dont_wait = (flags & MSG_DONTWAIT) != 0,

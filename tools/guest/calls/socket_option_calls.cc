@@ -11,6 +11,7 @@
 
 #include "absl/strings/str_cat.h"
 #include "tools/guest/calls/call.h"
+#include "tools/guest/kernel/system_files.h"
 #include "tools/guest/kernel/tcp_socket.h"
 
 namespace gossamer::guest {
@@ -32,6 +33,17 @@ constexpr NumericOption kNumericOptions[] = {
     {OptionKey(IPPROTO_TCP, TCP_KEEPCNT), &TcpSocket::Options::keepalive_probes, 1, 127},
     {OptionKey(IPPROTO_TCP, TCP_USER_TIMEOUT), &TcpSocket::Options::user_timeout_ms, 0, INT_MAX}};
 
+// An option of TCP that is on or off.
+struct FlagOption {
+  int key;
+  bool TcpSocket::Options::* value;
+};
+constexpr FlagOption kFlagOptions[] = {
+    {OptionKey(SOL_SOCKET, SO_KEEPALIVE), &TcpSocket::Options::keepalive},
+    {OptionKey(SOL_SOCKET, SO_REUSEADDR), &TcpSocket::Options::reuses_address},
+    {OptionKey(SOL_SOCKET, SO_REUSEPORT), &TcpSocket::Options::reuses_port},
+    {OptionKey(IPPROTO_TCP, TCP_NODELAY), &TcpSocket::Options::no_delay}};
+
 // An option that is only stored. One with a name could make a difference on Linux, and is reported.
 struct InertOption {
   int key;
@@ -39,7 +51,8 @@ struct InertOption {
   const char* name = nullptr;
 };
 constexpr InertOption kInertOptions[] = {
-    // A port is free as soon as its listener is closed.
+    // The first three matter only for TCP.
+    {OptionKey(SOL_SOCKET, SO_KEEPALIVE), 0},
     {OptionKey(SOL_SOCKET, SO_REUSEADDR), 0},
     {OptionKey(SOL_SOCKET, SO_REUSEPORT), 0},
     {OptionKey(SOL_SOCKET, SO_BROADCAST), 0},
@@ -70,28 +83,35 @@ std::optional<Duration> LoadTimeout(Call& call) {
   return timeout.us == 0 ? std::nullopt : std::optional(timeout);
 }
 
+// Returns the time of the first retransmission of the handshake after so many seconds.
+// SOURCE: https://man7.org/linux/man-pages/man7/tcp.7.html
+int DeferralOf(int wanted_s) {
+  constexpr int kLongestIntervalS = 120;
+  constexpr int kMostRetransmissions = 255;
+  int total_s = 0;
+  for (int i = 0; total_s < wanted_s && i < kMostRetransmissions; ++i)
+    total_s += std::min(total_s + 1, kLongestIntervalS);
+  return total_s;
+}
+
+// Returns nothing for an option that the socket does not act on.
 Result SetTcpOption(Call& call, TcpSocket& socket, int value) {
   TcpSocket::Options options = socket.options();
-  switch (KeyOf(call)) {
-    case OptionKey(SOL_SOCKET, SO_KEEPALIVE):
-      options.keepalive = value != 0;
-      break;
-    case OptionKey(SOL_SOCKET, SO_LINGER):
-      if (call.Word(4) < sizeof(linger)) return -EINVAL;
-      options.linger_s.reset();
-      if (value != 0) options.linger_s = call.Load<linger>(call.Word(3)).l_linger & INT_MAX;
-      break;
-    case OptionKey(IPPROTO_TCP, TCP_NODELAY):
-      options.no_delay = value != 0;
-      break;
-    case OptionKey(IPPROTO_TCP, TCP_NOTSENT_LOWAT):
-      if (value > 0) options.most_unsent_bytes = static_cast<size_t>(value);
-      break;
-    default:
-      const auto* const option = FindOption<NumericOption>(kNumericOptions, call);
-      if (option == nullptr) return UnknownOption(call);
-      if (value < option->least || value > option->most) return -EINVAL;
-      options.*option->value = value;
+  if (const auto* const flag = FindOption<FlagOption>(kFlagOptions, call)) {
+    options.*flag->value = value != 0;
+  } else if (const auto* const number = FindOption<NumericOption>(kNumericOptions, call)) {
+    if (value < number->least || value > number->most) return -EINVAL;
+    options.*number->value = value;
+  } else if (KeyOf(call) == OptionKey(SOL_SOCKET, SO_LINGER)) {
+    if (call.Word(4) < sizeof(linger)) return -EINVAL;
+    options.linger_s.reset();
+    if (value != 0) options.linger_s = call.Load<linger>(call.Word(3)).l_linger & INT_MAX;
+  } else if (KeyOf(call) == OptionKey(IPPROTO_TCP, TCP_NOTSENT_LOWAT)) {
+    if (value > 0) options.most_unsent_bytes = static_cast<size_t>(value);
+  } else if (KeyOf(call) == OptionKey(IPPROTO_TCP, TCP_DEFER_ACCEPT)) {
+    options.accept_deferral_s = DeferralOf(value);
+  } else {
+    return std::nullopt;
   }
   socket.SetOptions(options);
   return 0;
@@ -103,14 +123,15 @@ Result SetOption(Call& call, SocketFile& socket) {
     (call.Int(2) == SO_RCVTIMEO ? socket.read_timeout : socket.write_timeout) = LoadTimeout(call);
     return 0;
   }
-  if (const auto* const option = FindOption<InertOption>(kInertOptions, call)) {
-    socket.inert_options[option->key] = value;
-    const bool matters = option->name != nullptr && socket.family() == AF_INET;
-    return matters ? call.Ignored(absl::StrCat("with ", option->name), 0) : 0;
-  }
   auto* const tcp = dynamic_cast<TcpSocket*>(&socket);
-  if (tcp != nullptr) return SetTcpOption(call, *tcp, value);
-  return call.Int(1) == IPPROTO_TCP ? -EOPNOTSUPP : UnknownOption(call);
+  if (const Result result = tcp == nullptr ? std::nullopt : SetTcpOption(call, *tcp, value))
+    return result;
+  if (tcp == nullptr && call.Int(1) == IPPROTO_TCP) return -EOPNOTSUPP;
+  const auto* const option = FindOption<InertOption>(kInertOptions, call);
+  if (option == nullptr) return UnknownOption(call);
+  socket.inert_options[option->key] = value;
+  const bool matters = option->name != nullptr && socket.family() == AF_INET;
+  return matters ? call.Ignored(absl::StrCat("with ", option->name), 0) : 0;
 }
 
 template <class T>
@@ -125,9 +146,27 @@ Result GiveTimeout(Call& call, std::optional<Duration> timeout) {
   return Give(call, timeval{us / 1'000'000, us % 1'000'000});
 }
 
+// Returns nothing for an option that the socket does not act on.
+Result GetTcpOption(Call& call, const TcpSocket& socket) {
+  const TcpSocket::Options& options = socket.options();
+  if (const auto* const flag = FindOption<FlagOption>(kFlagOptions, call))
+    return Give(call, options.*flag->value ? 1 : 0);
+  if (const auto* const number = FindOption<NumericOption>(kNumericOptions, call))
+    return Give(call, options.*number->value);
+  switch (KeyOf(call)) {
+    case OptionKey(IPPROTO_TCP, TCP_NOTSENT_LOWAT):
+      return Give(call, static_cast<int>(options.most_unsent_bytes));
+    case OptionKey(IPPROTO_TCP, TCP_DEFER_ACCEPT):
+      return Give(call, options.accept_deferral_s);
+    case OptionKey(IPPROTO_TCP, TCP_INFO):
+      return Give(call, socket.Info());
+    default:
+      return std::nullopt;
+  }
+}
+
 Result GetOption(Call& call, SocketFile& socket) {
   const auto* const tcp = dynamic_cast<TcpSocket*>(&socket);
-  const TcpSocket::Options options = tcp == nullptr ? TcpSocket::Options() : tcp->options();
   switch (KeyOf(call)) {
     case OptionKey(SOL_SOCKET, SO_ERROR):
       return Give(call, socket.TakeError());
@@ -136,25 +175,27 @@ Result GetOption(Call& call, SocketFile& socket) {
     case OptionKey(SOL_SOCKET, SO_DOMAIN):
       return Give(call, socket.family());
     case OptionKey(SOL_SOCKET, SO_PROTOCOL):
-      if (socket.family() == AF_UNIX) return Give(call, 0);
+      if (socket.family() != AF_INET) return Give(call, 0);
       return Give<int>(call, tcp != nullptr ? IPPROTO_TCP : IPPROTO_UDP);
+    case OptionKey(SOL_SOCKET, SO_ACCEPTCONN):
+      return Give(call, socket.listening() ? 1 : 0);
+    case OptionKey(SOL_SOCKET, SO_PEERCRED): {
+      const uid_t user = socket.peer_pid() != 0 ? uid_t{kUser} : static_cast<uid_t>(-1);
+      return Give(call, ucred{socket.peer_pid(), user, user});
+    }
     case OptionKey(SOL_SOCKET, SO_RCVTIMEO):
       return GiveTimeout(call, socket.read_timeout);
     case OptionKey(SOL_SOCKET, SO_SNDTIMEO):
       return GiveTimeout(call, socket.write_timeout);
-    case OptionKey(SOL_SOCKET, SO_KEEPALIVE):
-      return Give(call, options.keepalive ? 1 : 0);
-    case OptionKey(SOL_SOCKET, SO_LINGER):
-      return Give(call, linger{options.linger_s ? 1 : 0, options.linger_s.value_or(0)});
-    case OptionKey(IPPROTO_TCP, TCP_NODELAY):
-      return Give(call, options.no_delay ? 1 : 0);
-    case OptionKey(IPPROTO_TCP, TCP_INFO):
-      return tcp != nullptr ? Give(call, tcp->Info()) : -EOPNOTSUPP;
+    case OptionKey(SOL_SOCKET, SO_LINGER): {
+      const std::optional<int> time_s = tcp == nullptr ? std::nullopt : tcp->options().linger_s;
+      return Give(call, linger{time_s ? 1 : 0, time_s.value_or(0)});
+    }
     default:
       break;
   }
-  if (const auto* const option = FindOption<NumericOption>(kNumericOptions, call))
-    return Give(call, options.*option->value);
+  if (const Result result = tcp == nullptr ? std::nullopt : GetTcpOption(call, *tcp)) return result;
+  if (tcp == nullptr && call.Int(1) == IPPROTO_TCP) return -EOPNOTSUPP;
   if (const auto* const option = FindOption<InertOption>(kInertOptions, call))
     return Give(call, socket.inert_options.emplace(option->key, option->initial).first->second);
   return UnknownOption(call);

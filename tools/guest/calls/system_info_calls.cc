@@ -77,10 +77,26 @@ Result ChangeLimit(Call& call, int resource, uint64_t new_address, uint64_t old_
   return 0;
 }
 
+// The name of the first thread is that of its process.
+Result AccessName(Call& call) {
+  const bool is_first = call.thread.channel == call.process.host->first_channel();
+  std::string& own = is_first ? call.process.name : call.thread.name;
+  if (call.Int(0) == PR_SET_NAME) {
+    own = call.LoadText(call.Word(1), Process::kLongestName).substr(0, Process::kLongestName);
+    return 0;
+  }
+  std::string name = own.empty() ? call.process.name : own;
+  name.resize(Process::kLongestName + 1);
+  call.StoreBytes(call.Word(1), name);
+  return 0;
+}
+
 Result ControlProcess(Call& call) {
   switch (call.Int(0)) {
-    // Names and huge pages change nothing that a guest can see.
     case PR_SET_NAME:
+    case PR_GET_NAME:
+      return AccessName(call);
+    // The names of mappings and huge pages change nothing that a guest can see.
     case PR_SET_VMA:
     case PR_SET_THP_DISABLE:
       return 0;

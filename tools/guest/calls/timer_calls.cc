@@ -90,8 +90,6 @@ Result MakeTimer(Call& call) {
 }
 
 Result MakeTimerFile(Call& call) {
-  // A server falls back to the timeouts of its event loop.
-  if (!call.kernel.is_application) return -ENOSYS;
   if (!IsTimerClock(call.Int(0)) || (call.Int(1) & ~(TFD_NONBLOCK | TFD_CLOEXEC)) != 0)
     return -EINVAL;
   return call.Open(std::make_shared<TimerFile>(&call.kernel.environment.scheduler(),

@@ -19,11 +19,11 @@ struct Executable {
   std::vector<std::string> arguments;    // that precede the caller's, beginning with argv[0]
   std::vector<std::string> environment;  // NAME=value
   std::vector<std::string> last_arguments = {};  // that follow the caller's
-  // An application, unlike a server, sees the host's files and resolves names; see README.md. If
-  // its environment has a name twice, the last value counts.
+  // An application, unlike a server, sees the host's files; see README.md. If its
+  // environment has a name twice, the last value counts.
   bool is_application = false;
   std::string directory = {};  // in which an application starts
-  bool is_static = false;      // only an application can be
+  bool is_static = false;
   // What the program inherits through execve, with bit 0 for signal 1.
   uint64_t blocked_signals = 0;
   uint64_t ignored_signals = 0;

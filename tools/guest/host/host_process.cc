@@ -97,7 +97,7 @@ absl::StatusOr<std::unique_ptr<HostProcess>> HostProcess::Launch(
   Channel* const channel = shared->Take();
   channel->simulator_pid = getpid();
   channel->blocked_signals = executable.blocked_signals;
-  channel->ignored_signals = executable.ignored_signals;
+  channel->dispositions.ignored = executable.ignored_signals;
   shared->memory().is_application = executable.is_application;
   const absl::StatusOr<pid_t> pid = LaunchWithShim(executable, arguments, fd, seed);
   if (!pid.ok()) return pid.status();

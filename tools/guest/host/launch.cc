@@ -59,14 +59,14 @@ std::vector<std::string> VariablesOf(const Executable& executable) {
   constexpr char kTunables[] = "GLIBC_TUNABLES=glibc.pthread.rseq=0";
   const std::string preload = "LD_PRELOAD=" + ShimPath();
   std::vector<std::string> variables = executable.environment;
+  if (!executable.is_static) variables.push_back(preload);
   if (!executable.is_application) {
     variables.insert(variables.end(),
-                     {preload, "TZ=UTC0", kTunables, kAsanOptions,
+                     {"TZ=UTC0", kTunables, kAsanOptions,
                       "UBSAN_OPTIONS=halt_on_error=1:abort_on_error=1:symbolize=0"});
     return variables;
   }
   variables.insert(variables.end(), {kTunables, kAsanOptions});
-  if (!executable.is_static) variables.push_back(preload);
   std::map<std::string_view, std::string> last;
   for (const std::string& variable : variables) last[NameOfVariable(variable)] = variable;
   std::vector<std::string> unique;

@@ -32,6 +32,7 @@ class DiskFile final : public File {
 
   const std::string& path() const { return path_; }  // with which it was opened
   Inode& inode() const { return *inode_; }
+  const InodePtr& shared_inode() const { return inode_; }
   bool writable() const { return (flags & O_ACCMODE) != O_RDONLY; }
   mode_t type() const override { return inode_->is_directory() ? S_IFDIR : S_IFREG; }
   size_t unread_bytes() const override { return inode_->size() - std::min(offset, inode_->size()); }
@@ -82,6 +83,10 @@ class DiskFile final : public File {
       kernel_.has_torn_write = true;
     }
     inode_->Write(at, bytes);
+    if ((flags & O_DSYNC) != 0 && !kernel_.has_torn_write) {
+      inode_->Sync(inode_->size());
+      kernel_.disk.SyncNames();
+    }
     inode_->is_written = true;
     inode_->Touch(kernel_.FileTime());
     return std::ssize(bytes);

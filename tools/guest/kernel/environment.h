@@ -84,7 +84,7 @@ class Environment {
   virtual uint32_t Resolve(uint32_t ip, uint16_t port) const = 0;
   // Such a file can always grow, and is synced in no time.
   virtual bool IsOnIdealDisk(const std::string& /*path*/) const { return false; }
-  // The names that an application can resolve, besides localhost and its machine's. It is called
+  // The names that a guest can resolve, besides localhost and its machine's. It is called
   // at each lookup. A name without addresses fails as an unknown one does.
   virtual std::vector<HostName> HostNames() const { return {}; }
   // It is called after OnConnect, whose tap sees a failure as OnEnded. A port of the application's
@@ -103,9 +103,9 @@ class Environment {
   virtual std::unique_ptr<StreamTap> NewTap(uint32_t /*node*/, const sim::Socket& /*socket*/) {
     return nullptr;
   }
-  // An application has looked up a name that HostNames does not list.
+  // A guest has looked up a name that HostNames does not list.
   virtual void OnUnknownName(uint32_t /*node*/, std::string_view /*name*/) {}
-  // A call or an option of an application was refused, or accepted without effect. `what` is a
+  // A call or an option was refused, or accepted without effect. `what` is a
   // short phrase such as "io_uring_setup" or "subprocess uname". It is called once for each.
   virtual void OnIgnoredCall(uint32_t /*node*/, std::string_view /*what*/) {}
   // The guest tries to write to a regular file. `path` is the absolute one with which the file was
@@ -120,6 +120,11 @@ class Environment {
   // The program has ended by itself or by Machine::Signal. `wait_status` is as from waitpid.
   virtual void OnExit(uint32_t node, int wait_status) = 0;
   virtual void OnFailure(uint32_t node, const Failure& failure) = 0;
+  // Replaces OnExit if the program has failed because a call was refused; see Refusals. `why` is a
+  // clause that names the call.
+  virtual void OnExitAfterRefusal(uint32_t node, int /*wait_status*/, const std::string& why) {
+    OnFailure(node, {Failure::Kind::kUnsupported, why});
+  }
 
   // Threads have run, and now all are blocked. It may probe the machine.
   virtual void OnBlocked(uint32_t /*node*/) {}

@@ -41,6 +41,12 @@ uint32_t EventPoll::Ready() const {
   return std::ranges::any_of(queue_, is_ready) ? uint32_t{EPOLLIN} : 0;
 }
 
+Instant EventPoll::due_at() const {
+  Instant first = kNever;
+  for (const auto& [file, interest] : interests_) first = std::min(first, file->due_at());
+  return first;
+}
+
 std::vector<epoll_event> EventPoll::TakeEvents(size_t most, std::vector<int>* fds) {
   fds->clear();
   std::vector<epoll_event> events;

@@ -25,6 +25,7 @@ class EventPoll final : public File, private File::Watcher {
   std::vector<epoll_event> TakeEvents(size_t most, std::vector<int>* fds);
   bool Watches(File* file) const { return interests_.contains(file); }
   uint32_t Ready() const override;
+  Instant due_at() const override;
   FilePtr Copy(FileCopies* copies) const override;
 
  private:

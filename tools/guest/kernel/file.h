@@ -52,6 +52,8 @@ class File {
   // Sets *to to at most so many bytes, and returns their number.
   virtual int64_t Read(size_t /*bytes*/, std::string* /*to*/) { return -EINVAL; }
   virtual int64_t Write(std::string_view /*bytes*/) { return -EINVAL; }
+  // Returns when a timer makes it ready.
+  virtual Instant due_at() const { return kNever; }
   // What FIONREAD returns.
   virtual size_t unread_bytes() const { return 0; }
   virtual mode_t type() const { return S_IFIFO; }

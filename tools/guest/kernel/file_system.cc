@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <cerrno>
+#include <climits>
 #include <utility>
 
 #include "absl/strings/str_cat.h"
@@ -76,9 +77,13 @@ void Inode::LosePower(Rng* rng) {
 // ---- Names ----
 
 FileSystem::FileSystem() {
-  for (const char* path : {"/", "/tmp", kHome}) {
-    names_[path] = std::make_shared<Inode>(++inodes_, /*is_directory=*/true);
-  }
+  for (const char* path : {"/", "/tmp", kHome}) InstallDirectory(path);
+}
+
+InodePtr FileSystem::NewInode(const std::string& path, bool is_directory) const {
+  auto inode = std::make_shared<Inode>(++inodes_, is_directory);
+  inode->path = path;
+  return inode;
 }
 
 void FileSystem::ShowHostFiles() {
@@ -88,7 +93,7 @@ void FileSystem::ShowHostFiles() {
 InodePtr FileSystem::FindOnHost(const std::string& path) const {
   const auto [entry, is_new] = host_names_.try_emplace(path);
   if (std::optional<HostFile> file = is_new ? FindHostFile(path) : std::nullopt) {
-    entry->second = std::make_shared<Inode>(++inodes_, S_ISDIR(file->mode));
+    entry->second = NewInode(path, S_ISDIR(file->mode));
     entry->second->link_target = file->link_target;
     entry->second->permissions = file->mode & ALLPERMS;
     entry->second->Touch(entry->second->accessed = file->modified);
@@ -97,26 +102,41 @@ InodePtr FileSystem::FindOnHost(const std::string& path) const {
   return entry->second;
 }
 
-std::string FileSystem::Canonical(const std::string& path, bool follows_last) const {
+// SOURCE: https://man7.org/linux/man-pages/man7/path_resolution.7.html
+std::expected<std::string, int> FileSystem::Canonical(const std::string& path,
+                                                      bool follows_last) const {
   constexpr int kMostLinks = 40;
   std::string done;
   std::string rest = path;
+  bool is_missing = false;
   for (int links = 0; !rest.empty();) {
     const size_t slash = rest.find('/');
     const std::string part = rest.substr(0, slash);
     const bool is_last = slash == std::string::npos;
     rest.erase(0, is_last ? slash : slash + 1);
+    const bool is_dots = part == "." || part == "..";
+    // Without the host's directories, a missing one may still lead to a library.
+    if (is_dots && is_missing && shows_host_) return std::unexpected(-ENOENT);
     if (part == ".." && !done.empty()) done.resize(done.rfind('/'));
-    if (part.empty() || part == "." || part == "..") continue;
+    if (part.empty() || is_dots) continue;
+    if (part.size() > NAME_MAX) return std::unexpected(-ENAMETOOLONG);
     const size_t parent_size = done.size();
     done.append("/").append(part);
-    const InodePtr inode = shows_host_ && (follows_last || !is_last) ? Find(done) : nullptr;
-    if (inode == nullptr || !inode->is_link()) continue;
-    if (++links > kMostLinks) break;
-    rest.insert(0, inode->link_target + "/");
+    if (is_last && !follows_last) break;
+    const InodePtr inode = Find(done);
+    is_missing = inode == nullptr;
+    if (is_missing || inode->is_directory()) continue;
+    if (!inode->is_link() && !is_last) return std::unexpected(-ENOTDIR);
+    if (!inode->is_link()) break;
+    if (++links > kMostLinks) return std::unexpected(-ELOOP);
+    rest.insert(0, inode->link_target + (is_last ? "" : "/"));
     done.resize(rest.starts_with('/') ? 0 : parent_size);
   }
   return done.empty() ? "/" : done;
+}
+
+std::string FileSystem::PathOf(const Inode* directory) const {
+  return directory != nullptr && Find(directory->path).get() == directory ? directory->path : "";
 }
 
 FileSystem FileSystem::Clone() const {
@@ -128,6 +148,10 @@ FileSystem FileSystem::Clone() const {
     if (copy == nullptr) {
       copy = std::make_shared<Inode>(inode->number(), inode->is_directory());
       copy->Write(0, inode->bytes());
+      copy->path = path;
+      copy->link_target = inode->link_target;
+      copy->permissions = inode->permissions;
+      copy->Touch(inode->modified);
     }
     clone.names_[path] = copy;
   }
@@ -142,7 +166,9 @@ InodePtr FileSystem::FindInode(uint64_t number) const {
 }
 
 InodePtr FileSystem::Find(const std::string& path) const {
-  if (const auto found = names_.find(path); found != names_.end()) return found->second;
+  for (const Names* names : {&names_, &system_names_}) {
+    if (const auto found = names->find(path); found != names->end()) return found->second;
+  }
   return shows_host_ ? FindOnHost(path) : nullptr;
 }
 
@@ -153,15 +179,18 @@ InodePtr FileSystem::FindParent(const std::string& path) const {
 std::vector<std::string> FileSystem::List(const std::string& directory) const {
   const std::string prefix = directory == "/" ? directory : directory + "/";
   std::vector<std::string> list;
-  for (auto at = names_.upper_bound(prefix); at != names_.end() && at->first.starts_with(prefix);
-       ++at) {
-    if (at->first.find('/', prefix.size()) != std::string::npos) continue;
-    list.push_back(at->first.substr(prefix.size()));
+  for (const Names* names : {&names_, &system_names_}) {
+    for (auto at = names->upper_bound(prefix); at != names->end() && at->first.starts_with(prefix);
+         ++at) {
+      if (at->first.find('/', prefix.size()) == std::string::npos)
+        list.push_back(at->first.substr(prefix.size()));
+    }
   }
-  if (!shows_host_) return list;
-  for (const std::string& name : ListHostDirectory(directory)) {
-    const auto known = host_names_.find(prefix + name);
-    if (known == host_names_.end() || known->second != nullptr) list.push_back(name);
+  if (shows_host_) {
+    for (const std::string& name : ListHostDirectory(directory)) {
+      const auto known = host_names_.find(prefix + name);
+      if (known == host_names_.end() || known->second != nullptr) list.push_back(name);
+    }
   }
   std::ranges::sort(list);
   list.erase(std::unique(list.begin(), list.end()), list.end());
@@ -170,7 +199,8 @@ std::vector<std::string> FileSystem::List(const std::string& directory) const {
 
 std::vector<WrittenFile> FileSystem::WrittenFiles() const {
   std::map<std::string_view, const Inode*> written;
-  for (const Names* names : std::initializer_list<const Names*>{&names_, &host_names_}) {
+  for (const Names* names :
+       std::initializer_list<const Names*>{&names_, &system_names_, &host_names_}) {
     for (const auto& [path, inode] : *names) {
       if (inode != nullptr && inode->is_written) written.emplace(path, inode.get());
     }
@@ -189,8 +219,11 @@ int FileSystem::CheckParent(const std::string& path) const {
 void FileSystem::Apply(const Names& changes) {
   for (const auto& [path, inode] : changes) {
     names_.erase(path);
+    system_names_.erase(path);
     if (shows_host_) host_names_[path] = nullptr;
-    if (inode != nullptr) names_[path] = inode;
+    if (inode == nullptr) continue;
+    names_[path] = inode;
+    inode->path = path;
   }
 }
 
@@ -210,7 +243,7 @@ int FileSystem::Add(const std::string& path, InodePtr inode) {
 }
 
 int FileSystem::Create(const std::string& path, bool is_directory) {
-  return Add(path, std::make_shared<Inode>(++inodes_, is_directory));
+  return Add(path, NewInode(path, is_directory));
 }
 
 int FileSystem::Link(const std::string& from, const std::string& to) {
@@ -262,19 +295,36 @@ int FileSystem::Remove(const std::string& path, bool is_directory) {
 
 void FileSystem::Install(const std::string& path, std::string_view bytes) {
   GOSSAMER_CHECK(CheckParent(path) == 0);
-  const InodePtr& inode = names_[path] = std::make_shared<Inode>(++inodes_, false);
+  const InodePtr& inode = names_[path] = NewInode(path, /*is_directory=*/false);
   inode->Write(0, bytes);
   inode->Sync(bytes.size());
   SyncNames();
 }
 
-void FileSystem::InstallLink(const std::string& path, const std::string& target) {
-  Install(path, "");
-  names_[path]->link_target = target;
+void FileSystem::InstallDirectory(const std::string& path) {
+  InodePtr& inode = names_[path];
+  if (inode == nullptr || !inode->is_directory()) inode = NewInode(path, /*is_directory=*/true);
 }
 
-void FileSystem::InstallDirectory(const std::string& path) {
-  names_[path] = std::make_shared<Inode>(++inodes_, /*is_directory=*/true);
+// ---- System files ----
+
+void FileSystem::ShowFile(const std::string& path, std::string_view bytes) {
+  (system_names_[path] = NewInode(path, /*is_directory=*/false))->Write(0, bytes);
+}
+
+void FileSystem::ShowLink(const std::string& path, const std::string& target) {
+  (system_names_[path] = NewInode(path, /*is_directory=*/false))->link_target = target;
+}
+
+void FileSystem::ShowDirectory(const std::string& path) {
+  InodePtr& inode = system_names_[path];
+  if (inode == nullptr || !inode->is_directory()) inode = NewInode(path, /*is_directory=*/true);
+}
+
+void FileSystem::Hide(const std::string& path) {
+  system_names_.erase(path);
+  std::erase_if(system_names_,
+                [prefix = path + "/"](const auto& one) { return one.first.starts_with(prefix); });
 }
 
 // ---- The disk ----

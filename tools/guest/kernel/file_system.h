@@ -7,7 +7,8 @@
 // and normalized.
 //
 // That of an application lies over the host's files. They appear where it has no file of its own,
-// and are copied before they change.
+// and are copied before they change. System files, such as those in /proc, lie between the two.
+// They are not on the disk.
 //
 // Thread safety: none. Errors: a negative errno.
 #ifndef GOSSAMER_TOOLS_GUEST_KERNEL_FILE_SYSTEM_H_
@@ -16,6 +17,7 @@
 #include <cstddef>
 #include <cstdint>
 #include <ctime>
+#include <expected>
 #include <map>
 #include <memory>
 #include <optional>
@@ -64,7 +66,7 @@ class Inode {
   FileLocks record_locks;      // of fcntl
   std::shared_ptr<Pipe> pipe;  // null unless it is a named pipe
   bool is_socket = false;
-  // Only the files of an application have these.
+  std::string path;  // the latest that it got; see FileSystem::PathOf
   std::optional<mode_t> permissions;
   bool is_guarded = false;  // it has set the permissions itself, so they are enforced
   timespec accessed = {};
@@ -103,9 +105,12 @@ class FileSystem {
 
   // From now on, it shows the host's files, and has no kHome of its own.
   void ShowHostFiles();
+  bool shows_host() const { return shows_host_; }
   // Returns the path without symbolic links, "." and "..". It need not be normalized, and the file
-  // need not exist. The result is a link only without `follows_last`, or if links form a loop.
-  std::string Canonical(const std::string& path, bool follows_last) const;
+  // need not exist. The result is a link only without `follows_last`.
+  std::expected<std::string, int> Canonical(const std::string& path, bool follows_last) const;
+  // Returns where a directory is now, or an empty path if it is null or was removed.
+  std::string PathOf(const Inode* directory) const;
 
   // Returns a file system with the same files and inode numbers, all of them synced.
   FileSystem Clone() const;
@@ -127,9 +132,14 @@ class FileSystem {
   int Remove(const std::string& path, bool is_directory);
   // Creates or replaces a file, durably. REQUIRES: its directory exists.
   void Install(const std::string& path, std::string_view bytes);
-  // The same for a symbolic link, and for a directory, which keeps its files.
-  void InstallLink(const std::string& path, const std::string& target);
+  // The same for a directory, which keeps its files.
   void InstallDirectory(const std::string& path);
+  // These add or replace a system file. A directory that exists stays.
+  void ShowFile(const std::string& path, std::string_view bytes);
+  void ShowLink(const std::string& path, const std::string& target);
+  void ShowDirectory(const std::string& path);
+  // Removes a system file, and all below it.
+  void Hide(const std::string& path);
 
   void SyncNames() { unsynced_.clear(); }
   void SyncAll();
@@ -141,6 +151,7 @@ class FileSystem {
  private:
   using Names = std::map<std::string, InodePtr>;
 
+  InodePtr NewInode(const std::string& path, bool is_directory) const;
   InodePtr FindOnHost(const std::string& path) const;
   int CheckParent(const std::string& path) const;
   int RenameDirectory(const std::string& from, const std::string& to);
@@ -150,6 +161,7 @@ class FileSystem {
   void Apply(const Names& changes);
 
   Names names_;
+  Names system_names_;
   std::vector<Names> unsynced_;  // what undoes each change since the last sync
   bool shows_host_ = false;
   // The host's files that were looked up. Null for one that is missing, or was removed or replaced.

@@ -82,16 +82,21 @@ Kernel::Kernel(uint32_t the_node, uint64_t the_seed, Environment* the_environmen
       scheduling(seed, "guest-scheduling", node),
       tcp{node, &environment, wake} {}
 
-void Kernel::PrepareFor(const Executable& application) {
-  is_application = tcp.of_application = true;
-  disk.ShowHostFiles();
-  InstallSystemFiles(application, environment.IpOf(node), &disk);
+void Kernel::PrepareFor(const Executable& program) {
+  is_application = tcp.of_application = program.is_application;
+  if (is_application) disk.ShowHostFiles();
+  std::string home = "/tmp";
+  for (const std::string& variable : program.environment) {
+    if (NameOfVariable(variable) == "HOME") home = variable.substr(variable.find('=') + 1);
+  }
+  ShowSystemFiles(home, this);
   refusals = {};
 }
 
 void Kernel::NoteProgram(Process* process, const std::string& path) {
   process->program = path;
-  pid_of_self_ = 0;
+  process->name = path.substr(path.rfind('/') + 1, Process::kLongestName);
+  if (!disk.shows_host()) return;
   host_files_read.insert(path);
   // The dynamic loader has mapped these before the shim could see it.
   const std::string map = process->host->MemoryMap();
@@ -106,25 +111,32 @@ void Kernel::ReplaceProgram(Process* process, std::unique_ptr<HostProcess> host,
   EndThreads(process);
   process->host = std::move(host);
   process->has_executed = true;
+  process->dispositions = {.ignored = process->dispositions.ignored};
   for (const int fd : std::exchange(process->closed_on_exec, {})) process->Close(fd);
   std::erase_if(process->timers, [](const auto& one) { return one.first != Process::kAlarm; });
   NoteProgram(process, path);
   AddThread(process, process->host->first_channel(), 0);
 }
 
-void Kernel::ShowAsSelf(const Process& process) {
-  if (is_application && std::exchange(pid_of_self_, process.pid) != process.pid)
-    InstallProcessFiles(process.pid, std::max(process.parent, 1), process.program, &disk);
+std::expected<std::string, int> Kernel::Resolve(const Inode* base, const std::string& name,
+                                                bool follows) {
+  std::string path = name;
+  if (!name.starts_with('/')) {
+    const std::string directory = disk.PathOf(base);
+    if (directory.empty()) return std::unexpected(-ENOENT);
+    path = directory + "/" + name;
+  }
+  if (path.contains("/proc")) ShowProcesses(*caller, this);
+  return disk.Canonical(path, follows);
 }
 
 void Kernel::ReportIgnored(const std::string& what, int error) {
-  if (!is_application) return;
   if (error != 0) refusals.Add(what, Refusals::TextsOf(error), now());
   if (ignored_.insert(what).second) environment.OnIgnoredCall(node, what);
 }
 
 timespec Kernel::FileTime() const {
-  const int64_t us = is_application ? environment.NowOf(node).wall.us : 0;
+  const int64_t us = environment.NowOf(node).wall.us;
   return {us / 1'000'000, us % 1'000'000 * 1000};
 }
 
@@ -147,9 +159,15 @@ bool Kernel::AddCopyOf(const Kernel& original, bool with_disk) {
   const Process& from = original.processes.front();
   std::unique_ptr<HostProcess> host = from.host->Copy();
   if (host == nullptr) return false;
-  Process& copy = processes.emplace_back(
-      Process{.pid = from.pid, .host = std::move(host), .open_files = from.open_files});
   if (with_disk) disk = original.disk.Clone();
+  ShowSystemFiles("/tmp", this);
+  Process& copy = processes.emplace_back(Process{.pid = from.pid,
+                                                 .host = std::move(host),
+                                                 .directory = disk.Find(FileSystem::kHome),
+                                                 .open_files = from.open_files,
+                                                 .dispositions = from.dispositions,
+                                                 .program = from.program,
+                                                 .name = from.name});
   FileCopies copies(wake, &tcp, with_disk ? this : nullptr);
   for (const FilePtr& file : from.files) copy.files.push_back(file ? copies.Of(*file) : nullptr);
   auto channel = copy.host->channels().begin();
@@ -187,13 +205,20 @@ void Kernel::End(Process* process, int wait_status) {
   process->timers.clear();
   for (int fd = 0; fd < std::ssize(process->files); ++fd) process->Close(fd);
   for (Process& other : processes) {
-    if (other.pid == process->parent) Signal(&other, SignalOfEnd(*process));
+    if (other.pid == process->parent) NotifyParent(&other, process);
     if (other.parent != process->pid) continue;
     other.parent = 0;
     if (other.parent_death_signal != 0)
       Signal(&other, {other.parent_death_signal, SI_USER, process->pid});
   }
   wake();
+}
+
+// SOURCE: https://man7.org/linux/man-pages/man2/wait.2.html#NOTES
+void Kernel::NotifyParent(Process* parent, Process* child) {
+  const bool ignores = (parent->dispositions.ignored & BitOf(SIGCHLD)) != 0;
+  if (!ignores) Signal(parent, SignalOfEnd(*child));
+  if (ignores || parent->dispositions.wants_no_zombies) child->parent = 0;
 }
 
 void Kernel::EndAll() {
@@ -215,7 +240,7 @@ void Kernel::Signal(Process* process, const PendingSignal& signal) {
 void Kernel::Signal(Thread* thread, const PendingSignal& signal) {
   if (signal.number == SIGKILL) return End(thread->process, SIGKILL);
   if (thread->Blocks(signal.number)) return Hold(&thread->signals, signal);
-  if ((thread->process->ignored_signals & BitOf(signal.number)) != 0) return;
+  if (thread->process->dispositions.Discards(signal.number)) return;
   thread->signals.push_back(signal);
   wake();
 }

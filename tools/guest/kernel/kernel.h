@@ -10,6 +10,7 @@
 #include <cstdint>
 #include <ctime>
 #include <deque>
+#include <expected>
 #include <list>
 #include <map>
 #include <memory>
@@ -36,6 +37,7 @@ class UnixSocket;
 
 struct Process {
   static constexpr int kAlarm = -1;  // in `timers`
+  static constexpr size_t kLongestName = 15;
 
   // Returns null for a descriptor that is not open.
   FilePtr FileOf(int fd) const;
@@ -45,18 +47,20 @@ struct Process {
   // Does nothing for a descriptor that is not open.
   void Close(int fd);
   void SetClosesOnExec(int fd, bool closes);
+  bool is_reaped() const { return host == nullptr && parent == 0; }
 
   int pid = 0;
   int parent = 0;  // 0 for the machine's program, for an orphan, and once it has been reaped
   std::unique_ptr<HostProcess> host;  // null once it has ended
   int wait_status = 0;                // from then on
-  std::string directory = FileSystem::kHome;
-  std::vector<FilePtr> files = {};  // by descriptor
+  InodePtr directory = nullptr;       // null if the guest cannot see it
+  std::vector<FilePtr> files = {};    // by descriptor
   rlimit open_files = {1024, 1 << 20};
   mode_t umask = 022;
-  uint64_t ignored_signals = 0;
+  Dispositions dispositions = {};
   std::set<int> closed_on_exec = {};
-  std::string program = {};  // its path, in an application
+  std::string program = {};  // its path
+  std::string name = {};     // see PR_SET_NAME
   int group = 0;
   int session = 0;
   // A child inherits none of the following.
@@ -117,6 +121,7 @@ struct Thread {
   uint64_t calls_per_delay = 0;  // on average; 0 until it has been drawn
   bool is_late = false;          // its next call has been delayed
   Instant on_time_until{kLongAgo};
+  std::string name = {};  // empty while it has that of its process
 };
 
 class Kernel {
@@ -145,7 +150,7 @@ class Kernel {
     return environment.IsOnIdealDisk(path) ? now() : std::max(now(), environment.SyncedAt(node));
   }
 
-  // Returns what the times of a file become if it changes now. Those of a server stay 0.
+  // Returns what the times of a file become if it changes now.
   timespec FileTime() const;
 
   // Adds a process with its first thread.
@@ -154,14 +159,15 @@ class Kernel {
   // Adds a copy of another kernel's program, whose timers never expire. Returns false if the host
   // has no room for it.
   bool AddCopyOf(const Kernel& original, bool with_disk);
-  // Makes it the machine of that application. REQUIRES: no process runs.
-  void PrepareFor(const Executable& application);
-  // The process has begun to run that program of an application.
+  // Makes it the machine of that program. REQUIRES: no process runs.
+  void PrepareFor(const Executable& program);
+  // The process has begun to run that program.
   void NoteProgram(Process* process, const std::string& path);
   // Does the rest of execve: the process goes on as `host`.
   void ReplaceProgram(Process* process, std::unique_ptr<HostProcess> host, const std::string& path);
-  // Makes /proc/self describe the process.
-  void ShowAsSelf(const Process& process);
+  // Returns FileSystem::Canonical of a name that the caller uses. `base` is the directory of a
+  // relative one.
+  std::expected<std::string, int> Resolve(const Inode* base, const std::string& name, bool follows);
   // Notifies the environment, once for each text. `error` is the errno that the call gets, or 0.
   void ReportIgnored(const std::string& what, int error = 0);
   void End(Process* process, int wait_status);
@@ -185,8 +191,9 @@ class Kernel {
   Rng scheduling;          // draws the delays, and the order of ready events
   FileSystem disk;
   TcpStack tcp;
+  // It decides where a program is placed and how its loops are treated, but not what it may call.
   bool is_application = false;
-  std::map<std::string, UnixSocket*> unix_listeners;  // by name
+  std::map<std::string, UnixSocket*> unix_listeners;  // by inode or abstract name
   std::set<std::string> host_files_read;
   Refusals refusals;
   std::map<std::string, InodePtr> libraries;  // of the host, by path
@@ -202,10 +209,10 @@ class Kernel {
 
  private:
   void EndThreads(Process* process);
+  void NotifyParent(Process* parent, Process* child);
   void Hold(std::deque<PendingSignal>* signals, const PendingSignal& signal) const;
 
   int last_pid_ = 99;
-  int pid_of_self_ = 0;
   std::set<std::string> ignored_;
 };
 

@@ -1,4 +1,4 @@
-// The DNS server of an application's machine. Thread safety: a pure function.
+// The DNS server of a machine. Thread safety: a pure function.
 #ifndef GOSSAMER_TOOLS_GUEST_KERNEL_NAME_SERVER_H_
 #define GOSSAMER_TOOLS_GUEST_KERNEL_NAME_SERVER_H_
 

@@ -1,5 +1,5 @@
-// Refusals decides whether an application has failed because the kernel refused a call that Linux
-// has. Runtimes try many such calls and do without them, so the evidence is that the application
+// Refusals decides whether a program has failed because the kernel refused a call that Linux
+// has. Runtimes try many such calls and do without them, so the evidence is that the program
 // prints the error just after the call, and fails soon after that. Thread safety: none.
 #ifndef GOSSAMER_TOOLS_GUEST_KERNEL_REFUSALS_H_
 #define GOSSAMER_TOOLS_GUEST_KERNEL_REFUSALS_H_

@@ -1,4 +1,4 @@
-// A RouteSocket is a netlink socket with which an application lists its network interfaces: lo, and
+// A RouteSocket is a netlink socket with which a guest lists its network interfaces: lo, and
 // eth0 with the machine's address. Thread safety: none.
 #ifndef GOSSAMER_TOOLS_GUEST_KERNEL_ROUTE_SOCKET_H_
 #define GOSSAMER_TOOLS_GUEST_KERNEL_ROUTE_SOCKET_H_

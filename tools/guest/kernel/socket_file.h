@@ -61,10 +61,13 @@ class SocketFile : public File {
 
   // Returns the pending error, once, or 0.
   virtual int TakeError() { return 0; }
+  virtual bool listening() const { return false; }
   virtual bool connecting() const { return false; }
   virtual bool connected() const = 0;
   virtual SocketAddress own_address() const = 0;
   virtual SocketAddress peer_address() const = 0;
+  // Returns the process at the other end if it is known, or 0.
+  virtual int peer_pid() const { return 0; }
   // Returns the sender that recvfrom reports.
   virtual SocketAddress source_address() const { return ""; }
   virtual int family() const { return AF_INET; }

@@ -1,23 +1,23 @@
-// The files in /etc, /proc, /sys and /dev that describe an application's machine, in place of the
-// host's. Thread safety: none.
+// The files in /etc, /proc, /sys and /dev that describe a machine, in place of the host's. Thread
+// safety: none.
 #ifndef GOSSAMER_TOOLS_GUEST_KERNEL_SYSTEM_FILES_H_
 #define GOSSAMER_TOOLS_GUEST_KERNEL_SYSTEM_FILES_H_
 
-#include <cstdint>
 #include <string>
 
-#include "tools/guest/host/executable.h"
-#include "tools/guest/kernel/file_system.h"
+#include "tools/guest/kernel/kernel.h"
 
 namespace gossamer::guest {
 
 inline constexpr char kMachineName[] = "guest";
 inline constexpr int kUser = 1000;  // also its group
 
-// `ip` is the machine's, in host byte order.
-void InstallSystemFiles(const Executable& application, uint32_t ip, FileSystem* disk);
-// Makes /proc/self describe that process, which is the only one in /proc.
-void InstallProcessFiles(int pid, int parent, const std::string& program, FileSystem* disk);
+// `home` is the user's directory.
+void ShowSystemFiles(const std::string& home, Kernel* kernel);
+// Makes /proc describe the processes as they are now, and /proc/self that one.
+void ShowProcesses(const Process& self, Kernel* kernel);
+// Returns the path, without symbolic links, under which `self` finds the files of a process.
+std::string DirectoryInProc(const Process& process, const Process& self);
 
 }  // namespace gossamer::guest
 

@@ -3,8 +3,10 @@
 #include <sys/socket.h>
 
 #include <algorithm>
+#include <iterator>
 #include <utility>
 
+#include "core/base/hash.h"
 #include "tools/guest/kernel/file_copies.h"
 
 namespace gossamer::guest {
@@ -26,11 +28,38 @@ uint16_t TcpStack::NextEphemeralPort() {
   return static_cast<uint16_t>(kFirstEphemeralPort + ephemeral_ports);
 }
 
+// A listener at the address itself takes precedence over one at all addresses.
+std::vector<TcpSocket*> TcpStack::ListenersAt(std::optional<uint32_t> ip, uint16_t port) const {
+  std::vector<TcpSocket*> exact;
+  std::vector<TcpSocket*> others;
+  for (auto [at, end] = bound.equal_range(port); at != end; ++at) {
+    TcpSocket* const socket = at->second;
+    if (!socket->listening()) continue;
+    if (socket->bound_ip() == ip) exact.push_back(socket);
+    if (socket->bound_ip() == INADDR_ANY || !ip) others.push_back(socket);
+  }
+  return exact.empty() ? others : exact;
+}
+
+// Linux spreads the connections by a hash of their addresses.
+TcpSocket* TcpStack::ChooseListener(std::optional<uint32_t> ip, uint16_t port) {
+  const std::vector<TcpSocket*> listeners = ListenersAt(ip, port);
+  return listeners.empty() ? nullptr : listeners[CombineHash(port, ++choices) % listeners.size()];
+}
+
+// A peer learns from a reset that its data, or its connection, were never taken.
+// SOURCE: https://www.rfc-editor.org/rfc/rfc2525#section-2.17
 TcpSocket::~TcpSocket() {
-  if (connected()) options_.linger_s == 0 ? socket_->ResetOnClose() : socket_->WriteAll(unsent_);
-  if (state_ != State::kListening) return;
-  stack_.listening.erase(port_);
-  if (!stack_.of_application) stack_.environment->streams().Listen(stack_.node, nullptr, port_);
+  if (connected()) {
+    if (options_.linger_s != 0) socket_->WriteAll(unsent_);
+    const bool resets = options_.linger_s == 0 || !input().empty();
+    if (resets && !stack_.is_losing_power) socket_->ResetOnClose();
+  }
+  for (const std::shared_ptr<TcpSocket>& waiting : backlog_) waiting->options_.linger_s = 0;
+  for (auto [at, end] = stack_.bound.equal_range(port_); at != end;)
+    at = at->second == this ? stack_.bound.erase(at) : std::next(at);
+  if (listening() && !stack_.of_application && stack_.ListenersAt(std::nullopt, port_).empty())
+    stack_.environment->streams().Listen(stack_.node, nullptr, port_);
 }
 
 void TcpSocket::At(Instant at, void (TcpSocket::*run)()) {
@@ -49,23 +78,42 @@ int64_t TcpSocket::Bind(const SocketAddress& address) {
   if (own->ip != INADDR_ANY && !own->is_loopback() &&
       own->ip != stack_.environment->IpOf(stack_.node))
     return -EADDRNOTAVAIL;
-  if (stack_.listening.contains(own->port)) return -EADDRINUSE;
+  if (IsTaken(*own)) return -EADDRINUSE;
   port_ = own->port != 0 ? own->port : stack_.NextEphemeralPort();
   bound_ip_ = own->ip;
+  stack_.bound.emplace(port_, this);
   return 0;
 }
 
+// A port is free as soon as its sockets are closed.
+// SOURCE: https://man7.org/linux/man-pages/man7/socket.7.html (SO_REUSEADDR, SO_REUSEPORT)
+bool TcpSocket::IsTaken(InetAddress own) const {
+  const auto [first, end] = stack_.bound.equal_range(own.port);
+  return std::any_of(first, end, [&](const auto& entry) {
+    const TcpSocket& other = *entry.second;
+    const bool overlaps =
+        own.ip == other.bound_ip_ || own.ip == INADDR_ANY || other.bound_ip_ == INADDR_ANY;
+    const bool shares =
+        (options_.reuses_port && other.options_.reuses_port) ||
+        (options_.reuses_address && other.options_.reuses_address && !other.listening());
+    return &other != this && overlaps && !shares;
+  });
+}
+
 int64_t TcpSocket::Listen() {
-  if (state_ != State::kNew) return state_ == State::kListening ? 0 : -EINVAL;
-  if (port_ == 0) port_ = stack_.NextEphemeralPort();
-  if (!stack_.listening.emplace(port_, this).second) return -EADDRINUSE;
+  if (state_ != State::kNew) return listening() ? 0 : -EINVAL;
+  if (port_ == 0) stack_.bound.emplace(port_ = stack_.NextEphemeralPort(), this);
+  if (IsTaken({bound_ip_, port_})) return -EADDRINUSE;
   state_ = State::kListening;
   if (stack_.of_application) return 0;
-  const auto accept = [this](sim::SocketPtr socket) {
-    if (InetAddress{bound_ip_}.is_loopback() && socket->peer_machine() != stack_.node) return;
-    const InetAddress peer = {stack_.environment->IpOf(socket->peer_machine()),
+  const auto accept = [stack = &stack_, port = port_](sim::SocketPtr socket) {
+    // ByteStreams does not say which of the machine's addresses its own processes have used.
+    std::optional<uint32_t> ip;
+    if (socket->peer_machine() != stack->node) ip = stack->environment->IpOf(stack->node);
+    const InetAddress peer = {stack->environment->IpOf(socket->peer_machine()),
                               socket->peer_port()};
-    Enqueue(std::move(socket), peer);
+    if (TcpSocket* const listener = stack->ChooseListener(ip, port))
+      listener->Enqueue(std::move(socket), peer);
   };
   stack_.environment->streams().Listen(stack_.node, accept, port_);
   return 0;
@@ -78,14 +126,19 @@ void TcpSocket::Enqueue(sim::SocketPtr socket, InetAddress peer) {
   accepted->options_ = options_;
   accepted->Adopt(std::move(socket));
   accepted->Open();
-  Changed();
+  if (options_.accept_deferral_s == 0) return Changed();
+  accepted->deferring_listener_ = weak_from_this();
+  accepted->deferred_until_ = now() + Seconds(options_.accept_deferral_s);
+  At(accepted->deferred_until_, &TcpSocket::Changed);
 }
 
 int64_t TcpSocket::Accept(std::shared_ptr<SocketFile>* accepted) {
-  if (state_ != State::kListening) return -EINVAL;
-  if (backlog_.empty()) return -EAGAIN;
-  *accepted = std::move(backlog_.front());
-  backlog_.pop_front();
+  if (!listening()) return -EINVAL;
+  const auto first = std::ranges::find_if(backlog_, &TcpSocket::is_acceptable);
+  if (first == backlog_.end()) return -EAGAIN;
+  (*first)->deferring_listener_.reset();
+  *accepted = std::move(*first);
+  backlog_.erase(first);
   return 0;
 }
 
@@ -103,8 +156,9 @@ int64_t TcpSocket::Connect(const SocketAddress& address) {
   state_ = State::kConnecting;
   connect_began_ = now();
   const bool is_local = stack_.of_application && (peer_.is_loopback() || peer_.ip == own_ip);
-  if (is_local && stack_.listening.contains(peer_.port)) {
-    ConnectInternally(stack_.listening.at(peer_.port));
+  if (TcpSocket* const listener =
+          is_local ? stack_.ChooseListener(peer_.ip, peer_.port) : nullptr) {
+    ConnectInternally(listener);
     return -EINPROGRESS;
   }
   tap_ = environment.OnConnect(stack_.node, peer_.ip, peer_.port);
@@ -173,15 +227,16 @@ void TcpSocket::Open() {
 FilePtr TcpSocket::Copy(FileCopies* copies) const {
   if (state_ != State::kListening) return nullptr;
   auto copy = std::make_shared<TcpSocket>(copies->tcp);
-  copy->port_ = port_;
+  // A probe reaches it whatever its address was.
+  copy->options_.reuses_port = true;
+  copy->Bind(InetAddress{INADDR_ANY, port_}.ToBytes());
   copy->Listen();
   return copy;
 }
 
 SocketAddress TcpSocket::own_address() const {
   const bool is_unconnected = socket_ == nullptr && !connecting();
-  InetAddress own = {is_unconnected ? INADDR_ANY : stack_.environment->IpOf(stack_.node), port_};
-  if (stack_.of_application && is_unconnected) own.ip = bound_ip_;
+  InetAddress own = {is_unconnected ? bound_ip_ : stack_.environment->IpOf(stack_.node), port_};
   if (stack_.of_application && peer_.is_loopback()) own.ip = peer_.ip;
   return own.ToBytes();
 }
@@ -194,6 +249,7 @@ void TcpSocket::ReportEnd() {
 
 void TcpSocket::OnSocketEvent() {
   if (state_ == State::kFailed) return;
+  if (const auto listener = deferring_listener_.lock()) listener->At(now(), &TcpSocket::Changed);
   if (socket_->state() == sim::Socket::State::kFailed) {
     if (!connecting()) return Fail(socket_->timed_out() ? ETIMEDOUT : ECONNRESET);
     return Fail(now() - connect_began_ < sim::kTcpConnectLimit ? ECONNREFUSED : ETIMEDOUT);
@@ -252,7 +308,7 @@ uint32_t TcpSocket::Ready() const {
     case State::kNew:
       return EPOLLOUT | EPOLLHUP;
     case State::kListening:
-      return backlog_.empty() ? 0 : uint32_t{EPOLLIN};
+      return std::ranges::any_of(backlog_, &TcpSocket::is_acceptable) ? uint32_t{EPOLLIN} : 0;
     case State::kConnecting:
       return 0;
     case State::kFailed:

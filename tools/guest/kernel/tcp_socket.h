@@ -16,6 +16,7 @@
 #include <optional>
 #include <string>
 #include <string_view>
+#include <vector>
 
 #include "core/base/time.h"
 #include "sim/node/byte_streams.h"
@@ -29,13 +30,19 @@ class TcpSocket;
 // What the sockets of one machine share. It outlives them.
 struct TcpStack {
   uint16_t NextEphemeralPort();
+  // Returns those that take a connection to this address, or to any of the machine's.
+  std::vector<TcpSocket*> ListenersAt(std::optional<uint32_t> ip, uint16_t port) const;
+  // Returns the one that gets the next connection, or null.
+  TcpSocket* ChooseListener(std::optional<uint32_t> ip, uint16_t port);
 
   uint32_t node = 0;
   Environment* environment = nullptr;
   File::Wake wake;
   bool of_application = false;
-  std::map<uint16_t, TcpSocket*> listening = {};
-  uint16_t ephemeral_ports = 0;  // used so far
+  bool is_losing_power = false;                    // so its sockets close without a reset
+  std::multimap<uint16_t, TcpSocket*> bound = {};  // by bind or listen
+  uint64_t choices = 0;                            // of a listener, so far
+  uint16_t ephemeral_ports = 0;                    // used so far
 };
 
 class TcpSocket final : public SocketFile,
@@ -45,6 +52,9 @@ class TcpSocket final : public SocketFile,
   // SOURCE for the defaults: tcp(7).
   struct Options {
     bool no_delay = false;
+    bool reuses_address = false;
+    bool reuses_port = false;
+    int accept_deferral_s = 0;
     bool keepalive = false;
     int keepalive_idle_s = 7200;
     int keepalive_interval_s = 75;
@@ -73,6 +83,7 @@ class TcpSocket final : public SocketFile,
   sim::SocketPtr ConnectFromHost();
 
   int TakeError() override;
+  bool listening() const override { return state() == State::kListening; }
   bool connecting() const override { return state() == State::kConnecting; }
   bool connected() const override { return state() == State::kOpen; }
   bool has_unacknowledged_output() const {
@@ -89,6 +100,7 @@ class TcpSocket final : public SocketFile,
   }
   SocketAddress own_address() const override;
   SocketAddress peer_address() const override { return peer_.ToBytes(); }
+  uint32_t bound_ip() const { return bound_ip_; }
   InetAddress peer() const { return peer_; }
   const Options& options() const { return options_; }
   void SetOptions(const Options& options);
@@ -105,9 +117,13 @@ class TcpSocket final : public SocketFile,
   Instant now() const { return stack_.environment->scheduler().now(); }
   // Calls the function then, unless the socket is closed before.
   void At(Instant at, void (TcpSocket::*run)());
+  // Says whether another socket keeps this one from that address.
+  bool IsTaken(InetAddress own) const;
   void Adopt(sim::SocketPtr socket);
   // Adds a connection to the queue of this listener.
   void Enqueue(sim::SocketPtr socket, InetAddress peer);
+  // Says whether accept may return this connection. See TCP_DEFER_ACCEPT.
+  bool is_acceptable() const { return now() >= deferred_until_ || (Ready() & EPOLLIN) != 0; }
   void ConnectInternally(TcpSocket* listener);
   // Sends the SYN, unless Environment::RouteTo prevents it.
   void FindPeer();
@@ -128,6 +144,8 @@ class TcpSocket final : public SocketFile,
   uint32_t bound_ip_ = INADDR_ANY;
   InetAddress peer_;
   std::deque<std::shared_ptr<TcpSocket>> backlog_;
+  Instant deferred_until_{kLongAgo};
+  std::weak_ptr<TcpSocket> deferring_listener_;
   sim::SocketPtr socket_;
   std::unique_ptr<StreamTap> tap_;  // may be null
   bool end_reported_ = false;
@@ -144,7 +162,7 @@ class TcpSocket final : public SocketFile,
   size_t unread_bytes_ = 0;  // at the last look
 
   Instant received_at_;  // the last data
-  Instant heard_at_;  // those, or the answer to a probe
+  Instant heard_at_;     // those, or the answer to a probe
   Instant keepalive_due_at_ = kNever;
   int unanswered_probes_ = 0;
 };

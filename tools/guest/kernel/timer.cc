@@ -2,6 +2,9 @@
 
 #include <algorithm>
 
+#include "tools/guest/kernel/file_copies.h"
+#include "tools/guest/kernel/tcp_socket.h"
+
 namespace gossamer::guest {
 
 Duration Timer::Remaining() const {
@@ -35,6 +38,11 @@ int64_t TimerFile::Read(size_t bytes, std::string* to) {
   if (count == 0) return -EAGAIN;
   to->assign(reinterpret_cast<const char*>(&count), sizeof count);
   return sizeof count;
+}
+
+FilePtr TimerFile::Copy(FileCopies* copies) const {
+  return std::make_shared<TimerFile>(&copies->tcp->environment->scheduler(), timer.wall_clock(),
+                                     copies->wake);
 }
 
 }  // namespace gossamer::guest

@@ -26,6 +26,7 @@ class Timer {
   // Says by which clock an absolute time is meant.
   bool wall_clock() const { return wall_clock_; }
   Duration interval() const { return interval_; }
+  Instant deadline() const { return deadline_; }
   bool has_expired() const { return deadline_ <= scheduler_.now(); }
   // Returns the time to the next expiry, or zero if there is none.
   Duration Remaining() const;
@@ -51,7 +52,10 @@ class TimerFile final : public File {
       : File(std::move(wake)), timer(scheduler, wall_clock, [this](Timer*) { Changed(); }) {}
 
   uint32_t Ready() const override { return timer.has_expired() ? uint32_t{EPOLLIN} : 0; }
+  Instant due_at() const override { return timer.has_expired() ? kNever : timer.deadline(); }
   int64_t Read(size_t bytes, std::string* to) override;
+  // The copy is not set.
+  FilePtr Copy(FileCopies* copies) const override;
 
   Timer timer;
 };

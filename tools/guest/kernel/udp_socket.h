@@ -1,4 +1,4 @@
-// A UdpSocket of an application reaches only the name server, which answers at once. Other
+// A UdpSocket reaches only the name server, which answers at once. Other
 // datagrams are dropped and reported. Thread safety: none.
 #ifndef GOSSAMER_TOOLS_GUEST_KERNEL_UDP_SOCKET_H_
 #define GOSSAMER_TOOLS_GUEST_KERNEL_UDP_SOCKET_H_

@@ -1,7 +1,6 @@
 #include "tools/guest/kernel/unix_socket.h"
 
 #include <algorithm>
-#include <filesystem>
 #include <utility>
 
 #include "core/base/words.h"
@@ -15,8 +14,12 @@ constexpr size_t kUnixBufferBytes = 212'992;
 }  // namespace
 
 UnixSocket::~UnixSocket() {
-  if (listening_) kernel_.unix_listeners.erase(name_);
+  if (listening_) kernel_.unix_listeners.erase(key_);
+  for (const std::shared_ptr<UnixSocket>& waiting : backlog_) {
+    if (waiting->peer_ != nullptr) waiting->peer_->error_ = ECONNRESET;
+  }
   if (peer_ == nullptr) return;
+  if (type_ != SOCK_DGRAM && !input_.empty()) peer_->error_ = ECONNRESET;
   peer_->peer_ = nullptr;
   peer_->End(/*input=*/true, /*output=*/true);
 }
@@ -27,12 +30,19 @@ SocketAddress UnixSocket::AddressOf(const std::string& name) {
   return address.append(name).append(name.starts_with('/') ? 1 : 0, '\0');
 }
 
-std::string UnixSocket::NameIn(const SocketAddress& address) const {
-  if (!address.starts_with(AddressOf(""))) return "";
+std::expected<std::string, int> UnixSocket::NameIn(const SocketAddress& address,
+                                                   bool follows) const {
+  if (!address.starts_with(AddressOf("")) || address.size() == sizeof(sa_family_t))
+    return std::unexpected(-EINVAL);
   std::string name = address.substr(sizeof(sa_family_t));
-  if (name.empty() || name.front() == '\0') return name;
-  const std::filesystem::path directory = kernel_.caller->directory;
-  return kernel_.disk.Canonical(directory / name.substr(0, name.find('\0')), /*follows_last=*/true);
+  if (name.front() == '\0') return name;
+  return kernel_.Resolve(kernel_.caller->directory.get(), name.substr(0, name.find('\0')), follows);
+}
+
+std::string UnixSocket::KeyOf(const std::string& name) const {
+  if (!name.starts_with('/')) return name;
+  const InodePtr inode = kernel_.disk.Find(name);
+  return inode == nullptr ? "" : std::to_string(inode->number());
 }
 
 void UnixSocket::Join(UnixSocket* peer) {
@@ -40,40 +50,48 @@ void UnixSocket::Join(UnixSocket* peer) {
   peer_name_ = peer->name_;
   peer->peer_ = this;
   peer->peer_name_ = name_;
+  peer_pid_ = peer->peer_pid_ = kernel_.caller->pid;
   connected_ = peer->connected_ = true;
 }
 
 int64_t UnixSocket::Bind(const SocketAddress& address) {
-  const std::string name = NameIn(address);
-  if (name.empty() || !name_.empty()) return -EINVAL;
-  const int error = name.starts_with('/') ? kernel_.disk.Create(name, /*is_directory=*/false) : 0;
+  const std::expected<std::string, int> name = NameIn(address, /*follows=*/false);
+  if (!name) return name.error();
+  if (!name_.empty()) return -EINVAL;
+  const int error = name->starts_with('/') ? kernel_.disk.Create(*name, /*is_directory=*/false) : 0;
   if (error != 0) return error == -EEXIST ? -EADDRINUSE : error;
-  if (name.starts_with('/')) kernel_.disk.Find(name)->is_socket = true;
-  name_ = name;
+  if (name->starts_with('/')) kernel_.disk.Find(*name)->is_socket = true;
+  name_ = *name;
+  key_ = KeyOf(name_);
   return 0;
 }
 
 int64_t UnixSocket::Listen() {
   if (name_.empty() || connected_) return -EINVAL;
-  listening_ = kernel_.unix_listeners.emplace(name_, this).first->second == this;
-  return listening_ ? 0 : -EADDRINUSE;
+  listening_ = kernel_.unix_listeners.emplace(key_, this).first->second == this;
+  if (!listening_) return -EADDRINUSE;
+  peer_pid_ = kernel_.caller->pid;
+  return 0;
 }
 
 int64_t UnixSocket::Connect(const SocketAddress& address) {
-  const std::string name = NameIn(address);
+  const std::expected<std::string, int> name = NameIn(address, /*follows=*/true);
+  if (!name) return name.error();
   if (connected_) return -EISCONN;
-  if (name.empty() || listening_) return -EINVAL;
-  const auto found = kernel_.unix_listeners.find(name);
+  if (listening_) return -EINVAL;
+  const std::string key = KeyOf(*name);
+  const auto found = kernel_.unix_listeners.find(key);
   if (found == kernel_.unix_listeners.end()) {
     // The C library always tries the name service cache first.
-    if (!name.ends_with("/nscd/socket"))
-      kernel_.ReportIgnored("connect to the Unix socket " + Quoted(name));
-    return name.starts_with('/') && kernel_.disk.Find(name) == nullptr ? -ENOENT : -ECONNREFUSED;
+    if (!name->ends_with("/nscd/socket"))
+      kernel_.ReportIgnored("connect to the Unix socket " + Quoted(*name));
+    return key.empty() ? -ENOENT : -ECONNREFUSED;
   }
   UnixSocket& listener = *found->second;
   UnixSocket& accepted = *listener.backlog_.emplace_back(std::make_shared<UnixSocket>(&kernel_));
-  accepted.name_ = name;
+  accepted.name_ = listener.name_;
   Join(&accepted);
+  peer_pid_ = listener.peer_pid_;
   listener.Changed();
   Changed();
   return 0;
@@ -101,7 +119,7 @@ int64_t UnixSocket::Shutdown(int how) {
 
 int64_t UnixSocket::Peek(size_t bytes, std::string* to) {
   if (!connected_) return -EINVAL;
-  if (input_.empty()) return input_ended_ ? 0 : -EAGAIN;
+  if (input_.empty()) return input_ended_ ? -TakeError() : -EAGAIN;
   if (!boundaries_.empty()) bytes = std::min(bytes, boundaries_.front().end - consumed_bytes_);
   return std::ssize(*to = input_.substr(0, bytes));
 }
@@ -142,6 +160,7 @@ uint32_t UnixSocket::Ready() const {
   uint32_t ready = input_ended_ ? EPOLLIN | EPOLLRDHUP : 0;
   if (input_ended_ && output_ended_) ready |= EPOLLHUP;
   if (!input_.empty()) ready |= EPOLLIN;
+  if (error_ != 0) ready |= EPOLLERR;
   if (peer_ == nullptr || peer_->input_.size() < kUnixBufferBytes) ready |= EPOLLOUT;
   return ready;
 }

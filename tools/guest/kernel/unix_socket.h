@@ -1,4 +1,4 @@
-// A UnixSocket is a socket between the threads and processes of an application. It never reaches a
+// A UnixSocket is a socket between the threads and processes of a machine. It never reaches a
 // socket of the host. Thread safety: none.
 #ifndef GOSSAMER_TOOLS_GUEST_KERNEL_UNIX_SOCKET_H_
 #define GOSSAMER_TOOLS_GUEST_KERNEL_UNIX_SOCKET_H_
@@ -6,9 +6,11 @@
 #include <cstddef>
 #include <cstdint>
 #include <deque>
+#include <expected>
 #include <memory>
 #include <string>
 #include <string_view>
+#include <utility>
 #include <vector>
 
 #include "tools/guest/kernel/kernel.h"
@@ -36,6 +38,9 @@ class UnixSocket final : public SocketFile {
   int64_t Write(std::string_view bytes) override;
   uint32_t Ready() const override;
   size_t unread_bytes() const override { return input_.size(); }
+  int TakeError() override { return std::exchange(error_, 0); }
+  bool listening() const override { return listening_; }
+  int peer_pid() const override { return peer_pid_; }
   bool connected() const override { return connected_; }
   SocketAddress own_address() const override { return AddressOf(name_); }
   SocketAddress peer_address() const override { return AddressOf(peer_name_); }
@@ -56,13 +61,18 @@ class UnixSocket final : public SocketFile {
 
   static SocketAddress AddressOf(const std::string& name);
   // Returns an absolute path, or an abstract name with its leading zero byte.
-  std::string NameIn(const SocketAddress& address) const;
+  std::expected<std::string, int> NameIn(const SocketAddress& address, bool follows) const;
+  // Returns the key in Kernel::unix_listeners, which stays with a file that is renamed.
+  std::string KeyOf(const std::string& name) const;
   void End(bool input, bool output);
 
   Kernel& kernel_;
   const int type_;
   std::string name_;
+  std::string key_;
   std::string peer_name_;
+  int peer_pid_ = 0;  // of a listener, its own
+  int error_ = 0;
   bool listening_ = false;
   bool connected_ = false;
   bool input_ended_ = false;

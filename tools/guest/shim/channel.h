@@ -55,6 +55,19 @@ struct PendingSignal {
   int64_t value = 0;   // of a timer, or the status of a child
 };
 
+// What the simulator has to know of the signal actions of a process. The masks are as from BitOf.
+struct Dispositions {
+  bool Discards(int signal) const {
+    constexpr uint64_t kByDefault =
+        BitOf(SIGCHLD) | BitOf(SIGCONT) | BitOf(SIGURG) | BitOf(SIGWINCH);
+    return ((ignored | (kByDefault & ~handled)) & BitOf(signal)) != 0;
+  }
+
+  uint64_t ignored = 0;  // with SIG_IGN
+  uint64_t handled = 0;
+  bool wants_no_zombies = false;  // SA_NOCLDWAIT
+};
+
 struct SignalActions;
 
 struct alignas(64) Channel {
@@ -67,8 +80,8 @@ struct alignas(64) Channel {
   int32_t host_tid;
   int64_t number;
   int64_t arguments[6];
-  uint64_t blocked_signals;  // by the thread; see BitOf
-  uint64_t ignored_signals;  // by its process. The first thread starts with these two.
+  uint64_t blocked_signals;   // by the thread; see BitOf
+  Dispositions dispositions;  // of its process. The first thread starts with these two.
 
   // The reply.
   int64_t result;  // a negative errno for an error

@@ -298,10 +298,10 @@ int64_t Clone(const Request& request, greg_t* registers) {
   }
   if (id < 0) return Ask({kCloneFailed, {-id}});
   AwaitTurn(&channels[child], Channel::kSimulatorRuns);
-  if (tid == 0) return thread ? id : pid;
-  if ((flags & CLONE_PARENT_SETTID) != 0) *PointerTo<int32_t>(parent_tid) = tid;
-  if ((flags & CLONE_VFORK) != 0) Ask({kAwaitExec, {pid}});
-  return tid;
+  if (tid != 0 && (flags & CLONE_PARENT_SETTID) != 0) *PointerTo<int32_t>(parent_tid) = tid;
+  if (!thread && (flags & CLONE_VFORK) != 0) Ask({kAwaitExec, {pid}});
+  if (!thread) return pid;
+  return tid != 0 ? tid : id;
 }
 
 // Unless the simulator has made the file for this, the mapping is private, so it cannot change.
@@ -427,7 +427,7 @@ void HideFirstThreadId() {
       !InstallFilter(AddressOf(&AfterHostCall), shared->is_application)) {
     HostCall(SYS_exit_group, 1);
   }
-  InheritSignals(channels[0].blocked_signals, channels[0].ignored_signals);
+  InheritSignals(channels[0].blocked_signals, channels[0].dispositions.ignored);
   Attach(0);
   if (!SetBreakpoints(&shared->breakpoints)) HostCall(SYS_exit_group, 1);
   if (shared->is_application) HideFirstThreadId();
@@ -443,7 +443,7 @@ int64_t Ask(const Request& request) {
     const int64_t before_ns = Own()->monotonic_ns;
     State().reads_since_request = 0;
     Own()->number = request.number;
-    Own()->ignored_signals = OwnActions().ignored;
+    Own()->dispositions = OwnActions().dispositions;
     for (size_t i = 0; i < std::size(Own()->arguments); ++i)
       Own()->arguments[i] = request.arguments[i];
     AwaitReply();

@@ -23,10 +23,8 @@ constexpr uint64_t kCrashSignals =
 // A guest cannot block these.
 constexpr uint64_t kOwnSignals = BitOf(SIGSYS) | BitOf(SIGTRAP) | BitOf(kSpinCheckSignal) |
                                  BitOf(kBacktraceSignal) | kCrashSignals;
-constexpr uint64_t kIgnoredByDefault =
-    BitOf(SIGCHLD) | BitOf(SIGCONT) | BitOf(SIGURG) | BitOf(SIGWINCH);
 
-SignalActions process_actions = {{}, kIgnoredByDefault};
+constinit SignalActions process_actions = {};
 
 uint64_t& MaskOf(ucontext_t* context) { return context->uc_sigmask.__val[0]; }
 
@@ -64,10 +62,10 @@ SignalActions& OwnActions() {
 void InheritSignals(uint64_t blocked, uint64_t ignored) {
   const Action ignore = {1, 0, nullptr, 0};
   for (int signal = 1; signal < kSpinCheckSignal; ++signal) {
-    if ((ignored & ~kIgnoredByDefault & BitOf(signal)) != 0)
+    if ((ignored & BitOf(signal)) != 0)
       HostCall(SYS_rt_sigaction, signal, AddressOf(&ignore), 0, sizeof ignore.mask);
   }
-  process_actions.ignored |= ignored;
+  process_actions.dispositions.ignored = ignored;
   SetHostMask(blocked);
 }
 
@@ -135,10 +133,10 @@ int64_t SetAction(int signal, const Action* wanted, Action* old) {
         HostCall(SYS_rt_sigaction, signal, wanted == nullptr ? 0 : AddressOf(&action),
                  AddressOf(old), sizeof action.mask);
     if (result != 0 || wanted == nullptr) return result;
-    const bool ignores =
-        action.handler == 1 || (action.handler == 0 && (bit & kIgnoredByDefault) != 0);
-    uint64_t& ignored = OwnActions().ignored;
-    ignored = ignores ? ignored | bit : ignored & ~bit;
+    Dispositions& all = OwnActions().dispositions;
+    all.ignored = action.handler == 1 ? all.ignored | bit : all.ignored & ~bit;
+    all.handled = action.handler > 1 ? all.handled | bit : all.handled & ~bit;
+    if (signal == SIGCHLD) all.wants_no_zombies = (action.flags & SA_NOCLDWAIT) != 0;
     return 0;
   }
   const bool crash = (bit & kCrashSignals) != 0;

@@ -24,7 +24,7 @@ struct Action {
 // What a process has set with sigaction, beyond what the host's kernel keeps.
 struct SignalActions {
   Action of_crashes[SIGSEGV + 1];  // by signal
-  uint64_t ignored;
+  Dispositions dispositions;
 };
 
 SignalActions& OwnActions();

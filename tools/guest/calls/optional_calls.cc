@@ -1,4 +1,4 @@
-// The system calls that only applications have.
+// The system calls that have a fixed result or no effect, and the names of some that are missing.
 #include <linux/capability.h>
 #include <sys/syscall.h>
 #include <sys/times.h>
@@ -52,10 +52,7 @@ Result SetIds(Call& call) {
   return 0;
 }
 
-Result WithoutEffect(Call& call) {
-  call.kernel.ReportIgnored(std::string(FindSystemCall(call.thread.channel->number)->name));
-  return 0;
-}
+Result WithoutEffect(Call& call) { return call.Ignored("", 0); }
 
 // Each watch gets its own ID, and none ever reports a change.
 Result AddWatch(Call& call) {
@@ -64,15 +61,9 @@ Result AddWatch(Call& call) {
   return ++call.kernel.watches;
 }
 
-Result NotSimulated(Call& call) {
-  const std::string name(FindSystemCall(call.thread.channel->number)->name);
-  return call.Fail({Failure::Kind::kUnsupported, "the system call " + name + " is not simulated"});
-}
-
 constexpr int64_t kFchmodat2 = 452;  // older headers lack it
 
-constexpr SystemCall kApplicationCalls[] = {
-    {SYS_execve, "execve", ExecuteProgram},
+constexpr SystemCall kOptionalCalls[] = {
     {SYS_clock_getres, "clock_getres", GetResolution},
     {SYS_times, "times", GetTimes},
     {SYS_capget, "capget", GetCapabilities},
@@ -117,37 +108,51 @@ constexpr SystemCall kApplicationCalls[] = {
     {SYS_listxattr, "listxattr", Always<0>},
     {SYS_llistxattr, "llistxattr", Always<0>},
     {SYS_flistxattr, "flistxattr", Always<0>},
-    // A kernel may lack these, or a container forbid them.
+    // Go falls back to read and write only after the error of a file that cannot be spliced.
+    {SYS_splice, "splice", [](Call& c) { return c.Ignored("", -EINVAL); }},
+    // A call without a row is missing too, but the report has only its number.
+    {SYS_chroot, "chroot", Missing},
     {SYS_epoll_pwait2, "epoll_pwait2", Missing},
+    {SYS_execveat, "execveat", Missing},
     {kFchmodat2, "fchmodat2", Missing},
     {SYS_get_mempolicy, "get_mempolicy", Missing},
+    {SYS_io_setup, "io_setup", Missing},
     {SYS_io_uring_setup, "io_uring_setup", Missing},
+    {SYS_ioprio_get, "ioprio_get", Missing},
+    {SYS_ioprio_set, "ioprio_set", Missing},
     {SYS_mbind, "mbind", Missing},
     {SYS_membarrier, "membarrier", Missing},
     {SYS_memfd_create, "memfd_create", Missing},
     {SYS_mincore, "mincore", Missing},
+    {SYS_mlock2, "mlock2", Missing},
+    {SYS_mlockall, "mlockall", Missing},
+    {SYS_mq_open, "mq_open", Missing},
+    {SYS_msgget, "msgget", Missing},
+    {SYS_munlockall, "munlockall", Missing},
     {SYS_openat2, "openat2", Missing},
     {SYS_perf_event_open, "perf_event_open", Missing},
     {SYS_pidfd_open, "pidfd_open", Missing},
     {SYS_preadv2, "preadv2", Missing},
+    {SYS_ptrace, "ptrace", Missing},
     {SYS_pwritev2, "pwritev2", Missing},
+    {SYS_readahead, "readahead", Missing},
     {SYS_recvmmsg, "recvmmsg", Missing},
     {SYS_renameat2, "renameat2", Missing},
-    {SYS_splice, "splice", Missing},
-    // These are here for their names.
-    {SYS_chroot, "chroot", NotSimulated},
-    {SYS_execveat, "execveat", NotSimulated},
-    {SYS_mq_open, "mq_open", NotSimulated},
-    {SYS_msgget, "msgget", NotSimulated},
-    {SYS_ptrace, "ptrace", NotSimulated},
-    {SYS_semget, "semget", NotSimulated},
-    {SYS_shmget, "shmget", NotSimulated},
-    {SYS_signalfd4, "signalfd4", NotSimulated},
-    {SYS_unshare, "unshare", NotSimulated},
+    {SYS_sched_getattr, "sched_getattr", Missing},
+    {SYS_sched_setattr, "sched_setattr", Missing},
+    {SYS_seccomp, "seccomp", Missing},
+    {SYS_semget, "semget", Missing},
+    {SYS_set_mempolicy, "set_mempolicy", Missing},
+    {SYS_shmget, "shmget", Missing},
+    {SYS_signalfd4, "signalfd4", Missing},
+    {SYS_tee, "tee", Missing},
+    {SYS_unshare, "unshare", Missing},
+    {SYS_userfaultfd, "userfaultfd", Missing},
+    {SYS_vmsplice, "vmsplice", Missing},
 };
 
 }  // namespace
 
-std::span<const SystemCall> ApplicationCalls() { return kApplicationCalls; }
+std::span<const SystemCall> OptionalCalls() { return kOptionalCalls; }
 
 }  // namespace gossamer::guest
