@@ -41,7 +41,8 @@ Result StoreStatus(Call& call, mode_t type, const Inode* inode, uint64_t address
   struct stat status = {};
   status.st_mode = type | (inode != nullptr ? PermissionsOf(*inode) : 0644);
   status.st_nlink = 1;
-  status.st_rdev = device;
+  // grep prints nothing if its output has the inode number of /dev/null.
+  status.st_ino = status.st_rdev = device;
   status.st_blksize = kBlockBytes;
   status.st_uid = status.st_gid = kUser;
   if (inode != nullptr) {

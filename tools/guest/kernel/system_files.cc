@@ -65,7 +65,7 @@ void ShowProcess(const Process& process, const Process& self, Kernel* kernel) {
   disk.ShowDirectory(directory);
   disk.ShowFile(directory + "/stat",
                 absl::StrFormat("%d (%s) %c %d %d %d 0 -1 0 0 0 0 0 0 0 0 0 20 0 %d 0 0 67108864 "
-                                "16384 0 0 0 0 0 0 0 0 0 0 0 0 0 17 0 0 0 0 0 0 0 0 0 0 0 0 0\n",
+                                "16384 0 0 0 0 0 0 0 0 0 0 0 0 0 17 0 0 0 0 0 0 0 0 0 0 0 0 0 0\n",
                                 process.pid, process.name, state.front(), parent, process.group,
                                 process.session, threads));
   disk.ShowFile(directory + "/statm", "16384 16384 0 0 0 0 0\n");
