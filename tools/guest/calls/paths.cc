@@ -43,12 +43,13 @@ InodePtr FindLibrary(Kernel* kernel, const std::string& path) {
   return kernel->libraries[path] = std::move(inode);
 }
 
-// Sanitizers read their options and the layout of their memory there.
-InodePtr FindProcFile(const Call& call, const std::filesystem::path& path) {
-  const std::string name = path.filename();
+// Sanitizers read their options and the layout of their memory there. Abseil names the frames of a
+// backtrace with the copy below task/.
+InodePtr FindProcFile(const Call& call, const std::string& path) {
+  const std::string name = std::filesystem::path(path).filename();
   if (name != "maps" && name != "environ" && name != "cmdline") return nullptr;
   const auto process = std::ranges::find_if(call.kernel.processes, [&](const Process& one) {
-    return one.host != nullptr && path.parent_path() == DirectoryInProc(one, call.process);
+    return one.host != nullptr && path.starts_with(DirectoryInProc(one, call.process) + "/");
   });
   if (process == call.kernel.processes.end()) return nullptr;
   std::ifstream file(absl::StrCat("/proc/", process->host->pid(), "/", name), std::ios::binary);
