@@ -69,7 +69,6 @@ bool IsTimerClock(int clock) {
 }
 
 Result MakeTimer(Call& call) {
-  if (!call.kernel.is_application) return call.Unsupported("in a server");
   int id = 0;
   while (call.process.timers.contains(id)) ++id;
   PendingSignal signal = {SIGALRM, SI_TIMER, id, id};
@@ -91,8 +90,6 @@ Result MakeTimer(Call& call) {
 }
 
 Result MakeTimerFile(Call& call) {
-  // A server falls back to the timeouts of its event loop.
-  if (!call.kernel.is_application) return -ENOSYS;
   if (!IsTimerClock(call.Int(0)) || (call.Int(1) & ~(TFD_NONBLOCK | TFD_CLOEXEC)) != 0)
     return -EINVAL;
   return call.Open(std::make_shared<TimerFile>(&call.kernel.environment.scheduler(),
