@@ -24,6 +24,8 @@ inline constexpr size_t kLightHeaderBytes = 16;
 inline constexpr size_t kGossipBytes = 104;
 // Largest frame: the largest PUBLISH that a server with default limits relays, with headers.
 inline constexpr size_t kMaxFrameBytes = (size_t{512} << 20) + 8192;
+// Largest frame of a type that carries no payload of a client or module.
+inline constexpr size_t kMaxControlFrameBytes = size_t{16} << 20;
 
 // Why a frame was refused. The first two errors close the link, the others keep it. SOURCE:
 // core/bus/WIRE.md 7.

@@ -101,6 +101,9 @@ struct AddBody {
     sum->Add(Word(module.module_id.data()), module.type);
     sum->Add(HashText(module.payload), 0);
   }
+  void operator()(const VoteNack& nack) const {
+    sum->Add(nack.epoch.value, static_cast<uint64_t>(nack.reason));
+  }
   void operator()(const UnknownBody& unknown) const { sum->Add(HashText(unknown.body), 0); }
 };
 

@@ -12,12 +12,6 @@
 namespace gossamer {
 namespace {
 
-bool HasLightForm(uint16_t type) {
-  return type == static_cast<uint16_t>(MessageType::kPublish) ||
-         type == static_cast<uint16_t>(MessageType::kPublishShard) ||
-         type == static_cast<uint16_t>(MessageType::kModule);
-}
-
 // The checks that need no look into the body.
 FrameError CheckPrefix(ByteSpan frame) {
   if (frame.size() < layout::kPrefixBytes) return FrameError::kBadLength;
@@ -29,7 +23,7 @@ FrameError CheckPrefix(ByteSpan frame) {
   if (length < (light ? kLightHeaderBytes : kHeaderBytes) || length > kMaxFrameBytes) {
     return FrameError::kBadLength;
   }
-  if (light && !HasLightForm(PeekType(frame))) return FrameError::kLightNotAllowed;
+  if (light && !layout::CarriesPayload(PeekType(frame))) return FrameError::kLightNotAllowed;
   if (length != frame.size()) return FrameError::kWrongLength;
   if (LoadBig16(frame.data() + layout::kVersion) != layout::kProtocolVersion) {
     return FrameError::kBadVersion;
@@ -53,6 +47,12 @@ bool ReadText(ByteSpan payload, std::string* text) {
 bool ReadPort(ByteSpan payload, uint16_t* port) {
   if (payload.size() != layout::extension::kPortPayload) return false;
   *port = LoadBig16(payload.data());
+  return true;
+}
+
+bool ReadPriority(ByteSpan payload, uint32_t* priority) {
+  if (payload.size() != layout::extension::kPriorityPayload) return false;
+  *priority = LoadBig32(payload.data());
   return true;
 }
 
@@ -103,6 +103,8 @@ bool ReadExtension(uint16_t type, ByteSpan payload, Extensions* extensions) {
       return ReadPort(payload, &extensions->client_tls_port);
     case layout::extension::kAvailabilityZone:
       return ReadText(payload, &extensions->availability_zone);
+    case layout::extension::kReplicaPriority:
+      return ReadPriority(payload, &extensions->replica_priority);
     default:
       return AddUnknown(type, payload, extensions);
   }
@@ -170,6 +172,9 @@ class Filler {
       ReadPublish(publish);
     } else if (auto* module = std::get_if<ModulePayload>(&message_->body)) {
       ReadModule(module);
+    } else if (auto* nack = std::get_if<VoteNack>(&message_->body)) {
+      nack->epoch.value = LoadBig64(body_.data() + layout::nack::kEpoch);
+      nack->reason = static_cast<NackReason>(body_[layout::nack::kReason]);
     } else if (auto* unknown = std::get_if<UnknownBody>(&message_->body)) {
       unknown->body = Text(body_.data(), body_.size());
     }
@@ -334,6 +339,8 @@ FrameError CheckBody(MessageType type, ByteSpan frame, ByteSpan body, Extensions
       return exactly(layout::update::kBytes);
     case MessageType::kModule:
       return CheckModule(body);
+    case MessageType::kAuthNack:
+      return exactly(layout::nack::kBytes);
   }
   return FrameError::kNone;
 }

@@ -24,6 +24,11 @@ class ExtensionWriter {
     if (port == 0) return;
     StoreBig16(Begin(type, layout::extension::kPortPayload), port);
   }
+  void Priority(uint32_t priority) {
+    if (priority == 0) return;
+    StoreBig32(Begin(layout::extension::kReplicaPriority, layout::extension::kPriorityPayload),
+               priority);
+  }
   void Unknown(const UnknownExtension& extension) {
     uint8_t* payload = Begin(extension.type, extension.payload.size());
     std::memcpy(payload, extension.payload.data(), extension.payload.size());
@@ -66,6 +71,7 @@ void EncodeExtensions(const Extensions& extensions, uint8_t* out) {
   for (const UnknownExtension& extension : extensions.unknown) writer.Unknown(extension);
   for (const ForgottenNode& forgotten : extensions.forgotten) writer.Forgotten(forgotten);
   if (extensions.shard_id) writer.Shard(*extensions.shard_id);
+  writer.Priority(extensions.replica_priority);
 }
 
 void StoreName(const NameTable& names, NodeKey key, uint8_t* out) {
@@ -169,6 +175,10 @@ struct EncodeBody {
     StoreBig32(body + layout::module::kLength, static_cast<uint32_t>(module.payload.size()));
     body[layout::module::kType] = module.type;
     std::memcpy(body + layout::module::kData, module.payload.data(), module.payload.size());
+  }
+  void operator()(const VoteNack& nack) const {
+    StoreBig64(body + layout::nack::kEpoch, nack.epoch.value);
+    body[layout::nack::kReason] = static_cast<uint8_t>(nack.reason);
   }
   void operator()(const UnknownBody& unknown) const {
     std::memcpy(body, unknown.body.data(), unknown.body.size());

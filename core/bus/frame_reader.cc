@@ -74,6 +74,8 @@ FrameError FrameReader::ReadPrefix() {
   if (length < (light ? kLightHeaderBytes : kHeaderBytes) || length > max_frame_bytes_) {
     return FrameError::kBadLength;
   }
+  if (length > kMaxControlFrameBytes && !layout::CarriesPayload(PeekType(BytesOf(buffer_))))
+    return FrameError::kBadLength;
   need_ = length;
   return FrameError::kNone;
 }

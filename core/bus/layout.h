@@ -20,6 +20,13 @@ inline constexpr uint16_t kLightBit = 0x8000;
 // Enough of a frame to know its signature, length and type.
 inline constexpr size_t kPrefixBytes = 14;
 
+// True for the types that carry a payload of a client or module. Only they have a light form.
+constexpr bool CarriesPayload(uint16_t type) {
+  return type == static_cast<uint16_t>(MessageType::kPublish) ||
+         type == static_cast<uint16_t>(MessageType::kPublishShard) ||
+         type == static_cast<uint16_t>(MessageType::kModule);
+}
+
 // The normal header. The light header has the first five fields at the same places, without `port`.
 inline constexpr size_t kSignature = 0;
 inline constexpr size_t kTotalLength = 4;
@@ -90,10 +97,12 @@ inline constexpr uint16_t kClientIpv6 = 5;
 inline constexpr uint16_t kClientPort = 6;
 inline constexpr uint16_t kClientTlsPort = 7;
 inline constexpr uint16_t kAvailabilityZone = 8;
+inline constexpr uint16_t kReplicaPriority = 9;
 
 inline constexpr size_t kForgottenNodePayload = kNameLength + 8;
 inline constexpr size_t kShardIdPayload = kNameLength;
 inline constexpr size_t kPortPayload = 8;
+inline constexpr size_t kPriorityPayload = 8;
 
 constexpr size_t Padded(size_t size) { return (size + kAlignment - 1) & ~(kAlignment - 1); }
 }  // namespace extension
@@ -122,6 +131,12 @@ inline constexpr size_t kBytes = 2096;
 
 static_assert(kSlotBitmap + SlotSet::kBytes == kBytes);
 }  // namespace update
+
+namespace nack {
+inline constexpr size_t kEpoch = 0;
+inline constexpr size_t kReason = 8;
+inline constexpr size_t kBytes = 16;
+}  // namespace nack
 
 namespace module {
 inline constexpr size_t kId = 0;

@@ -19,10 +19,10 @@ class ExtensionTotals {
     One(text.size() + 1);
     Hash(type, HashText(text));
   }
-  void Port(uint16_t type, uint16_t port) {
-    if (port == 0) return;
-    One(layout::extension::kPortPayload);
-    Hash(type, port);
+  void Number(uint16_t type, uint32_t number, size_t payload) {
+    if (number == 0) return;
+    One(payload);
+    Hash(type, number);
   }
   void Id(uint16_t type, std::string_view id, uint64_t more, size_t payload) {
     One(payload);
@@ -67,14 +67,15 @@ SharedExtensions::SharedExtensions(Extensions value) : value_(std::move(value)) 
   totals.Text(kHumanNodename, value_.human_nodename);
   totals.Text(kClientIpv4, value_.client_ipv4);
   totals.Text(kClientIpv6, value_.client_ipv6);
-  totals.Port(kClientPort, value_.client_port);
-  totals.Port(kClientTlsPort, value_.client_tls_port);
+  totals.Number(kClientPort, value_.client_port, kPortPayload);
+  totals.Number(kClientTlsPort, value_.client_tls_port, kPortPayload);
   totals.Text(kAvailabilityZone, value_.availability_zone);
   for (const UnknownExtension& extension : value_.unknown) totals.Unknown(extension);
   for (const ForgottenNode& forgotten : value_.forgotten) {
     totals.Id(kForgottenNode, forgotten.node.view(), forgotten.ttl_s, kForgottenNodePayload);
   }
   if (value_.shard_id) totals.Id(kShardId, value_.shard_id->view(), 0, kShardIdPayload);
+  totals.Number(kReplicaPriority, value_.replica_priority, kPriorityPayload);
   GOSSAMER_CHECK(totals.count() <= UINT16_MAX && totals.length() <= UINT32_MAX);
   count_ = static_cast<uint16_t>(totals.count());
   encoded_length_ = static_cast<uint32_t>(totals.length());

@@ -98,7 +98,7 @@ struct UnknownExtension {
   friend bool operator==(const UnknownExtension&, const UnknownExtension&) = default;
 };
 
-// The ping extensions of one heartbeat. A text that is not among them is empty, a port is 0. They
+// The ping extensions of one heartbeat. A text that is not among them is empty, a number is 0. They
 // are encoded in one order, whatever order they arrived in; of a repeated extension the last one
 // counts. SOURCE: core/bus/WIRE.md 4.2.
 struct Extensions {
@@ -112,6 +112,7 @@ struct Extensions {
   std::vector<ForgottenNode> forgotten;
   std::optional<ShardId> shard_id;
   std::vector<UnknownExtension> unknown;
+  uint32_t replica_priority = 0;
 
   friend bool operator==(const Extensions&, const Extensions&) = default;
 };
@@ -185,6 +186,13 @@ struct ModulePayload {
   friend bool operator==(const ModulePayload&, const ModulePayload&) = default;
 };
 
+// AUTH_NACK: the sender refuses the request for votes in `epoch`.
+struct VoteNack {
+  Epoch epoch;
+  NackReason reason = {};
+  friend bool operator==(const VoteNack&, const VoteNack&) = default;
+};
+
 // AUTH_REQUEST, AUTH_ACK, MFSTART: the header says it all.
 struct NoBody {
   friend bool operator==(const NoBody&, const NoBody&) = default;
@@ -204,7 +212,8 @@ struct Message {
   MessageType type = MessageType::kPing;
   bool light = false;  // 16-byte header: `header` is not on the wire and keeps its defaults
   Header header;
-  std::variant<NoBody, Heartbeat, Fail, SlotUpdate, Publish, ModulePayload, UnknownBody> body;
+  std::variant<NoBody, Heartbeat, Fail, SlotUpdate, Publish, ModulePayload, UnknownBody, VoteNack>
+      body;
 
   // Set by Seal. Length on the wire in bytes; fixed hash of everything that the bytes say, names by
   // name.

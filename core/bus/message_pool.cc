@@ -53,6 +53,9 @@ void MakeBody(MessageType type, Message* message) {
     case MessageType::kModule:
       message->body.emplace<ModulePayload>();
       return;
+    case MessageType::kAuthNack:
+      message->body.emplace<VoteNack>();
+      return;
   }
   message->body.emplace<UnknownBody>();
 }
@@ -71,6 +74,7 @@ struct BodyLength {
   uint64_t operator()(const ModulePayload& module) const {
     return layout::module::kData + module.payload.size();
   }
+  uint64_t operator()(const VoteNack&) const { return layout::nack::kBytes; }
   uint64_t operator()(const UnknownBody& unknown) const { return unknown.body.size(); }
 };
 
@@ -87,6 +91,7 @@ struct BodyMemory {
     return publish.channel.capacity() + publish.message.capacity();
   }
   size_t operator()(const ModulePayload& module) const { return module.payload.capacity(); }
+  size_t operator()(const VoteNack&) const { return 0; }
   size_t operator()(const UnknownBody& unknown) const { return unknown.body.capacity(); }
 };
 

@@ -26,6 +26,8 @@ std::string_view MessageTypeName(MessageType type) {
       return "module";
     case MessageType::kPublishShard:
       return "publishshard";
+    case MessageType::kAuthNack:
+      return "auth-nack";
   }
   return "unknown";
 }

@@ -25,8 +25,20 @@ enum class MessageType : uint16_t {
   kMfStart = 8,
   kModule = 9,
   kPublishShard = 10,
+  kAuthNack = 11,
 };
-inline constexpr size_t kMessageTypes = 11;
+inline constexpr size_t kMessageTypes = 12;
+
+// Why a voter refuses its vote in an AUTH_NACK. A peer may send other values.
+enum class NackReason : uint8_t {
+  kNotSafe = 1,
+  kOldEpoch = 2,
+  kAlreadyVoted = 3,
+  kCandidateIsPrimary = 4,
+  kNoPrimary = 5,
+  kPrimaryUp = 6,
+  kStaleConfig = 7,
+};
 
 // The name of `type` in CLUSTER INFO's counters ("auth-req"), or "unknown".
 std::string_view MessageTypeName(MessageType type);
@@ -51,6 +63,7 @@ inline constexpr uint16_t kExtensions = 0x0400;
 inline constexpr uint16_t kLightPublish = 0x0800;
 inline constexpr uint16_t kLightModule = 0x1000;  // also: tolerates repeated MEETs
 inline constexpr uint16_t kMyPrimaryFail = 0x2000;
+inline constexpr uint16_t kVoteNacks = 0x4000;  // it reads AUTH_NACK
 }  // namespace flag
 
 // Bits of mflags[0]. SOURCE: core/bus/WIRE.md 6.

@@ -9,6 +9,7 @@
 #include "core/cluster/protocol/elections/election.h"
 #include "core/cluster/protocol/elections/fencing.h"
 #include "core/cluster/protocol/elections/manual_failover.h"
+#include "core/cluster/protocol/elections/nacks.h"
 #include "core/cluster/protocol/elections/reelection.h"
 #include "core/cluster/protocol/epochs.h"
 #include "core/cluster/protocol/failure_detector.h"
@@ -69,6 +70,7 @@ void LearnCapabilities(Turn& t, LinkId link, NodeKey sender, const Header& heade
   if (s.rules.light_publish) learned |= flag::kLightPublish;
   if (s.rules.light_module) learned |= flag::kLightModule;
   if (s.rules.my_primary_fail_flag) learned |= flag::kMyPrimaryFail;
+  if (s.rules.vote_nacks) learned |= flag::kVoteNacks;
   const uint16_t now_set = s.peers.flags(sender);
   const auto next = static_cast<uint16_t>((now_set & ~learned) | (header.flags & learned));
   if (next != now_set) s.peers.ReplaceFlags(sender, next);
@@ -108,6 +110,8 @@ void Dispatch(Turn& t, NodeKey sender, const MessageRef& message) {
       return HandleVoteRequest(t, sender, message->header);
     case MessageType::kAuthAck:
       return HandleVote(t, sender, message->header);
+    case MessageType::kAuthNack:
+      return HandleNack(t, sender, std::get<VoteNack>(message->body));
     case MessageType::kUpdate:
       return HandleUpdate(t, sender, std::get<SlotUpdate>(message->body));
     case MessageType::kMfStart:
@@ -168,7 +172,7 @@ ClusterNode::ClusterNode(const ClusterOptions& options, const Rules& rules, Host
   } else {
     StartFresh(t);
   }
-  state_.next_cron = t.ms;
+  state_.next_cron = state_.saves.last_saved = t.ms;
   EndBatch(now, out);
 }
 
@@ -195,12 +199,14 @@ void ClusterNode::OnLinkUp(Now now, LinkId link, const LinkPeer& peer, Effects* 
   if (link.inbound()) {
     if (!s.links.AddInbound(link)) {
       t.out->Add(Close{link});
-    } else if (s.rules.silent_links_end) {
-      s.silent_links.push_back({link, t.ms});
+      return;
     }
+    ++s.stats.links_accepted;
+    if (s.rules.silent_links_end) s.silent_links.push_back({link, t.ms});
     return;
   }
   if (!s.links.Contains(link)) return;
+  ++s.stats.links_opened;
   const NodeKey node = s.links.peer(link);
   s.peers.ClearMark(node, mark::kRefuses);
   // A new link does not restart the clock by which the node is suspected.
@@ -265,6 +271,13 @@ void ClusterNode::OnQueue(Now now, LinkId link, uint64_t bytes, Effects* out) {
 void ClusterNode::OnConfig(Now now, const ClusterOptions& options, Effects* out) {
   Turn t(state_, now, out);
   const int64_t lease_ms = LeaseMs(state_);
+  const bool released = state_.options.replica_no_failover && !options.replica_no_failover;
+  if (released && state_.rules.election_on_config && state_.my_primary().valid() &&
+      state_.peers.Has(state_.my_primary(), flag::kFail))
+    t.Todo(todo::kElection);
+  if (state_.rules.extension_priority &&
+      options.replica_priority != state_.options.replica_priority)
+    t.Todo(todo::kBroadcastPong);
   state_.options = options;
   if (LeaseMs(state_) != lease_ms) NoteLeaseLength(t);
   state_.peers.WakeAll();
@@ -331,7 +344,7 @@ void ClusterNode::EndBatch(Now now, Effects* out) {
     Ticket ticket = s.vote_ticket;
     if (ticket.value == 0) ticket = {++s.tickets};
     s.vote_ticket = {};
-    if (fsync) claim = ticket;
+    if (fsync && !s.saves_in_background()) claim = ticket;
     RequestSave(t, {ticket, fsync});
   }
   if (take(todo::kBroadcastPong)) BroadcastPong(t, /*local_replicas_only=*/false, claim);
@@ -371,6 +384,7 @@ std::string ClusterNode::SerializeState(Now now) const {
   NodesConfFormat format;
   format.client_ports = state_.rules.extension_client_ports;
   format.availability_zone = state_.rules.extension_zone;
+  format.replica_priority = state_.rules.extension_priority;
   return WriteNodesConf(Serialize(now), format);
 }
 

@@ -1,6 +1,7 @@
 #include "core/cluster/snapshot.h"
 
 #include <algorithm>
+#include <array>
 #include <cstdint>
 #include <utility>
 
@@ -14,7 +15,7 @@
 namespace gossamer {
 namespace {
 
-constexpr uint32_t kFormat = 10;
+constexpr uint32_t kFormat = 11;
 // Logs of released servers have this format: without claims, and with a ring of rows or whole
 // lines.
 constexpr uint32_t kOldestFormat = 2;
@@ -43,11 +44,12 @@ void DescribeElection(Archive& a, Self& e) {
     plan.best_ranked, e.reason);
   DescribeTime(a, e.reason_logged);
   if (a.format() >= 9) a(plan.earlier_retries);
+  if (a.format() >= 11) a(e.refusers);
   Limit(a, request.retries, int64_t{0}, kMaxRetries);
   Limit(a, plan.earlier_retries, int64_t{0}, kMaxRetries);
   Limit(a, plan.rank, int64_t{0}, kMaxSnapshotNodes);
   Limit(a, plan.failed_primary_rank, int64_t{0}, kMaxSnapshotNodes);
-  Limit(a, e.reason, CantFailover::kNone, CantFailover::kNewToPrimary);
+  Limit(a, e.reason, CantFailover::kNone, CantFailover::kNoData);
   if constexpr (Archive::kReads) {
     if (plan.at != kLongAgo) e.plan = plan;
     if (requested) e.request = request;
@@ -70,12 +72,29 @@ void DescribeHealth(Archive& a, Self& h) {
   Limit(a, h.reason, StateReason::kNone, StateReason::kDataCheck);
 }
 
+// Before format 11, AUTH_NACK is among the unknown types.
+template <class Archive, class Self>
+void DescribeCounts(Archive& a, Self& counts) {
+  if constexpr (Archive::kReads) {
+    if (a.format() < 11) {
+      std::array<uint64_t, static_cast<size_t>(MessageType::kAuthNack) + 1> old{};
+      a(old);
+      std::copy(old.begin(), old.end() - 1, counts.begin());
+      counts.back() = old.back();
+      return;
+    }
+  }
+  a(counts);
+}
+
 template <class Archive, class Self>
 void DescribeStats(Archive& a, Self& s) {
-  a(s.sent, s.received, s.bytes_sent, s.bytes_received, s.pubsub_bytes_sent,
-    s.pubsub_bytes_received, s.module_bytes_sent, s.module_bytes_received, s.gossip_entries_sent,
-    s.gossip_entries_received, s.link_buffer_exceeded, s.bad_frames, s.epochs_refused,
-    s.nodes_refused);
+  DescribeCounts(a, s.sent);
+  DescribeCounts(a, s.received);
+  a(s.bytes_sent, s.bytes_received, s.pubsub_bytes_sent, s.pubsub_bytes_received,
+    s.module_bytes_sent, s.module_bytes_received, s.gossip_entries_sent, s.gossip_entries_received,
+    s.link_buffer_exceeded, s.bad_frames, s.epochs_refused, s.nodes_refused);
+  if (a.format() >= 11) a(s.links_accepted, s.links_opened);
 }
 
 // Reads the ring of format 2, which holds the numbers of runs that are all equally long.
@@ -363,6 +382,7 @@ void DescribeFields(Archive& a, Self& saves) {
   DescribeTime(a, saves.failing_since);
   DescribeTime(a, saves.handover_asked);
   DescribeTime(a, saves.failure_reported);
+  if (a.format() >= 11) DescribeTime(a, saves.last_saved);
 }
 
 template <class Archive, MaybeConst<RowRun> Self>
@@ -379,6 +399,7 @@ template <class Archive, MaybeConst<Extensions> Self>
 void DescribeFields(Archive& a, Self& x) {
   a(x.hostname, x.human_nodename, x.client_ipv4, x.client_ipv6, x.client_port, x.client_tls_port,
     x.availability_zone, x.forgotten, x.shard_id, x.unknown);
+  if (a.format() >= 11) a(x.replica_priority);
 }
 
 bool CanSnapshot(const ClusterNode& node) { return node.state().tables->pool.live() == 0; }

@@ -31,7 +31,7 @@ std::string ValuesOf(const Directive& directive) {
 std::string ValuesOf(const OptionInfo& option) {
   switch (option.type) {
     case OptionType::kYesNo:
-      return "yes, no";
+      return option.words.empty() ? "yes, no" : "yes, no, " + std::string(option.words);
     case OptionType::kBytes:
       return "bytes";
     case OptionType::kText:

@@ -264,6 +264,7 @@ void PerfettoWriter::Mark(Instant at, NodeIndex node, const Event& event) {
       return Put(at, node, "election", "election expired",
                  {EpochNote(event.epoch), Number("votes", event.value)});
     case EventType::kElectionRestarted:
+      if (event.value != 0) return Put(at, node, "election", "election refused", {});
       return Put(at, node, "election", "election restarted", {{"newer claim", Name(event.other)}});
     case EventType::kBecameReplica:
       return Put(at, node, "role", "becomes a replica", {{"primary", Name(event.subject)}});

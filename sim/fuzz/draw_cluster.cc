@@ -73,6 +73,7 @@ class ClusterDraw {
     }
     DrawData();
     DrawHosts();
+    if (Has(Feature::kOptions) && !wishes_.for_programs) DrawPreferences();
     if (Has(Feature::kProcedures)) PrepareForProcedures();
     if (!wishes_.settings.empty()) DrawProgramSettings();
     return std::move(s_);
@@ -214,6 +215,18 @@ class ClusterDraw {
     if (IsLarge(s_)) s_.config.erase("cluster-ping-interval");
   }
 
+  // These options of Valkey 9.2 have a stream of their own, so that seeds keep their other draws.
+  void DrawPreferences() {
+    Rng rng(s_.seed, "fuzz-preferences");
+    if (!FindRules(s_.rules)->extension_priority || s_.replicas_per_shard == 0) return;
+    if (rng.Chance(1, 4)) s_.config.emplace("cluster-replica-no-failover", "if-empty");
+    if (s_.replicas_per_shard < 2 || !rng.Chance(1, 2)) return;
+    NodeOverride& over = s_.overrides.emplace_back();
+    for (int64_t node = rng.Between(0, 1); node < s_.node_count(); node += rng.Between(1, 3))
+      over.target.nodes.push_back(node);
+    over.config["cluster-replica-priority"] = "10";
+  }
+
   void DrawStart() {
     if (Has(Feature::kColdStart) && rng_.Chance(1, 3)) s_.start = StartKind::kCold;
     if (Has(Feature::kMeetStart) && rng_.Chance(1, 5)) s_.start = StartKind::kMeet;
@@ -222,7 +235,8 @@ class ClusterDraw {
   // Some nodes follow the rules of another release, as while a cluster is upgraded.
   void DrawRules() {
     if (!Has(Feature::kMixedRules) || !rng_.Chance(1, 3)) return;
-    std::vector<std::string_view> others = {"gossamer", "valkey-9.1", "valkey-9.0", "valkey-8.0"};
+    std::vector<std::string_view> others = {"gossamer", "valkey-9.1", "valkey-9.0", "valkey-8.0",
+                                            "valkey-9.2"};
     std::erase(others, wishes_.rules);
     NodeOverride over;
     if (rng_.Chance(1, 2)) {

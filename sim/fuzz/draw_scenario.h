@@ -48,7 +48,7 @@ struct FuzzWishes {
 };
 
 // Changes when seeds get other scenarios. Campaigns store it.
-inline constexpr int kGeneratorVersion = 10;
+inline constexpr int kGeneratorVersion = 11;
 
 // In version 1, only seeds from this one on had hosts, pods, a data size or scaling.
 inline constexpr uint64_t kFirstOperationsSeed = 1'000'000'000;

@@ -19,6 +19,7 @@ MessageGroup GroupOf(size_t type) {
       return MessageGroup::kFail;
     case MessageType::kAuthRequest:
     case MessageType::kAuthAck:
+    case MessageType::kAuthNack:
       return MessageGroup::kVote;
     default:
       return MessageGroup::kOther;

@@ -282,6 +282,10 @@ class PeerFuzz {
       case MessageType::kPublishShard:
         message->body = Publish{"channel", "text"};
         break;
+      case MessageType::kAuthNack:
+        message->body = VoteNack{AnyEpoch(cluster_.state(victim).current_epoch),
+                                 static_cast<NackReason>(in_.U8() % 9)};
+        break;
       default:
         break;  // what Make gave is well formed
     }

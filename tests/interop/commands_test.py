@@ -415,6 +415,8 @@ HEAD = ["cluster_state", "cluster_slots_assigned", "cluster_slots_ok", "cluster_
 NODES_9 = ["cluster_nodes_pfail", "cluster_nodes_fail", "cluster_voting_nodes_pfail", "cluster_voting_nodes_fail"]
 EPOCHS = ["cluster_known_nodes", "cluster_size", "cluster_current_epoch", "cluster_my_epoch"]
 TYPES = ["ping", "pong", "meet", "fail", "publish", "auth-req", "auth-ack", "update", "mfstart", "module", "publishshard"]
+SAVES_9 = ["cluster_config_save_status", "cluster_config_last_save_time"]
+LINKS_9 = ["total_cluster_links_established_inbound", "total_cluster_links_established_outbound"]
 BYTES_9 = [f"cluster_stats_{kind}bytes_{way}" for kind in ("", "pubsub_", "module_") for way in ("sent", "received")]
 
 
@@ -532,10 +534,10 @@ class SlowLogTest(case.Case):
 
 
 class ClusterInfoTest(case.Case):
-    def expected(self, middle=(), tail=(), types=TYPES):
+    def expected(self, middle=(), tail=(), types=TYPES, saves=()):
         ways = [[*(f"cluster_stats_messages_{kind}_{way}" for kind in types), f"cluster_stats_messages_{way}"]
                 for way in ("sent", "received")]
-        return [*HEAD, *middle, *EPOCHS, *ways[0], *ways[1], *tail, "total_cluster_links_buffer_limit_exceeded"]
+        return [*HEAD, *middle, *EPOCHS, *saves, *ways[0], *ways[1], *tail, "total_cluster_links_buffer_limit_exceeded"]
 
     def test_a_blank_nodes_lines_are_those_of_redis(self):
         redis = self.fleet.redis()
@@ -544,7 +546,7 @@ class ClusterInfoTest(case.Case):
         until(lambda: redis.info()["cluster_size"] == "0", "Redis to count")
         self.assertEqual(names_in(redis), self.expected(types=[]))
         self.assertEqual(older("CLUSTER", "INFO"), redis("CLUSTER", "INFO"))
-        self.assertEqual(names_in(newer), self.expected(NODES_9, BYTES_9, types=[]))
+        self.assertEqual(names_in(newer), self.expected(NODES_9, BYTES_9, types=[], saves=SAVES_9) + LINKS_9)
         self.assertEqual({key: value for key, value in newer.info().items() if key in redis.info()}, redis.info())
 
     def test_what_all_sent_is_what_all_received(self):

@@ -116,7 +116,8 @@ NodesConfFormat Program::Format() const {
   return {.aux_fields = since(7, 2),
           .client_addresses = valkey && since(8, 0),
           .client_ports = valkey && since(9, 0),
-          .availability_zone = valkey && since(9, 1)};
+          .availability_zone = valkey && since(9, 1),
+          .replica_priority = valkey && since(9, 2)};
 }
 
 std::optional<Program> ProgramOf(std::string_view path, std::string_view text) {

@@ -22,17 +22,23 @@ local NAME = 40
 local IP = 46
 local SLOT_BYTES = 2048
 local UPDATE = 8 + NAME + SLOT_BYTES
+local NACK = 16
 local LIGHT_BIT = 0x8000
 local LONGEST = 512 * 1024 * 1024 + 8192
 
 local TYPES = {
   [0] = "PING", [1] = "PONG", [2] = "MEET", [3] = "FAIL", [4] = "PUBLISH", [5] = "AUTH_REQUEST",
   [6] = "AUTH_ACK", [7] = "UPDATE", [8] = "MFSTART", [9] = "MODULE", [10] = "PUBLISHSHARD",
+  [11] = "AUTH_NACK",
+}
+local NACK_REASONS = {
+  "not safe", "old epoch", "already voted", "candidate is a primary", "primary is unknown",
+  "primary is up", "stale config",
 }
 local EXTENSIONS = {
   [0] = "hostname", [1] = "human nodename", [2] = "forgotten node", [3] = "shard id",
   [4] = "client IPv4", [5] = "client IPv6", [6] = "client port", [7] = "client TLS port",
-  [8] = "availability zone",
+  [8] = "availability zone", [9] = "replica priority",
 }
 
 -- ---- Fields ----
@@ -121,9 +127,12 @@ named("string", "ext.client_ipv6", "Client IPv6 address")
 named("uint16", "ext.client_port", "Client port")
 named("uint16", "ext.client_tls_port", "Client TLS port")
 named("string", "ext.availability_zone", "Availability zone")
+named("uint32", "ext.replica_priority", "Replica priority")
 named("bytes", "ext.payload", "Payload")
 
 named("string", "fail.node", "Failed node")
+named("uint64", "nack.epoch", "Epoch of the refused request")
+named("uint8", "nack.reason", "Reason", base.DEC, NACK_REASONS)
 named("string", "update.node", "Owner")
 named("uint64", "update.config_epoch", "Config epoch of the owner")
 named("bytes", "update.slots", "Slots of the owner")
@@ -154,6 +163,7 @@ local FLAGS = {
   { 0x0800, "light_publish", "Understands light PUBLISH", nil },
   { 0x1000, "light_module", "Understands light MODULE and repeated MEET", nil },
   { 0x2000, "my_primary_fail", "Its primary is FAIL", "my primary FAIL" },
+  { 0x4000, "vote_nacks", "Understands AUTH_NACK", nil },
 }
 for _, owner in ipairs({ "flags", "gossip.flags" }) do
   for _, flag in ipairs(FLAGS) do
@@ -303,6 +313,8 @@ local function extension(tvb, tree, at, length)
     add_text(item, STRING_EXTENSIONS[kind], tvb(at + 8, payload))
   elseif PORT_EXTENSIONS[kind] and payload >= 2 then
     item:add(f[PORT_EXTENSIONS[kind]], tvb(at + 8, 2))
+  elseif kind == 9 and payload >= 4 then
+    item:add(f["ext.replica_priority"], tvb(at + 8, 4))
   elseif kind == 2 and payload >= NAME + 8 then
     item:add(f["ext.forgotten"], tvb(at + 8, NAME))
     item:add(f["ext.ttl"], tvb(at + 8 + NAME, 8))
@@ -336,6 +348,13 @@ local function fail(tvb, _, tree)
   if tvb:len() < HEADER + NAME then return HEADER + NAME end
   add_name(tree, "fail.node", tvb(HEADER, NAME))
   return HEADER + NAME, "about " .. short_name(tvb(HEADER, NAME))
+end
+
+local function nack(tvb, _, tree)
+  if tvb:len() < HEADER + NACK then return HEADER + NACK end
+  tree:add(f["nack.epoch"], tvb(HEADER, 8))
+  tree:add(f["nack.reason"], tvb(HEADER + 8, 1))
+  return HEADER + NACK, NACK_REASONS[tvb(HEADER + 8, 1):uint()]
 end
 
 local function update(tvb, _, tree)
@@ -380,7 +399,7 @@ end
 
 local BODIES = {
   [0] = heartbeat, [1] = heartbeat, [2] = heartbeat, [3] = fail, [4] = publish, [5] = nothing,
-  [6] = nothing, [7] = update, [8] = nothing, [9] = module, [10] = publish,
+  [6] = nothing, [7] = update, [8] = nothing, [9] = module, [10] = publish, [11] = nack,
 }
 local HAS_LIGHT_FORM = { [4] = true, [9] = true, [10] = true }
 

@@ -27,6 +27,10 @@ CommandReply SlotError(const char* before, Slot slot, const char* after) {
   return CommandReply::Error(before + std::to_string(slot) + after);
 }
 
+CommandReply OnlyWithPrimaries(const std::string& commands) {
+  return CommandReply::Error("Please use " + commands + " only with primaries.");
+}
+
 uint64_t KeysIn(const CommandCall& call, Slot slot) {
   uint64_t count = 0;
   for (const SlotKeys& entry : call.keys) {
@@ -66,13 +70,15 @@ void SaveOwners(Turn& t) {
 CommandReply ChangeSlots(CommandCall& call, SlotChange change,
                          const std::vector<SlotRange>& ranges) {
   State& s = call.t.s;
+  if (s.rules.slot_commands_need_primary && s.i_am_replica()) {
+    return OnlyWithPrimaries(call.Is(0, "addslots") || call.Is(0, "delslots")
+                                 ? "ADDSLOTS/DELSLOTS"
+                                 : "ADDSLOTSRANGE/DELSLOTSRANGE");
+  }
   SlotSet slots;
   CommandReply verdict = CheckSlots(s, change, ranges, &slots);
   if (!verdict.ok()) return verdict;
   if (change == SlotChange::kAdd) {
-    // DEVIATION: the releases reply OK, although no other node ever learns of a replica's slots.
-    if (s.rules.leases && s.i_am_replica())
-      return CommandReply::Error("Slots can be added only to a primary");
     std::erase_if(s.slots.importing(),
                   [&slots](const auto& entry) { return slots.test(entry.first); });
     GiveSlots(call.t, slots, s.myself);
@@ -251,6 +257,8 @@ CommandReply DelSlotsRangeCommand(CommandCall& call) {
 
 CommandReply FlushSlotsCommand(CommandCall& call) {
   State& s = call.t.s;
+  if (s.rules.slot_commands_need_primary && s.i_am_replica())
+    return OnlyWithPrimaries("FLUSHSLOTS");
   if (s.data.has_keys) {
     return CommandReply::Error("DB must be empty to perform CLUSTER FLUSHSLOTS.");
   }

@@ -158,7 +158,7 @@ CommandReply ResetCommand(CommandCall& call) {
 }
 
 CommandReply BumpEpochCommand(CommandCall& call) {
-  const bool bumped = BumpConfigEpoch(call.t);
+  const bool bumped = OvertakeEpochs(call.t);
   const State& s = call.t.s;
   return CommandReply::Simple((bumped ? "BUMPED " : "STILL ") +
                               std::to_string(s.peers.facts(s.myself).config_epoch.value));

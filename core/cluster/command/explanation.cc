@@ -227,6 +227,8 @@ class Explainer {
              "cannot reach its sync committee.";
     }
     if (e.reason == CantFailover::kDataAge) return DataAge();
+    if (e.reason == CantFailover::kNoData)
+      return "No failover: it has no data yet, and cluster-replica-no-failover is if-empty.";
     if (e.reason == CantFailover::kNewToPrimary)
       return "No failover: its primary has never asked it for a lease, and may not know it.";
     if (!e.plan && e.reason == CantFailover::kWaitingVotes)

@@ -13,7 +13,8 @@ namespace {
 constexpr NodesConfFormat kTextFormat = {.aux_fields = false,
                                          .client_addresses = false,
                                          .client_ports = false,
-                                         .availability_zone = false};
+                                         .availability_zone = false,
+                                         .replica_priority = false};
 
 std::string NodeLine(const Turn& t, NodeKey node, ViewClient client) {
   NodesConfNode shown = NodeAsConf(t, node);
@@ -123,6 +124,12 @@ std::string InfoText(Turn& t) {
   AppendInfo("cluster_size", s.health.size, &out);
   AppendInfo("cluster_current_epoch", s.current_epoch.value, &out);
   AppendInfo("cluster_my_epoch", s.peers.NodeEpoch(s.myself).value, &out);
+  if (s.rules.info_saves_and_links) {
+    AppendInfo("cluster_config_save_status", s.saves.failing_since == kLongAgo ? "ok" : "err",
+               &out);
+    AppendInfo("cluster_config_last_save_time",
+               static_cast<uint64_t>(t.WallMs(s.saves.last_saved) / 1000), &out);
+  }
   AppendMessageCounts(s.stats.sent, "_sent", &out);
   AppendMessageCounts(s.stats.received, "_received", &out);
   if (s.rules.info_bytes) {
@@ -134,6 +141,10 @@ std::string InfoText(Turn& t) {
     AppendInfo("cluster_stats_module_bytes_received", s.stats.module_bytes_received, &out);
   }
   AppendInfo("total_cluster_links_buffer_limit_exceeded", s.stats.link_buffer_exceeded, &out);
+  if (s.rules.info_saves_and_links) {
+    AppendInfo("total_cluster_links_established_inbound", s.stats.links_accepted, &out);
+    AppendInfo("total_cluster_links_established_outbound", s.stats.links_opened, &out);
+  }
   return out;
 }
 

@@ -8,6 +8,7 @@ gossamer_layer(cluster_protocol
     elections/election_voter.cc
     elections/fencing.cc
     elections/manual_failover.cc
+    elections/nacks.cc
     elections/parallel_elections.cc
     elections/reelection.cc
     epoch_request.cc
@@ -39,6 +40,7 @@ gossamer_layer(cluster_protocol
     elections/election.h
     elections/fencing.h
     elections/manual_failover.h
+    elections/nacks.h
     elections/parallel_elections.h
     elections/reelection.h
     epoch_request.h

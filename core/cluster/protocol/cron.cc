@@ -239,13 +239,15 @@ bool LinkIsSilent(const Turn& t, NodeKey node) {
   if (!s.peers.HasOutLink(node) || !s.peers.PingPending(node)) return false;
   if (t.ms - s.peers.out_link_ms(node) <= s.timeout_ms()) return false;
   if (t.ms - s.peers.ping_sent_ms(node) <= half) return false;
-  // Only an answer ends a suspicion, so who is suspected gets a new link. DEVIATION: the releases
-  // keep a dead link to a node for ever while that node is heard on its own link.
+  // Only an answer ends a suspicion, so who is suspected gets a new link. DEVIATION: releases
+  // before 9.2 keep a dead link to a node for ever while that node is heard on its own link.
   const bool suspected = s.peers.Has(node, flag::kPfail | flag::kFail);
   if (s.rules.silent_links_end && suspected) return true;
   // Leases and votes need this very link, too. A slow one is kept while it carries a manual
   // failover.
-  const bool stuck = s.rules.silent_links_end && t.ms - s.peers.ping_sent_ms(node) > s.timeout_ms();
+  const bool unanswered = t.ms - s.peers.ping_sent_ms(node) > s.timeout_ms();
+  if (s.rules.stuck_pings_reconnect && unanswered) return true;
+  const bool stuck = s.rules.silent_links_end && unanswered;
   if ((stuck || OpenLeaseRequest(s, node) != 0) && !s.manual_failover.active()) return true;
   return t.ms - s.peers.data_received_ms(node) > half;
 }

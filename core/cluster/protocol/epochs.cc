@@ -71,6 +71,7 @@ bool TakeNextEpoch(Turn& t) {
 
 Ticket BatchTicket(Turn& t) {
   t.Todo(todo::kSaveFsync);
+  if (t.s.saves_in_background()) return {};
   if (t.s.vote_ticket.value == 0) t.s.vote_ticket = {++t.s.tickets};
   return t.s.vote_ticket;
 }
@@ -102,10 +103,20 @@ Epoch MaxEpoch(const State& s) {
 
 bool HasHighestEpoch(const State& s) {
   const Epoch mine = s.peers.facts(s.myself).config_epoch;
-  return mine.value != 0 && mine == MaxEpoch(s);
+  const auto ties = [&](NodeKey node) {
+    return node != s.myself && s.peers.facts(node).config_epoch == mine;
+  };
+  return mine.value != 0 && mine == MaxEpoch(s) &&
+         !(s.rules.bumps_overtake && std::ranges::any_of(s.peers.order(), ties));
 }
 
 bool BumpConfigEpoch(Turn& t) { return !HasHighestEpoch(t.s) && TakeNextEpoch(t); }
+
+bool OvertakeEpochs(Turn& t) {
+  const Epoch highest = MaxEpoch(t.s);
+  if (t.s.rules.bumps_overtake && highest > t.s.current_epoch) SetCurrentEpoch(t, highest);
+  return BumpConfigEpoch(t);
+}
 
 // DEVIATION: the releases take any epoch at once, so one damaged message lifts the whole cluster.
 // If another message says nearly the same soon after, it is no accident, and a node that went on

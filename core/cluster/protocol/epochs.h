@@ -25,6 +25,8 @@ bool HasHighestEpoch(const State& s);
 // Raises this node's config epoch above all others without asking anybody. False when it is the
 // highest already.
 bool BumpConfigEpoch(Turn& t);
+// Does the same for an operator, also if a node's config epoch is ahead of currentEpoch.
+bool OvertakeEpochs(Turn& t);
 // Takes over the epochs in a header of a known sender. False when AcceptEpoch refuses one of them;
 // the message is then dropped.
 bool LearnEpochs(Turn& t, NodeKey sender, const Header& header);

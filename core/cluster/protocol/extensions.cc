@@ -38,6 +38,7 @@ Extensions MyExtensions(Turn& t) {
     x.client_tls_port = o.announce_client_tls_port;
   }
   if (s.rules.extension_zone) x.availability_zone = o.availability_zone;
+  if (s.rules.extension_priority) x.replica_priority = o.replica_priority;
   for (const auto& [name, expiry] : s.blacklist) {
     if (expiry <= t.ms || WasAddedAgain(t, name)) continue;
     const int64_t left_ms = expiry - t.ms;
@@ -48,14 +49,14 @@ Extensions MyExtensions(Turn& t) {
   return x;
 }
 
-// Forgets a node as the sender did, unless it is this one or its primary.
+// Forgets a node as the sender did, unless it is this one, its primary or the sender itself.
 void ForgetWithSender(Turn& t, NodeKey sender, const ForgottenNode& forgotten) {
   State& s = t.s;
   if (!forgotten.node.valid()) return;
   const NodeKey node = s.peers.Find(forgotten.node);
   // DEVIATION: the releases go on introducing themselves to whoever was told to forget them.
   if (node == s.myself && s.rules.forgotten_keep_away) s.peers.SetMark(sender, mark::kForgotMe);
-  if (!node.valid() || node == s.myself || node == s.my_primary()) return;
+  if (!node.valid() || node == s.myself || node == s.my_primary() || node == sender) return;
   if (WasAddedAgain(t, forgotten.node)) return;
   // The bound limits what peers can make this node remember and repeat in every heartbeat.
   if (!Blacklisted(t, forgotten.node) && s.blacklist.size() >= kMaxForgotten) return;
@@ -136,12 +137,13 @@ void ApplyExtensions(Turn& t, NodeKey sender, const Heartbeat& heartbeat) {
   // An extension that this release does not know says nothing.
   const Extensions& ports = s.rules.extension_client_ports ? x : kNone;
   const Extensions& zone = s.rules.extension_zone ? x : kNone;
+  const uint32_t priority = s.rules.extension_priority ? x.replica_priority : 0;
   const PeerAddress& known = s.peers.facts(sender).address;
   const bool news =
       IsNews(known.hostname, x.hostname) || IsNews(known.human_nodename, x.human_nodename) ||
       IsNews(known.client_ipv4, x.client_ipv4) || IsNews(known.client_ipv6, x.client_ipv6) ||
       known.client_port != ports.client_port || known.client_tls_port != ports.client_tls_port ||
-      IsNews(known.availability_zone, zone.availability_zone);
+      IsNews(known.availability_zone, zone.availability_zone) || known.replica_priority != priority;
   if (news) {
     s.peers.EditFacts(sender, [&](PeerFacts* facts) {
       PeerAddress& a = facts->address;
@@ -152,14 +154,12 @@ void ApplyExtensions(Turn& t, NodeKey sender, const Heartbeat& heartbeat) {
       a.client_port = ports.client_port;
       a.client_tls_port = ports.client_tls_port;
       a.availability_zone = Plain(zone.availability_zone);
+      a.replica_priority = priority;
     });
     t.Todo(todo::kSave);
   }
   TakeShardId(t, sender, heartbeat.extensions ? heartbeat.extensions->valid_shard_id() : nullptr);
-  for (const ForgottenNode& forgotten : x.forgotten) {
-    ForgetWithSender(t, sender, forgotten);
-    if (!s.peers.Contains(sender)) return;
-  }
+  for (const ForgottenNode& forgotten : x.forgotten) ForgetWithSender(t, sender, forgotten);
 }
 
 }  // namespace gossamer

@@ -33,6 +33,7 @@ uint16_t Capabilities(const State& s) {
   if (s.rules.light_publish) bits |= flag::kLightPublish;
   if (s.rules.light_module) bits |= flag::kLightModule;
   if (s.rules.advertise_extensions) bits |= flag::kExtensions;
+  if (s.rules.vote_nacks && !s.rules.leases) bits |= flag::kVoteNacks;
   if (s.options.replica_no_failover) bits |= flag::kNoFailover;
   return bits;
 }
@@ -211,9 +212,9 @@ void HandleHeartbeat(Turn& t, LinkId link, const LinkPeer& peer, NodeKey sender,
     LearnOwnIp(t, message.type, peer);
     if (message.type == MessageType::kMeet) {
       HandleMeet(t, link, peer, sender, message);
-      // Whoever sends a MEET was told to by an operator, so it may introduce nodes before its own
-      // name is known.
-      if (!sender.valid()) ApplyGossip(t, s.links.peer(link), heartbeat);
+      // Where a stranger may introduce nodes, one message can fill the table.
+      const NodeKey introducer = s.rules.strangers_introduce ? s.links.peer(link) : kNoKey;
+      if (!sender.valid()) ApplyGossip(t, introducer, heartbeat);
     }
     SendPong(t, link, AnswerTo(t, sender, header));
   }
@@ -238,10 +239,12 @@ void HandleHeartbeat(Turn& t, LinkId link, const LinkPeer& peer, NodeKey sender,
   ApplyGossip(t, sender, heartbeat);
   if (header.Signals(signal_bit::kAlarm)) HandleAlarm(t, sender);
   // A node with these rules always has extensions, but after a restart it omits them until it knows
-  // that its peer reads them. That must not erase its host name, which may never come again.
+  // that its peer reads them. That must not erase its host name or its priority, which may
+  // never come again.
+  const PeerAddress& known = s.peers.facts(sender).address;
   const bool omitted = !heartbeat.extensions && s.rules.leases &&
                        header.Signals(signal_bit::kLeases) &&
-                       !s.peers.facts(sender).address.hostname.empty();
+                       (!known.hostname.empty() || known.replica_priority != 0);
   if (!omitted) ApplyExtensions(t, sender, heartbeat);
 }
 

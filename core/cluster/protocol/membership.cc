@@ -198,6 +198,7 @@ void Reset(Turn& t, bool hard) {
   ResetManualFailover(t);
   if (was_replica) {
     SetNodePrimary(t, s.myself);
+    ClearMyPrimaryFail(s);
     t.out->Add(Replicate{kNoKey, true});
     t.out->Add(FlushData{});
   }

@@ -28,6 +28,13 @@ void ClearMigrateToIfAlone(State& s, NodeKey primary) {
   }
 }
 
+// True if `node` replicates `top`, directly or through others.
+bool Follows(const State& s, NodeKey node, NodeKey top) {
+  for (int depth = 0; depth < kMaxReplicaDepth && node.valid() && node != top; ++depth)
+    node = s.peers.facts(node).replicaof;
+  return node == top;
+}
+
 // Makes `new_primary` a primary: others follow it, but it is a replica in the table, so this node
 // missed a failover. SOURCE: core/cluster/PROTOCOL.md 10.1.
 void SwapRoles(Turn& t, NodeKey old_primary, NodeKey new_primary, Epoch epoch) {
@@ -78,7 +85,7 @@ bool ApplyDemotion(Turn& t, NodeKey sender, NodeKey primary, Epoch epoch, bool f
   };
   if (primary.valid() && s.SameShard(primary, sender) && !drops_slots) {
     const bool stale = IsStaleDemotion(s, sender, primary, epoch, fresh);
-    if (stale && s.rules.drop_stale_demotion) return ignore();
+    if (stale && (s.rules.drop_stale_demotion || s.rules.drop_older_demotion)) return ignore();
     // Who has missed two failovers still has the winner of the second as a primary without slots.
     // DEVIATION: the releases from 8.1 on leave the slots with the sender, which is a replica.
     const bool back = s.rules.swaps_add_up && s.peers.slot_count(primary) == 0 &&
@@ -275,7 +282,7 @@ void BecomeReplicaOf(Turn& t, NodeKey primary, bool close_slots, bool full_sync)
   if (close_slots) CloseOpenSlots(t);
   if (!s.SameShard(primary, s.myself)) s.leases.new_to_primary = s.rules.leases;
   RelinkReplica(t, s.myself, primary);
-  // The releases set the flag only when a primary fails while this node follows it.
+  // Releases before 9.2 set the flag only when a primary fails while this node follows it.
   if (s.rules.clear_my_primary_fail && s.peers.Has(primary, flag::kFail)) {
     s.peers.SetFlags(s.myself, flag::kMyPrimaryFail);
   }
@@ -327,7 +334,8 @@ bool ApplyClaimedRole(Turn& t, NodeKey sender, const Header& header, bool fresh,
     fresh = false;
   }
   if (!*was_replica && !ApplyDemotion(t, sender, primary, header.config_epoch, fresh)) return false;
-  const bool moves = primary.valid() && !(s.peers.facts(sender).replicaof == primary);
+  const bool moves = primary.valid() && !(s.peers.facts(sender).replicaof == primary) &&
+                     !(s.rules.rings_refused && Follows(s, primary, sender));
   if (moves) RelinkReplica(t, sender, primary);
   if (moves || !*was_replica) {
     t.Event({.type = EventType::kRoleChanged, .subject = sender, .other = primary});

@@ -343,6 +343,7 @@ void HandleSaveEnd(Turn& t, Ticket ticket, bool ok) {
   saves.pending_since = ticket.value < s.tickets ? t.ms : kLongAgo;
   if (ok) {
     saves.failing_since = saves.handover_asked = kLongAgo;
+    saves.last_saved = t.ms;
   } else {
     if (saves.failing_since == kLongAgo) saves.failing_since = t.ms;
     t.Event({.type = EventType::kPersistFailed, .value = static_cast<int64_t>(ticket.value)});

@@ -356,6 +356,8 @@ constexpr std::array<BugInfo, kBugs> kTable = {{
      "Redis and Valkey"},
     {"rewrite-waits-for-disk", "clients wait for an fsync when an AOF rewrite begins",
      "like a fault of release 0.5.0"},
+    {"V-5446", "a repeated election forces votes against a primary that the voters reach again",
+     "Valkey 9.1 before 9.1.5, and 9.2 before 9.2.2"},
 }};
 
 // A Switch is a rule that a bug turns into another one.

@@ -215,6 +215,7 @@ enum class Bug : uint8_t {
   kImportsNotSaved,
   kSilenceOnWallClock,
   kRewriteWaitsForDisk,
+  kRetryForcesVotes,
   // Aliases: the names in 0.1.0. New bugs go above.
   kR2285 = kFailuresRarelyGossiped,
   kR7395 = kReplicaKeepsFail,
@@ -238,7 +239,7 @@ enum class Bug : uint8_t {
   kV2989 = kSoftResetKeepsShard,
   kV4533 = kPrimaryFailOutlivesFailure,
 };
-inline constexpr size_t kBugs = static_cast<size_t>(Bug::kRewriteWaitsForDisk) + 1;
+inline constexpr size_t kBugs = static_cast<size_t>(Bug::kRetryForcesVotes) + 1;
 
 struct BugInfo {
   std::string_view name;

@@ -150,7 +150,15 @@ constexpr OptionInfo kOptions[] = {
      .type = kWord,
      .field = &O::preferred_endpoint_type,
      .words = kEndpointWords},
-    {.name = "cluster-replica-no-failover", .type = kYesNo, .field = &O::replica_no_failover},
+    {.name = "cluster-replica-no-failover",
+     .type = kYesNo,
+     .field = &O::replica_no_failover,
+     .words = "if-empty",
+     .third_field = &O::no_failover_if_empty},
+    {.name = "cluster-replica-priority",
+     .type = kInteger,
+     .field = &O::replica_priority,
+     .max = kMaxInt},
     {.name = "cluster-replica-validity-factor",
      .type = kInteger,
      .field = &O::replica_validity_factor,
@@ -191,6 +199,17 @@ bool AllowedIn(TextRule rule, char c) {
       break;
   }
   return c > ' ' && c != 0x7f && c != ',' && c != '=';
+}
+
+// An IPv6 address has at least two colons, and no dot before the first.
+bool HasPort(std::string_view address) {
+  const size_t colon = address.find(':');
+  return colon != std::string_view::npos &&
+         (colon == address.rfind(':') || address.find('.') < colon);
+}
+
+bool IsThirdValue(const OptionInfo& info, std::string_view text) {
+  return info.third_field != nullptr && Lower(text) == info.words;
 }
 
 struct Reading {
@@ -263,7 +282,10 @@ Reading ReadValue(const OptionInfo& info, std::string_view text) {
   if (info.type == kYesNo) {
     const std::string lower = Lower(text);
     reading.number = lower == "yes" ? 1 : 0;
-    if (lower != "yes" && lower != "no") reading.error = "expected yes or no";
+    if (lower != "yes" && lower != "no" && !IsThirdValue(info, text)) {
+      reading.error = info.words.empty() ? "expected yes or no"
+                                         : "expected yes, no or " + std::string(info.words);
+    }
   } else if (info.type == kWord) {
     const std::vector<std::string_view> words = SplitWords(info.words);
     const auto word = std::find(words.begin(), words.end(), Lower(text));
@@ -275,6 +297,8 @@ Reading ReadValue(const OptionInfo& info, std::string_view text) {
     } else if (!std::all_of(text.begin(), text.end(),
                             [&](char c) { return AllowedIn(info.text_rule, c); })) {
       reading.error = "it has an invalid character";
+    } else if (info.text_rule == TextRule::kAddress && HasPort(text)) {
+      reading.error = "expected an IP address or hostname without a port";
     }
   } else {
     return ReadNumber(info, text);
@@ -284,6 +308,7 @@ Reading ReadValue(const OptionInfo& info, std::string_view text) {
 
 void Store(const OptionInfo& info, int64_t number, std::string_view text, ClusterOptions* options) {
   if (info.zero_keeps && number == 0) return;
+  if (info.third_field != nullptr) options->*info.third_field = IsThirdValue(info, text);
   std::visit(
       [&](auto field) {
         using Field = decltype(field);
@@ -347,6 +372,10 @@ bool ApplyOption(std::string_view name, std::string_view text, ClusterOptions* o
 std::string OptionText(std::string_view name, const ClusterOptions& options) {
   const OptionInfo* info = FindOption(name);
   if (info == nullptr) return "";
+  // A host may set the first field by itself, which then decides.
+  if (info->third_field != nullptr && options.*info->third_field &&
+      !(options.*std::get<bool O::*>(info->field)))
+    return std::string(info->words);
   return std::visit(
       [&](auto field) -> std::string {
         using Field = decltype(field);

@@ -51,6 +51,9 @@ struct OptionInfo {
   bool zero_keeps = false;  // 0 stands for the host's own port: the field stays as the host set it
   std::string_view words = "";     // of kWord: the words that it takes, with blanks between them
   std::string_view fallback = "";  // the default of an option without a field
+  // Of kYesNo with a third value, which is `words`: that value sets this field and clears the
+  // other.
+  bool ClusterOptions::* third_field = nullptr;
 
   bool used() const { return !std::holds_alternative<NoField>(field); }
 };

@@ -1,7 +1,7 @@
 // Options: the cluster-* configuration of one member, with its defaults.
 //
 // The defaults stand here only. A host may change options at run time (ClusterNode::OnConfig),
-// except where a field says "fixed". SOURCE: Valkey 9.1, config.c.
+// except where a field says "fixed". SOURCE: Valkey 9.2, config.c.
 #ifndef GOSSAMER_CORE_CLUSTER_SETTINGS_OPTIONS_H_
 #define GOSSAMER_CORE_CLUSTER_SETTINGS_OPTIONS_H_
 
@@ -60,6 +60,11 @@ struct ClusterOptions {
 
   // cluster-config-save-behavior best-effort: what waits for a save goes on when that fails.
   bool best_effort_saves = false;
+
+  // cluster-replica-priority: of replicas with equal offsets, the lowest is elected first.
+  uint32_t replica_priority = 0;
+  // cluster-replica-no-failover if-empty: a replica without its primary's data starts no election.
+  bool no_failover_if_empty = false;
 };
 
 }  // namespace gossamer

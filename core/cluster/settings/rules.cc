@@ -100,6 +100,16 @@ Rules Redis86() {
   return r;
 }
 
+// A replica that changes its shard is not elected with its old data, and an outdated demotion
+// changes nothing. SOURCE: Redis 8.12.2, cluster_legacy.c.
+Rules Redis812() {
+  Rules r = Redis86();
+  r.name = "redis-8.12";
+  r.heirs_have_data = true;
+  r.drop_older_demotion = true;
+  return r;
+}
+
 Rules Valkey90() {
   Rules r;
   r.name = "valkey-9.0";
@@ -127,9 +137,33 @@ Rules Valkey91() {
   return r;
 }
 
-Rules Gossamer() {
+// SOURCE: Valkey 9.2.2, cluster_legacy.c.
+Rules Valkey92() {
   Rules r = Valkey91();
+  r.name = "valkey-9.2";
+  r.clear_my_primary_fail = true;
+  r.votes_by_voter = true;
+  r.forced_votes = ForcedVotes::kWhileFailLasts;
+  r.vote_nacks = true;
+  r.extension_priority = true;
+  r.election_on_config = true;
+  r.stuck_pings_reconnect = true;
+  r.strangers_introduce = false;
+  r.bumps_overtake = true;
+  r.rings_refused = true;
+  r.slot_commands_need_primary = true;
+  r.best_effort_in_background = true;
+  r.info_saves_and_links = true;
+  return r;
+}
+
+Rules Gossamer() {
+  Rules r = Valkey92();
   r.name = "gossamer";
+  r.forced_votes = ForcedVotes::kWhileFailIsNew;
+  r.stuck_pings_reconnect = false;  // silent_links_end covers it
+  r.rings_refused = false;          // rings_heal has to see a ring
+  r.best_effort_in_background = false;
   r.sampling = GossipSampling::kShuffledRing;
   r.drop_reports_at_fail = true;
   r.reconnects_wait = true;
@@ -142,9 +176,7 @@ Rules Gossamer() {
   r.claims_renew = true;
   r.swaps_add_up = true;
   r.links_keep_identity = true;
-  r.clear_my_primary_fail = true;
   r.promotion_clears_fail = true;
-  r.votes_by_voter = true;
   r.contested_election_retries = true;
   r.votes_find_links = true;
   r.tcp_nodelay_outbound = true;
@@ -181,16 +213,16 @@ Rules Gossamer() {
 }  // namespace
 
 std::optional<Rules> FindRules(std::string_view name) {
-  for (const Rules& rules : {Redis7(), Redis8(), Redis86(), Valkey80(), Valkey81(), Valkey90(),
-                             Valkey91(), Gossamer()}) {
+  for (const Rules& rules : {Redis7(), Redis8(), Redis86(), Redis812(), Valkey80(), Valkey81(),
+                             Valkey90(), Valkey91(), Valkey92(), Gossamer()}) {
     if (rules.name == name) return rules;
   }
   return std::nullopt;
 }
 
 std::vector<std::string_view> RuleNames() {
-  return {"redis-7",    "redis-8",    "redis-8.6",  "valkey-8.0",
-          "valkey-8.1", "valkey-9.0", "valkey-9.1", "gossamer"};
+  return {"redis-7",    "redis-8",    "redis-8.6",  "redis-8.12", "valkey-8.0",
+          "valkey-8.1", "valkey-9.0", "valkey-9.1", "valkey-9.2", "gossamer"};
 }
 
 }  // namespace gossamer

@@ -2,10 +2,11 @@
 //
 // Each module of the protocol reads the fields that concern it; nothing else in the core knows a
 // version. Each set is written after one patch release: "redis-7" after Redis 7.0.15, "redis-8"
-// after 8.0.6, "redis-8.6" after 8.6.3, "valkey-8.0" after 8.0.1 (without the fixes of 8.0.5, as
-// the clusters that it was measured against), "valkey-8.1" after 8.1.1, "valkey-9.0" after 9.0.4,
-// "valkey-9.1" after 9.1.0. "gossamer" is 9.1 with known bugs fixed, a shuffled gossip ring and a
-// faster failover. SOURCE: core/cluster/PROTOCOL.md 2.
+// after 8.0.6, "redis-8.6" after 8.6.3, "redis-8.12" after 8.12.2, "valkey-8.0" after 8.0.1
+// (without the fixes of 8.0.5, as the clusters that it was measured against), "valkey-8.1"
+// after 8.1.1, "valkey-9.0" after 9.0.4, "valkey-9.1" after 9.1.0, "valkey-9.2" after 9.2.2.
+// "gossamer" is 9.2 with known bugs fixed, a shuffled gossip ring and a faster failover. SOURCE:
+// core/cluster/PROTOCOL.md 2.
 #ifndef GOSSAMER_CORE_CLUSTER_SETTINGS_RULES_H_
 #define GOSSAMER_CORE_CLUSTER_SETTINGS_RULES_H_
 
@@ -30,6 +31,13 @@ enum class ReportStore : uint8_t {
 };
 
 enum class FailedPrimaryDelay : uint8_t { kNone, kFixed, kElectionBase };
+
+// For how long the best ranked replica makes voters vote although they see its primary as up.
+enum class ForcedVotes : uint8_t {
+  kAlways,
+  kWhileFailLasts,  // until its FAIL is 2 T old, from 9.2
+  kWhileFailIsNew,  // until the voters must have heard of its FAIL
+};
 
 struct Rules {
   std::string_view name;
@@ -161,6 +169,19 @@ struct Rules {
   bool monotonic_silence = false;  // otherwise a peer's silence is measured on the wall clock
   // A replica becomes a primary, with the slots, when its own primary claims to follow it.
   bool promoted_by_demotion = true;
+
+  ForcedVotes forced_votes = ForcedVotes::kAlways;
+  bool vote_nacks = false;             // flag 0x4000: refusals are sent, and end a lost election
+  bool extension_priority = false;     // extension 9: cluster-replica-priority ranks replicas
+  bool election_on_config = false;     // turning no-failover off starts an election before the cron
+  bool stuck_pings_reconnect = false;  // a link whose ping is T old is replaced, whatever is heard
+  bool strangers_introduce = true;     // the gossip of an unknown node's MEET adds nodes
+  bool bumps_overtake = false;         // an epoch bump also passes equal and higher config epochs
+  bool rings_refused = false;          // a claim that would close a ring of replicas is ignored
+  bool drop_older_demotion = false;    // a demotion below its sender's epoch is ignored as a whole
+  bool slot_commands_need_primary = false;  // a replica refuses ADDSLOTS, DELSLOTS and FLUSHSLOTS
+  bool best_effort_in_background = false;   // nothing waits for a best-effort save
+  bool info_saves_and_links = false;        // cluster_config_*, total_cluster_links_established_*
 };
 
 std::optional<Rules> FindRules(std::string_view name);

@@ -143,6 +143,7 @@ void AnnounceOptions(Turn& t) {
     a.client_port = o.announce_client_port;
     a.client_tls_port = o.announce_client_tls_port;
     a.availability_zone = o.availability_zone;
+    a.replica_priority = s.rules.extension_priority ? o.replica_priority : 0;
   });
   if (s.options.replica_no_failover) {
     s.peers.SetFlags(s.myself, flag::kNoFailover);

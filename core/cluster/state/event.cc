@@ -67,8 +67,8 @@ static_assert(!kEventNames.back().empty());
 constexpr std::array<std::string_view, 5> kStateReasons = {"none", "not-full-coverage", "minority",
                                                            "no-lease", "data-check"};
 
-constexpr std::array<std::string_view, 6> kCantFailovers = {
-    "none", "data-age", "waiting-delay", "expired", "waiting-votes", "new-to-primary"};
+constexpr std::array<std::string_view, 7> kCantFailovers = {
+    "none", "data-age", "waiting-delay", "expired", "waiting-votes", "new-to-primary", "no-data"};
 
 constexpr std::array<std::string_view, 8> kVoteRefusals = {
     "not-safe-to-join", "old-epoch",   "already-voted", "not-replica",

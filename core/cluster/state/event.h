@@ -27,7 +27,7 @@ enum class EventType : uint8_t {
                      // of rank
   kElectionStarted,  // subject: failed primary; epoch; value: 1 for a manual failover
   kElectionExpired,  // subject: failed primary; epoch; value: votes received
-  kElectionRestarted,  // other: the node with the newer claim
+  kElectionRestarted,  // other: the node with the newer claim; value: 1 refused by voters instead
   kElectionWon,        // subject: failed primary; epoch; value: votes received
   kCantFailover,       // subject: primary; value: CantFailover as a number
   kVoteGranted,        // subject: candidate; epoch
@@ -86,7 +86,8 @@ enum class CantFailover : uint8_t {
   kWaitingDelay,
   kExpired,
   kWaitingVotes,
-  kNewToPrimary
+  kNewToPrimary,
+  kNoData
 };
 enum class VoteRefusal : uint8_t {
   kNotSafeToJoin,  // the voter restarted less than the writable delay ago

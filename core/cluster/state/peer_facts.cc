@@ -18,7 +18,8 @@ uint64_t HashFacts(const PeerFacts& facts, uint64_t replicaof_hash) {
        {&a.hostname, &a.human_nodename, &a.client_ipv4, &a.client_ipv6, &a.availability_zone}) {
     if (!text->empty()) h = HashText(*text, h);
   }
-  return CombineHash(h, (uint64_t{a.client_port} << 16) | a.client_tls_port);
+  return CombineHash(h, (uint64_t{a.replica_priority} << 32) | (uint64_t{a.client_port} << 16) |
+                            a.client_tls_port);
 }
 
 }  // namespace

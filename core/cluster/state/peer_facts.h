@@ -18,7 +18,7 @@
 
 namespace gossamer {
 
-// How a node is reached and called. An empty string or a zero port was not announced.
+// How a node is reached, called and ranked. An empty string or a zero was not announced.
 struct PeerAddress {
   Endpoint endpoint;  // `port` is the TLS port if the host runs tls-cluster, as on the wire
   std::string hostname;
@@ -28,6 +28,7 @@ struct PeerAddress {
   std::string availability_zone;
   uint16_t client_port = 0;
   uint16_t client_tls_port = 0;
+  uint32_t replica_priority = 0;
 
   friend bool operator==(const PeerAddress&, const PeerAddress&) = default;
 };

@@ -44,6 +44,7 @@ struct Saves {
   MonoMs failure_reported = kLongAgo;
   // How often a config epoch has been withdrawn since one was last saved.
   uint8_t epochs_withdrawn = 0;
+  MonoMs last_saved = kLongAgo;  // the last success, or else the start
 
   // True if the running save has taken longer than `limit_ms`.
   bool IsStalled(MonoMs now, int64_t limit_ms) const {

@@ -75,6 +75,7 @@ template <class Archive, MaybeConst<PeerAddress> Self>
 void DescribeFields(Archive& a, Self& at) {
   a(at.endpoint, at.hostname, at.human_nodename, at.client_ipv4, at.client_ipv6,
     at.availability_zone, at.client_port, at.client_tls_port);
+  if (a.format() >= 11) a(at.replica_priority);
 }
 
 }  // namespace gossamer

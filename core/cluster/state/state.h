@@ -112,6 +112,7 @@ struct Election {
   std::vector<NodeKey> voters;  // who gave them, for rules.votes_by_voter
   CantFailover reason = CantFailover::kNone;
   MonoMs reason_logged = kLongAgo;
+  std::vector<NodeKey> refusers = {};  // whose refusal of the last request a new epoch may overcome
 
   // Ends what is planned or under way. The epoch stays, as votes are held against it until the next
   // request.
@@ -172,6 +173,8 @@ struct BusStats {
   uint64_t bad_frames = 0;
   uint64_t epochs_refused = 0;
   uint64_t nodes_refused = 0;
+  uint64_t links_accepted = 0;
+  uint64_t links_opened = 0;
 };
 
 // What the peer table says of replica migration. SOURCE: core/cluster/PROTOCOL.md 14.
@@ -322,6 +325,9 @@ struct State {
   }
   bool won_my_epoch() const {
     return election.epoch.value != 0 && election.epoch == peers.facts(myself).config_epoch;
+  }
+  bool saves_in_background() const {
+    return rules.best_effort_in_background && options.best_effort_saves;
   }
   uint32_t quorum() const { return health.size / 2 + 1; }
   int64_t timeout_ms() const { return options.node_timeout.ms(); }

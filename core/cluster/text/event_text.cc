@@ -80,6 +80,7 @@ std::string ElectionText(const NamedEvent& w) {
     case EventType::kElectionExpired:
       return StrCat("Election of epoch ", epoch, " expired with ", w.event.value, " votes");
     case EventType::kElectionRestarted:
+      if (w.event.value != 0) return "Election restarted: too many voters have refused";
       return StrCat("Election restarted: ", w.other, " claims a newer epoch");
     case EventType::kElectionWon:
       return StrCat("Election won in epoch ", epoch, " with ", w.event.value, " votes");
@@ -289,6 +290,8 @@ std::string_view CantFailoverText(int64_t reason) {
       return "it is waiting for votes";
     case CantFailover::kNewToPrimary:
       return "its primary has not asked it for a lease yet";
+    case CantFailover::kNoData:
+      return "it has none of its primary's data, and cluster-replica-no-failover is if-empty";
     case CantFailover::kNone:
       break;
   }

@@ -49,10 +49,11 @@ enum class AuxField : uint8_t {
   kClientTcpPort,
   kClientTlsPort,
   kAvailabilityZone,
+  kReplicaPriority,
 };
-inline constexpr std::array<std::string_view, 9> kAuxNames = {
-    "shard-id",    "nodename",        "tcp-port",        "tls-port",         "client-ipv4",
-    "client-ipv6", "client-tcp-port", "client-tls-port", "availability-zone"};
+inline constexpr std::array<std::string_view, 10> kAuxNames = {
+    "shard-id",    "nodename",        "tcp-port",        "tls-port",          "client-ipv4",
+    "client-ipv6", "client-tcp-port", "client-tls-port", "availability-zone", "replica-priority"};
 
 // No host name, name for humans or zone may be longer.
 inline constexpr size_t kMaxPlainText = 255;

@@ -3,7 +3,9 @@
 #include <algorithm>
 #include <map>
 #include <string>
+#include <utility>
 
+#include "core/cluster/text/ip_literal.h"
 #include "core/cluster/text/node_line.h"
 
 namespace gossamer {
@@ -110,6 +112,13 @@ NodesConf ConfOf(const Turn& t) {
   NodesConf conf;
   for (const NodeKey node : NodesByName(t.s)) {
     if (!t.s.peers.Has(node, flag::kHandshake)) conf.nodes.push_back(NodeAsConf(t, node));
+  }
+  // Valkey does not start from a file with any other client address.
+  for (NodesConfNode& node : conf.nodes) {
+    for (const auto& [text, bytes] :
+         {std::pair(&node.address.client_ipv4, 4u), std::pair(&node.address.client_ipv6, 16u)}) {
+      if (!text->empty() && IpBytes(*text).value_or("").size() != bytes) text->clear();
+    }
   }
   conf.current_epoch = t.s.current_epoch;
   conf.last_vote_epoch = t.s.last_vote_epoch;

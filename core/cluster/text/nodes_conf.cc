@@ -32,19 +32,20 @@ void AppendAuxText(AuxField field, const std::string& value, std::string* out) {
   if (!value.empty()) AppendAux(field, value, out);
 }
 
-void AppendAuxPort(AuxField field, uint16_t port, std::string* out) {
-  if (port != 0) AppendAux(field, std::to_string(port), out);
+void AppendAuxNumber(AuxField field, uint32_t number, std::string* out) {
+  if (number != 0) AppendAux(field, std::to_string(number), out);
 }
 
 // Writes the field with the highest index first. tcp-port is left out, as it stands before them.
 void AppendAuxFields(const NodesConfNode& node, const NodesConfFormat& format, std::string* out) {
   const PeerAddress& a = node.address;
+  if (format.replica_priority) AppendAuxNumber(AuxField::kReplicaPriority, a.replica_priority, out);
   if (format.availability_zone) {
     AppendAuxText(AuxField::kAvailabilityZone, a.availability_zone, out);
   }
   if (format.client_ports) {
-    AppendAuxPort(AuxField::kClientTlsPort, a.client_tls_port, out);
-    AppendAuxPort(AuxField::kClientTcpPort, a.client_port, out);
+    AppendAuxNumber(AuxField::kClientTlsPort, a.client_tls_port, out);
+    AppendAuxNumber(AuxField::kClientTcpPort, a.client_port, out);
   }
   if (format.client_addresses) {
     AppendAuxText(AuxField::kClientIpv6, a.client_ipv6, out);

@@ -56,9 +56,10 @@ struct NodesConf {
 };
 
 // What `text` says. Errors name it by `file` ("nodes.conf:3: unknown flag 'slav', expected ...,
-// nearest 'slave'"). It refuses what Valkey refuses: an unknown flag or field, an id that comes
+// nearest 'slave'"). It refuses what Valkey refuses: an unknown flag, an id that comes
 // twice, none or several `myself`, fewer than 8 fields, a bad slot, odd `vars` and so on. In the
-// result current_epoch is at least every config epoch.
+// result current_epoch is at least every config epoch. An unknown aux field is skipped on a line
+// that has a shard-id.
 absl::StatusOr<NodesConf> ParseNodesConf(std::string_view text,
                                          std::string_view file = "nodes.conf");
 
@@ -73,6 +74,7 @@ struct NodesConfFormat {
   bool client_addresses = true;   // client-ipv4, client-ipv6 (from 8.0)
   bool client_ports = true;       // from 9.0
   bool availability_zone = true;  // from 9.1
+  bool replica_priority = true;   // from 9.2
 };
 std::string WriteNodesConf(const NodesConf& conf, const NodesConfFormat& format);
 

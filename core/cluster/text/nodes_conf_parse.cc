@@ -227,6 +227,7 @@ class Parser {
   absl::Status AuxFields(const std::vector<std::string_view>& parts, NodesConfNode* node) const {
     std::optional<uint16_t> tcp_port;
     std::optional<uint16_t> tls_port;
+    std::optional<std::string_view> unknown;
     for (size_t i = 2; i < parts.size(); ++i) {
       const size_t equals = parts[i].find('=');
       if (equals == std::string_view::npos) {
@@ -236,8 +237,8 @@ class Parser {
       const std::string_view value = parts[i].substr(equals + 1);
       const auto known = std::find(kAuxNames.begin(), kAuxNames.end(), name);
       if (known == kAuxNames.end()) {
-        return FailWord("unknown aux field", name, "one of " + ListOf(kAuxNames),
-                        {kAuxNames.begin(), kAuxNames.end()});
+        unknown = name;
+        continue;
       }
       if (!IsPlainText(value)) {
         return FailWord("bad " + std::string(name), value,
@@ -246,6 +247,12 @@ class Parser {
       const auto field = static_cast<AuxField>(known - kAuxNames.begin());
       absl::Status status = Aux(field, value, node, &tcp_port, &tls_port);
       if (!status.ok()) return status;
+    }
+    // A field of a newer release can be skipped, as nodes announce their fields again. The shard ID
+    // is the exception, so without it the name is taken for damage.
+    if (unknown && !node->shard_id) {
+      return FailWord("unknown aux field", *unknown, "one of " + ListOf(kAuxNames),
+                      {kAuxNames.begin(), kAuxNames.end()});
     }
     // The port before the fields is the one that has none of its own; files before 7.2 have
     // neither.
@@ -288,6 +295,12 @@ class Parser {
       case AuxField::kAvailabilityZone:
         address.availability_zone = value;
         return absl::OkStatus();
+      case AuxField::kReplicaPriority:
+        if (uint64_t number = 0; ParseU64(value, &number) && number <= UINT32_MAX) {
+          address.replica_priority = static_cast<uint32_t>(number);
+          return absl::OkStatus();
+        }
+        return FailWord(bad, value, "0 to 4294967295");
     }
     return absl::OkStatus();
   }

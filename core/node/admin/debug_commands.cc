@@ -5,6 +5,7 @@
 #include <optional>
 
 #include "core/base/strings.h"
+#include "core/cluster/cluster_node.h"
 #include "core/commands/dispatch/data_orders.h"
 #include "core/commands/state/access_clock.h"
 #include "core/commands/util/data_digest.h"
@@ -40,6 +41,8 @@ constexpr Subcommand kSubcommands[] = {
      "Change the replication ID, which forces replicas into a full sync."},
     {"close-cluster-link-on-packet-drop", 3, "CLOSE-CLUSTER-LINK-ON-PACKET-DROP (0|1)",
      "Close a bus link when the packet filter drops one of its messages."},
+    {"cluster-replica-priority", 3, "CLUSTER-REPLICA-PRIORITY <node-id>",
+     "Return the cluster-replica-priority that a node has announced."},
     {"clusterlink", 5, "CLUSTERLINK KILL (TO|FROM|ALL) <node-id>",
      "Close the cluster bus links to a node, from a node, or both."},
     {"config-rewrite-force-all", 2, "CONFIG-REWRITE-FORCE-ALL",
@@ -194,6 +197,18 @@ std::string SyntaxError(std::string_view name) {
          std::string(name.substr(0, 128)) + "'. Try DEBUG HELP.";
 }
 
+void ReplyReplicaPriority(Call& call, MemberPort* member) {
+  const std::optional<NodeName> name = NodeName::Parse(call.words[2]);
+  std::optional<uint32_t> priority;
+  member->Inspect([&](const ClusterNode& node) {
+    const PeerTable& peers = node.state().peers;
+    const NodeKey key = name ? peers.Find(*name) : kNoKey;
+    if (key.valid()) priority = peers.facts(key).address.replica_priority;
+  });
+  if (!priority) return call.reply.Error("ERR Unknown node " + std::string(call.words[2]));
+  call.reply.Integer(*priority);
+}
+
 }  // namespace
 
 void RunDebugCommand(Call& call, const Environment& env) {
@@ -232,6 +247,8 @@ void RunDebugCommand(Call& call, const Environment& env) {
     call.data.scripting.allows_all_commands = call.words[2] != "0";
   } else if (env.member == nullptr || call.data.loading) {
     error = "ERR This instance has cluster support disabled";
+  } else if (what == "cluster-replica-priority") {
+    return ReplyReplicaPriority(call, env.member);
   } else {
     const std::vector<std::string> words(call.words.begin(), call.words.end());
     error = env.member->Debug(words);

@@ -23,7 +23,7 @@ void ForEachInfoLine(std::string_view info, Visit visit) {
 }
 
 bool IsBusCounter(std::string_view name) {
-  return name.starts_with("cluster_stats_") || name == "total_cluster_links_buffer_limit_exceeded";
+  return name.starts_with("cluster_stats_") || name.starts_with("total_cluster_links_");
 }
 
 // Such a line is there only while it is not 0.

@@ -13,11 +13,15 @@ namespace {
 
 constexpr Duration kSaveWarningInterval = Seconds(30);
 
+bool ElectsWithoutData(const ServerConfig& config) {
+  return config.failover_without_data && !config.cluster.no_failover_if_empty;
+}
+
 }  // namespace
 
 DataFacts Member::FactsFor(const DataStatus& status, Now now) const {
   DataFacts facts = status.facts;
-  if (!config_.failover_without_data) return facts;
+  if (!ElectsWithoutData(config_)) return facts;
   // A replica that never reached its primary has no stream to be fresh from or to count. Offset 0
   // would make it wait half a second longer as an empty one, and never start at once as the best.
   facts.data_fresh = now.mono;
@@ -26,7 +30,7 @@ DataFacts Member::FactsFor(const DataStatus& status, Now now) const {
 }
 
 bool Member::NoteCompleteness(const DataStatus& status) {
-  const bool barred = !status.complete && !config_.failover_without_data;
+  const bool barred = !status.complete && !ElectsWithoutData(config_);
   const bool changed = barred != barred_ || status.stays_in_shard != stays_in_shard_;
   barred_ = barred;
   stays_in_shard_ = status.stays_in_shard;

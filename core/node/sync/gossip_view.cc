@@ -67,7 +67,8 @@ sync_replication::ClusterView GossipView(const State& s, const Routing& routing,
          .offset = s.peers.repl_offset(node),
          .owns_slots = s.peers.IsVoting(node),
          .replica_of = facts.replicaof.valid() ? s.peers.name(facts.replicaof).str() : "",
-         .config_epoch = facts.config_epoch.value});
+         .config_epoch = facts.config_epoch.value,
+         .priority = facts.address.replica_priority});
     const sync_replication::NodeView& added = view.nodes.back();
     if (added.shard != view.shard || !added.owns_slots) continue;
     ++owners;

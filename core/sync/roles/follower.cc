@@ -135,19 +135,26 @@ bool Follower::HasBetterSuccessor() const {
 int64_t Follower::TakeoverRank() const {
   int64_t rank = 0;
   bool listed_earlier = true;
+  const auto priority_of = [this](std::string_view id) {
+    const NodeView* const node = facts_.view.Find(id);
+    return node == nullptr ? 0 : node->priority;
+  };
+  const uint32_t mine = priority_of(facts_.view.myself);
   for (const Holder& other : facts_.record()->copies) {
     listed_earlier = listed_earlier && !facts_.IsMyCopy(other);
     if (other.node == facts_.view.myself || other.node == facts_.view.primary) continue;
+    const uint32_t theirs = priority_of(other.node);
+    const bool preferred = theirs == mine ? listed_earlier : theirs < mine;
     const PeerStates::Peer* const peer = facts_.peers.Find(other.node);
     const Answer* const answer = facts_.peers.AnswerOf(other);
     if (peer == nullptr || (answer != nullptr && !contacts_.IsFresh(peer->asked_at))) {
-      // Without offsets, the order of the set still has to break the tie.
-      rank += listed_earlier ? 2 : 1;
+      // Without offsets, priorities and the order of the set still have to break the tie.
+      rank += preferred ? 2 : 1;
     } else if (answer != nullptr && !answer->no_failover) {
-      rank += answer->offset > facts_.log.offset ||
-                      (answer->offset == facts_.log.offset && listed_earlier)
-                  ? 1
-                  : 0;
+      rank +=
+          answer->offset > facts_.log.offset || (answer->offset == facts_.log.offset && preferred)
+              ? 1
+              : 0;
     }
   }
   return rank;

@@ -37,6 +37,7 @@ struct NodeView {
   bool owns_slots = false;
   std::string replica_of = {};
   uint64_t config_epoch = 0;
+  uint32_t priority = 0;  // cluster-replica-priority
 };
 
 struct ClusterView {

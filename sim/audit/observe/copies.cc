@@ -81,6 +81,7 @@ constexpr std::string_view kMayDiffer[] = {"port",
                                            "replicaof",
                                            "replica-priority",
                                            "cluster-replica-no-failover",
+                                           "cluster-replica-priority",
                                            "sync-eligible",
                                            "gossamer-record-inputs"};
 // Former names of other settings, and the replica's login, which is checked against the users.

@@ -94,6 +94,7 @@ bool IsElectableWhileSyncing(const ObservedCluster& cluster, const ObservedNode&
   const std::string_view factor = cluster.Config(node, "cluster-replica-validity-factor");
   return (node.is_replica() || factor == "0" || factor.empty()) &&
          (node.line.flags & flag::kNoFailover) == 0 &&
+         cluster.Config(node, "cluster-replica-no-failover") != "if-empty" &&
          node.traits.version.product != ServerVersion::Product::kGossamer;
 }
 

@@ -184,6 +184,12 @@ class Candidacy {
           absl::StrCat("its replica ", name_, " is new to the shard and may not be elected, as ",
                        "the primary has never asked it for a lease")};
     }
+    if (s_.election.reason == CantFailover::kNoData) {
+      return {ObstacleStage::kUnfit,
+              absl::StrCat("its replica ", name_,
+                           " has no data, and has cluster-replica-no-failover if-empty"),
+              "have no data, and have cluster-replica-no-failover if-empty"};
+    }
     if (s_.election.reason != CantFailover::kDataAge) return {};
     if (s_.data.data_fresh.us < kLongAgo / 2) {
       return {

@@ -125,11 +125,17 @@ struct Host : NodeClock {
   std::map<std::string, std::string> agent_directives = {};  // they override the others
 };
 
+// Says whether the node saves nodes.conf in its event loop.
+inline bool SavesInline(const Host& host) {
+  return host.rules.saves_inline &&
+         !(host.rules.best_effort_in_background && host.options.best_effort_saves);
+}
+
 // Returns how long a save of nodes.conf with an fsync blocks the node. Valkey and Redis save in
 // their event loop. A usual fsync is part of the CPU costs, if any.
 inline Duration BlockingSaveTime(const Host& host, Instant now) {
   constexpr Duration kUsualFsync = Millis(1);
-  const Duration wait = host.rules.saves_inline ? host.disk.SyncTime(now) : Duration{};
+  const Duration wait = SavesInline(host) ? host.disk.SyncTime(now) : Duration{};
   return wait > kUsualFsync ? wait : Duration{};
 }
 

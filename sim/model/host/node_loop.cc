@@ -34,7 +34,7 @@ bool InputIsLocal(const Host& host, const HostInput& input) {
 
 // Such a node pays for its turns even with `cpu: none`, as a slow one does.
 bool MayBlockOnDisk(const Host& host, Instant now) {
-  return host.disk.stalled(now) && host.rules.saves_inline;
+  return host.disk.stalled(now) && SavesInline(host);
 }
 
 // A server saves before it writes to its links, so it sends nothing in the turn in which it exits.

@@ -72,6 +72,7 @@ uint16_t CapabilityFlags(const Host& host) {
   if (host.rules.light_publish) flags |= flag::kLightPublish;
   if (host.rules.extension_shard) flags |= flag::kExtensions;
   if (host.rules.light_module) flags |= flag::kLightModule;
+  if (host.rules.vote_nacks && !host.rules.leases) flags |= flag::kVoteNacks;
   if (host.options.replica_no_failover) flags |= flag::kNoFailover;
   return flags;
 }

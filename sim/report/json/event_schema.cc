@@ -39,7 +39,7 @@ constexpr Meaning kMeanings[] = {
     {"the failed primary", "", "", "milliseconds added after a change of rank"},
     {"the failed primary", "", "epoch of the election", "1: a manual failover"},
     {"the failed primary", "", "epoch of the election", "votes received"},
-    {"", "the node with the newer claim", "", ""},
+    {"", "the node with the newer claim", "", "1: too many voters have refused instead"},
     {"the failed primary", "", "epoch of the election", "votes received"},
     {"the primary", "", "", "the reason, by number"},
     {"the candidate", "", "epoch of the election", ""},
@@ -103,7 +103,7 @@ std::vector<std::string_view> ReasonWords(EventType type, int* from) {
     case EventType::kStateChanged:
       return WordsOf(StateReasonName, *from, StateReason::kDataCheck);
     case EventType::kCantFailover:
-      return WordsOf(CantFailoverName, *from, CantFailover::kNewToPrimary);
+      return WordsOf(CantFailoverName, *from, CantFailover::kNoData);
     case EventType::kVoteRefused:
       *from = 0;
       return WordsOf(VoteRefusalName, *from, VoteRefusal::kNoLink);
@@ -119,7 +119,7 @@ std::string NumberedText(EventType type) {
   int number = 1;
   std::vector<std::string_view> words = ReasonWords(type, &number);
   if (type == EventType::kUnknownSender) {
-    words = WordsOf(MessageTypeName, number, MessageType::kPublishShard);
+    words = WordsOf(MessageTypeName, number, MessageType::kAuthNack);
   }
   return ": " + JoinedOf(words, [&](std::string_view word) {
            // Zeros are left out.

@@ -380,6 +380,7 @@ void Explainer::ElectionByIt(Instant at, const Event& event) {
                                       ? "; the next one is due soon"
                                       : "; the next one waits until 4 T after this one was due"));
     case EventType::kElectionRestarted:
+      if (event.value != 0) return Say(at, "it starts over: too many voters have refused");
       return Say(at, "it starts over: " + Name(event.other) + " claims its epoch or a newer one");
     case EventType::kCantFailover:
       return SayMore(

@@ -72,10 +72,11 @@ ServerRelease ReleaseOf(const NodeReport& report) {
   }
   if (parts.size() < 2) return {};
   const std::string version = JoinedOf(parts, [](uint64_t n) { return std::to_string(n); }, ".");
+  const Parsed<RulesChoice> choice = ParseRules(product + "-" + version);
   return {
       (valkey ? "Valkey " : "Redis ") + version,
       std::string(NearestRuleSet(product, static_cast<int>(parts[0]), static_cast<int>(parts[1]))),
-      ParseRules(product + "-" + version).ok(),
+      choice.ok() && choice.value().exact,
       MissingBugsText(product, static_cast<int>(parts[0]), static_cast<int>(parts[1]))};
 }
 
@@ -181,6 +182,10 @@ class SettingsReader {
   // Returns each node's value in the notation of OptionText.
   ValueOfNode OptionValues(std::string_view name) {
     ValueOfNode values = ConfigValues(name);
+    // The flag nofailover in the layout stands for "yes", also on nodes that do not answer.
+    for (size_t i = 0; name == "cluster-replica-no-failover" && i < values.size(); ++i) {
+      if ((layout_.nodes[nodes_[i].line].flags & flag::kNoFailover) != 0) values[i].clear();
+    }
     std::string refused;
     for (std::string& value : values) {
       if (value.empty()) continue;

@@ -345,6 +345,7 @@ Json SectionSchema(Section section) {
 Json OptionSchema(const OptionInfo& info) {
   switch (info.type) {
     case OptionType::kYesNo:
+      if (!info.words.empty()) return {{"enum", {true, false, "yes", "no", info.words}}};
       return {{"enum", {true, false, "yes", "no"}}};
     case OptionType::kMillis:
     case OptionType::kSeconds:

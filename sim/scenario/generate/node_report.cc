@@ -26,10 +26,9 @@ ServerFields ShardField(const resp::Reply& reply, std::string_view key) {
 std::vector<std::string_view> SimulatedOptionNames() {
   std::vector<std::string_view> names;
   for (const OptionInfo& info : OptionInfos()) {
-    // CLUSTER NODES has the addresses and the flag nofailover, also of nodes that do not answer.
+    // CLUSTER NODES has the addresses, also of nodes that do not answer.
     const bool in_topology = info.name.starts_with("cluster-announce-") ||
-                             info.name == "cluster-preferred-endpoint-type" ||
-                             info.name == "cluster-replica-no-failover";
+                             info.name == "cluster-preferred-endpoint-type";
     const bool of_cluster = info.name.starts_with("cluster-") || info.name.starts_with("repl-");
     if (info.used() && of_cluster && !in_topology) names.push_back(info.name);
   }

@@ -107,7 +107,7 @@ std::string OptionValue(std::string_view name, const std::string& text) {
       return FormatDuration(type == OptionType::kMillis ? Millis(std::stoll(text))
                                                         : Seconds(std::stoll(text)));
     case OptionType::kYesNo:
-      return text == "yes" ? "true" : "false";
+      return text == "yes" ? "true" : text == "no" ? "false" : text;
     case OptionType::kBytes:
       return text == "0" ? text : text + "B";
     case OptionType::kInteger:

@@ -45,9 +45,12 @@ bool Translate(const TreeNode& value, const OptionInfo& info, DiagnosticSink* si
     case OptionType::kSeconds:
       return TranslateDuration(value, info, sink, text);
     case OptionType::kYesNo: {
+      if (!info.words.empty() && value.text == info.words) break;
       const Parsed<bool> yes = ParseBoolean(value.trimmed());
       if (!yes.ok()) {
-        ErrorAt(sink, value, name + ": " + yes.error().message, yes.error().help);
+        ErrorAt(sink, value, name + ": " + yes.error().message,
+                info.words.empty() ? yes.error().help
+                                   : "expected true, false or " + std::string(info.words));
         return false;
       }
       *text = yes.value() ? "yes" : "no";

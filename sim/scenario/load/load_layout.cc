@@ -128,6 +128,20 @@ void KeepFromFailover(const NodesConf& layout, std::vector<NodeOverride>* overri
   overrides->push_back(std::move(over));
 }
 
+// The aux field `replica-priority` of nodes.conf is a node's option cluster-replica-priority.
+void KeepPriorities(const NodesConf& layout, std::vector<NodeOverride>* overrides) {
+  std::map<uint32_t, NodeOverride> by_priority;
+  const std::vector<LayoutNode> nodes = RunningNodes(layout);
+  for (size_t i = 0; i < nodes.size(); ++i) {
+    const uint32_t priority = layout.nodes[nodes[i].line].address.replica_priority;
+    if (priority != 0) by_priority[priority].target.nodes.push_back(static_cast<int64_t>(i));
+  }
+  for (auto& [priority, over] : by_priority) {
+    over.config["cluster-replica-priority"] = std::to_string(priority);
+    overrides->push_back(std::move(over));
+  }
+}
+
 // Reads a map from zones or hosts to their members. Returns none, and reports it, when it is
 // something else.
 std::vector<ZoneMembers> ReadMembers(const TreeNode& value, const std::string& noun,
@@ -207,6 +221,7 @@ bool LoadLayout(const MapReader& cluster, const TreeNode& value, LoadContext* co
   scenario->replicas_per_shard =
       std::max<int64_t>(0, (running + scenario->shards - 1) / scenario->shards - 1);
   KeepFromFailover(*layout, &scenario->overrides);
+  KeepPriorities(*layout, &scenario->overrides);
   scenario->layout = std::make_shared<const NodesConf>(*std::move(layout));
   return good;
 }

@@ -63,7 +63,7 @@ void WarnIgnoredPercent(const TreeNode& root, const Scenario& scenario, Diagnost
     if (key.text != "cluster-message-gossip-perc") continue;
     sink->Add(Severity::kWarning, key.place, key.length,
               key.text + " has no effect under the rules of " + scenario.rules,
-              "they gossip 10 %; valkey-9.1 and gossamer take the option");
+              "they gossip 10 %; valkey-9.1 and later rules take the option");
   }
 }
 

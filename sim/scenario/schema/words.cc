@@ -90,13 +90,15 @@ struct WordRow {
 constexpr WordRow kWords[] = {
     {"rules", "redis-7", "as Redis 7.0.15; for Redis 5.0 to 7.2 and Valkey 7.2"},
     {"rules", "redis-8", "as Redis 8.0.6; for Redis 7.4 to 8.4"},
-    {"rules", "redis-8.6", "as Redis 8.6.3; for Redis 8.6 and 8.8"},
+    {"rules", "redis-8.6", "as Redis 8.6.3; for Redis 8.6 to 8.10"},
+    {"rules", "redis-8.12", "as Redis 8.12.2; for Redis 8.12 and later"},
     {"rules", "valkey-8.0", "as Valkey 8.0.1; for Valkey 8.0"},
     {"rules", "valkey-8.1", "as Valkey 8.1.1; for Valkey 8.1"},
     {"rules", "valkey-9.0", "as Valkey 9.0.4; for Valkey 9.0"},
     {"rules", "valkey-9.1", "as Valkey 9.1.0; for Valkey 9.1"},
+    {"rules", "valkey-9.2", "as Valkey 9.2.2; for Valkey 9.2 and later"},
     {"rules", "gossamer",
-     "as Valkey 9.1.0 with known bugs fixed, leases and faster failover; for gossamer-server"},
+     "as Valkey 9.2.2 with known bugs fixed, leases and faster failover; for gossamer-server"},
     {"start", "formed",
      "a sampled steady state, as if the cluster had been running for a long time"},
     {"start", "cold", "a formed cluster whose nodes all start at one instant"},
@@ -273,6 +275,8 @@ constexpr std::pair<std::string_view, std::string_view> kOptionRemarks[] = {
     {"cluster-link-sendbuf-limit", "0: none"},
     {"cluster-message-gossip-perc", "fixed at 10 before Valkey 9.1"},
     {"cluster-ping-interval", "0: T / 2"},
+    {"cluster-replica-no-failover", "if-empty, as in Valkey 9.2, bars only a replica without data"},
+    {"cluster-replica-priority", "the lowest wins among equal offsets; ignored before Valkey 9.2"},
 };
 
 }  // namespace

@@ -16,9 +16,10 @@ constexpr ReleaseSeries kReleaseSeries[] = {
     {"redis-5.0", "redis-7"},     {"redis-6.0", "redis-7"},     {"redis-6.2", "redis-7"},
     {"redis-7.0", "redis-7"},     {"redis-7.2", "redis-7"},     {"redis-7.4", "redis-8"},
     {"redis-8.0", "redis-8"},     {"redis-8.2", "redis-8"},     {"redis-8.4", "redis-8"},
-    {"redis-8.6", "redis-8.6"},   {"redis-8.8", "redis-8.6"},   {"valkey-7.2", "redis-7"},
-    {"valkey-8.0", "valkey-8.0"}, {"valkey-8.1", "valkey-8.1"}, {"valkey-9.0", "valkey-9.0"},
-    {"valkey-9.1", "valkey-9.1"}};
+    {"redis-8.6", "redis-8.6"},   {"redis-8.8", "redis-8.6"},   {"redis-8.10", "redis-8.6"},
+    {"redis-8.12", "redis-8.12"}, {"valkey-7.2", "redis-7"},    {"valkey-8.0", "valkey-8.0"},
+    {"valkey-8.1", "valkey-8.1"}, {"valkey-9.0", "valkey-9.0"}, {"valkey-9.1", "valkey-9.1"},
+    {"valkey-9.2", "valkey-9.2"}};
 
 constexpr std::string_view kProducts[] = {"redis", "valkey", "gossamer"};
 // These may stand between product and number, as in INFO and in the output of --version.
@@ -113,6 +114,27 @@ UnitError UnknownRules(std::string_view text, const std::optional<TypedVersion>&
                        "; " + SeriesText("valkey")};
 }
 
+// REQUIRES: `product` is "redis" or "valkey".
+TypedVersion OldestOf(std::string_view product) {
+  return VersionOf(*std::ranges::find(kReleaseSeries, product, [](const ReleaseSeries& series) {
+    return VersionOf(series).product;
+  }));
+}
+
+// Chooses the rules of a version that belongs to no known series.
+Parsed<RulesChoice> NearestChoice(std::string_view text, const TypedVersion& version) {
+  if (version.product.empty()) return UnknownRules(text, version);
+  const int minor = version.minor.value_or(0);
+  const TypedVersion oldest = OldestOf(version.product);
+  if (std::pair(version.major, minor) < std::pair(oldest.major, oldest.minor.value_or(0)))
+    return UnknownRules(text, version);
+  const std::string rules(NearestRuleSet(version.product, version.major, minor));
+  return RulesChoice{rules,
+                     ProductTitle(version.product) + " " + version.number +
+                         " has no rule set; the nearest one, " + rules + ", is used",
+                     /*exact=*/false};
+}
+
 // Returns "[Vv][Aa]...", since the patterns of JSON Schema have no flags.
 std::string AnyCase(std::string_view word) {
   std::string out;
@@ -150,7 +172,7 @@ Parsed<RulesChoice> ParseRules(std::string_view text) {
                      "write redis-" + version->number + " or valkey-" + version->number};
   }
   if (series == nullptr) series = other;
-  if (series == nullptr) return UnknownRules(text, version);
+  if (series == nullptr) return NearestChoice(text, *version);
   const std::string rules(series->rules);
   const TypedVersion known = VersionOf(*series);
   const std::string bugs = MissingBugsText(known.product, known.major, known.minor.value_or(0));
@@ -178,6 +200,8 @@ std::string ReleasePattern() {
     out += "|(" + AnyCase(product) + ")?" + fill + "((" +
            Joined(std::vector<std::string_view>(numbers.begin(), numbers.end()), "|") + ")" +
            patch + "|(" + majors.substr(1) + ")([.][Xx])?)([- ].*)?";
+    out += "|" + AnyCase(product) + fill + "([" + std::to_string(OldestOf(product).major) +
+           "-9]|[1-9][0-9]{1,8})" + patch + patch + "([- ].*)?";
   }
   return "(" + out + ")";
 }

@@ -31,15 +31,17 @@ struct RulesChoice {
   std::string rules;  // a name that FindRules knows
   // "Valkey 7.2.5 is simulated with the rule set redis-7"; empty if the text named the rule set.
   std::string note;
+  bool exact = true;  // false: the version is unknown, and `rules` are the nearest ones
 };
 
 // Reads the name of a rule set or a version: "valkey-7.2", "redis-7.0.15", "Redis 8", "8.1.3",
 // "valkey:8.1-alpine". A major version stands for its first series. A number alone is refused if
-// Redis and Valkey both have that version and their rule sets differ.
+// Redis and Valkey both have that version and their rule sets differ. An unknown version of a
+// named product gets the nearest rule set, unless it is older than all known ones.
 Parsed<RulesChoice> ParseRules(std::string_view text);
 
 // Returns a regular expression (ECMAScript, without anchors) for the versions that ParseRules
-// reads. It also matches the numbers that are refused as ambiguous.
+// reads. It also matches the numbers that are refused as ambiguous or too old.
 std::string ReleasePattern();
 
 // Returns the rule set of the newest series of `product` that is not newer than this version, or of

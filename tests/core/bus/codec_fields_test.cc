@@ -154,6 +154,7 @@ std::vector<Change> ExtensionChanges() {
       change("ports swapped", [](E* e) { std::swap(e->client_port, e->client_tls_port); }),
       change("zone", [](E* e) { e->availability_zone = "zone-b"; }),
       change("no zone", [](E* e) { e->availability_zone.clear(); }),
+      change("priority", [](E* e) { e->replica_priority = 0x01020304; }),
       change("forgotten name", [](E* e) { e->forgotten[0].node = NumberedName(99); }),
       change("forgotten ttl", [](E* e) { e->forgotten[1].ttl_s += 1; }),
       change("forgotten order", [](E* e) { std::swap(e->forgotten[0], e->forgotten[1]); }),
@@ -163,7 +164,7 @@ std::vector<Change> ExtensionChanges() {
       change("unknown type", [](E* e) { e->unknown[0].type = 901; }),
       change("unknown payload", [](E* e) { e->unknown[0].payload[7] = 'x'; }),
       change("unknown empty", [](E* e) { e->unknown[0].payload.clear(); }),
-      change("unknown more", [](E* e) { e->unknown.push_back({9, "12345678"}); }),
+      change("unknown more", [](E* e) { e->unknown.push_back({10, "12345678"}); }),
   };
 }
 
@@ -204,6 +205,11 @@ std::vector<Change> BodyChanges(MessageType type) {
           InBody<M>("payload", [](SampleHost*, M* m) { m->payload[0] = 'x'; }),
           InBody<M>("empty payload", [](SampleHost*, M* m) { m->payload.clear(); }),
       };
+    case MessageType::kAuthNack:
+      return {
+          InBody<VoteNack>("epoch", [](SampleHost*, VoteNack* n) { n->epoch.value ^= 1; }),
+          InBody<VoteNack>("reason", [](SampleHost*, VoteNack* n) { n->reason = NackReason{200}; }),
+      };
     case MessageType::kAuthRequest:
     case MessageType::kAuthAck:
     case MessageType::kMfStart:
@@ -212,7 +218,7 @@ std::vector<Change> BodyChanges(MessageType type) {
   return {
       InBody<UnknownBody>("body", [](SampleHost*, UnknownBody* u) { u->body = "something"; }),
       InBody<UnknownBody>("no body", [](SampleHost*, UnknownBody* u) { u->body.clear(); }),
-      {"type", [](SampleHost*, Message* m) { m->type = static_cast<MessageType>(12); }},
+      {"type", [](SampleHost*, Message* m) { m->type = static_cast<MessageType>(13); }},
   };
 }
 

@@ -268,8 +268,13 @@ TEST(CodecLayoutTest, ModuleKeepsItsIdVerbatim) {
 }
 
 TEST(CodecLayoutTest, UnknownTypeKeepsItsBody) {
-  const std::string bytes = SampleBytes(static_cast<MessageType>(11));
+  const std::string bytes = SampleBytes(static_cast<MessageType>(12));
   EXPECT_EQ(bytes.substr(2256), "anything");
+}
+
+TEST(CodecLayoutTest, NackHasTheEpochAndTheReason) {
+  EXPECT_EQ(SampleBytes(MessageType::kAuthNack).substr(2256),
+            std::string("ABCDEFGH\7\0\0\0\0\0\0\0", 16));
 }
 
 TEST(CodecLayoutTest, LightPublishByHand) {

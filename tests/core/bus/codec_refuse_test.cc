@@ -205,7 +205,7 @@ TEST(CodecTest, RefusesFixedExtensionsOfAnotherSize) {
 
 TEST(CodecTest, RefusesEveryTypeOneByteLongerOrShorter) {
   for (const MessageType type : testing::NormalTypes()) {
-    if (type > MessageType::kPublishShard) continue;
+    if (type > MessageType::kAuthNack) continue;
     std::string longer = EncodedSample(type) + '\0';
     FixLength(&longer);
     EXPECT_EQ(Refusal(longer), FrameError::kWrongLength) << MessageTypeName(type);
@@ -225,7 +225,7 @@ TEST(CodecTest, RefusesEveryTypeOneByteLongerOrShorter) {
 // is read.
 TEST(CodecTest, RefusesEveryProperPrefix) {
   for (const MessageType type : testing::NormalTypes()) {
-    if (type > MessageType::kPublishShard) continue;
+    if (type > MessageType::kAuthNack) continue;
     const std::string whole = EncodedSample(type);
     for (size_t size = 0; size < whole.size(); size += size < 2250 ? 97 : 1) {
       std::string cut = whole.substr(0, size);
@@ -263,7 +263,7 @@ TEST(CodecTest, ModuleLengthDoesNotWrapAround) {
 }
 
 TEST(CodecTest, UnknownTypeIsAcceptedAsWellFormed) {
-  for (const uint16_t type : {uint16_t{11}, uint16_t{12}, uint16_t{0x7fff}}) {
+  for (const uint16_t type : {uint16_t{12}, uint16_t{13}, uint16_t{0x7fff}}) {
     std::string bytes = EncodedSample(MessageType::kAuthAck) + "whatever follows";
     Put16(&bytes, 12, type);
     FixLength(&bytes);

@@ -152,6 +152,8 @@ TEST(FrameReaderTest, ChecksTheLengthAgainstTheHeaderOfTheType) {
       {"largest", kMaxFrameBytes, 4, FrameError::kNone},
       {"above the limit", kMaxFrameBytes + 1, 4, FrameError::kBadLength},
       {"above the limit, light", kMaxFrameBytes + 1, 0x8004, FrameError::kBadLength},
+      {"largest ping", kMaxControlFrameBytes, 0, FrameError::kNone},
+      {"ping above its limit", kMaxControlFrameBytes + 1, 0, FrameError::kBadLength},
       {"all ones", 0xffffffff, 4, FrameError::kBadLength},
   };
   for (const LengthRow& row : rows) {

@@ -103,6 +103,8 @@ Message* SampleHost::Make(MessageType type, bool light) {
     module->module_id = {1, 2, 3, 4, 5, 6, 7, 8};
     module->type = 200;
     module->payload = "module payload";
+  } else if (auto* nack = std::get_if<VoteNack>(&message->body)) {
+    *nack = {{0x4142434445464748}, NackReason::kStaleConfig};
   } else if (auto* unknown = std::get_if<UnknownBody>(&message->body)) {
     unknown->body = "anything";
   }

@@ -8,12 +8,12 @@ namespace gossamer {
 namespace {
 
 TEST(MessageTypeTest, NamesAreThoseOfTheCounters) {
-  const char* names[] = {"ping",     "pong",   "meet",    "fail",   "publish",     "auth-req",
-                         "auth-ack", "update", "mfstart", "module", "publishshard"};
+  const char* names[] = {"ping",     "pong",   "meet",    "fail",   "publish",      "auth-req",
+                         "auth-ack", "update", "mfstart", "module", "publishshard", "auth-nack"};
   for (uint16_t i = 0; i < kMessageTypes; ++i) {
     EXPECT_EQ(MessageTypeName(static_cast<MessageType>(i)), names[i]);
   }
-  EXPECT_EQ(MessageTypeName(static_cast<MessageType>(11)), "unknown");
+  EXPECT_EQ(MessageTypeName(static_cast<MessageType>(12)), "unknown");
   EXPECT_EQ(MessageTypeName(static_cast<MessageType>(0x7fff)), "unknown");
 }
 

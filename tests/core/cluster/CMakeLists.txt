@@ -65,6 +65,7 @@ gossamer_test(cluster_rules_test
     protocol/links_test.cc
     protocol/manual_failover_test.cc
     protocol/membership_test.cc
+    protocol/nacks_test.cc
     protocol/publish_test.cc
     protocol/replica_migration_test.cc
     protocol/replica_ring_test.cc
@@ -72,6 +73,7 @@ gossamer_test(cluster_rules_test
     protocol/saves_test.cc
     protocol/slot_ownership_test.cc
     protocol/start_test.cc
+    protocol/upstream_fixes_test.cc
     protocol/vote_test.cc
     settings/bugs_test.cc
     settings/config_options_test.cc

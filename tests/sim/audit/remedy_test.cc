@@ -218,6 +218,13 @@ TEST(RemedyTest, TuningIsReportedButWithholdsNothing) {
   EXPECT_EQ(c.AuditWithoutSimulation().steps.size(), 1u);
 }
 
+TEST(RemedyTest, ReplicaPrioritiesMayDiffer) {
+  FullyReadCluster c;
+  c.Set(2, "cluster-replica-priority", "0");
+  c.Set(3, "cluster-replica-priority", "5");
+  EXPECT_THAT(c.Facts().problems, IsEmpty());
+}
+
 TEST(RemedyTest, NoReplicaMovesToAShardWithOtherUsers) {
   FullyReadCluster c({"ab", "bb", "ca"});
   for (const size_t node : {2, 3}) c.report(node).users->emplace("shop", "on");

@@ -107,6 +107,20 @@ TEST_F(ClusterDescriptionTest, NodesThatDifferGetOverrides) {
   EXPECT_TRUE(Load().overrides.empty());
 }
 
+TEST_F(ClusterDescriptionTest, ANewerServersPreferencesAreRead) {
+  const ServerFields config = {{"cluster-replica-no-failover", "if-empty"},
+                               {"cluster-replica-priority", "0"}};
+  for (const char id : {'a', 'b', 'c'})
+    sources_.reports[Id(id)] = {"", {{"valkey_version", "9.4.0"}}, config, {}};
+  sources_.reports[Id('c')].config["cluster-replica-priority"] = "7";
+  const Scenario scenario = Load();
+  EXPECT_EQ(scenario.rules, "valkey-9.2");
+  ExpectAssumed("Valkey 9.4.0 has no rule set");
+  EXPECT_EQ(scenario.config.at("cluster-replica-no-failover"), "if-empty");
+  ASSERT_EQ(scenario.overrides.size(), 1u);
+  EXPECT_EQ(scenario.overrides[0].config.at("cluster-replica-priority"), "7");
+}
+
 TEST_F(ClusterDescriptionTest, ZonesFromTheClusterBecomeDistinctValidNames) {
   sources_.shard_zones = {{Id('a'), "a\x1b"}, {Id('b'), "a\n"}, {Id('c'), "a_"}};
   EXPECT_EQ(Load().zones, (std::vector<std::string>{"a_", "a_-2", "a_-3"}));

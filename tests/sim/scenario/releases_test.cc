@@ -25,6 +25,9 @@ TEST(ReleasesTest, VersionsAreReadAsPeopleTypeThem) {
       {"redis8", "redis-8"},
       {"redis_version:8.2.1", "redis-8"},
       {"Redis server v=8.6.3 sha=0", "redis-8.6"},
+      {"redis-8.10", "redis-8.6"},
+      {"redis-8.12.2", "redis-8.12"},
+      {"9.2.2", "valkey-9.2"},
       {"8.1.3", "valkey-8.1"},
       {"v9", "valkey-9.0"},
       {"valkey:8.1-alpine", "valkey-8.1"},
@@ -47,11 +50,21 @@ TEST(ReleasesTest, EveryListedNameStandsForARuleSet) {
   }
 }
 
+TEST(ReleasesTest, ANewerVersionGetsTheNearestRulesAndANote) {
+  const RulesChoice choice = ParseRules("valkey-10.1.3").value();
+  EXPECT_EQ(choice.rules, "valkey-9.2");
+  EXPECT_EQ(choice.note, "Valkey 10.1.3 has no rule set; the nearest one, valkey-9.2, is used");
+  EXPECT_FALSE(choice.exact);
+  EXPECT_EQ(ParseRules("redis-255.255.255").value().rules, "redis-8.12");
+  EXPECT_EQ(ParseRules("redis-8.11").value().rules, "redis-8.6");
+  EXPECT_TRUE(ParseRules("redis-8.10").value().exact);
+}
+
 TEST(ReleasesTest, WhatIsAmbiguousOrUnknownIsNotGuessed) {
   EXPECT_EQ(ParseRules("8.0.1").error().help, "write redis-8.0.1 or valkey-8.0.1");
   EXPECT_EQ(ParseRules("8").error().help, "write redis-8 or valkey-8");
   EXPECT_NE(ParseRules("7.2.4").error().message.find("every Valkey"), std::string::npos);
-  EXPECT_TRUE(ParseRules("valkey-9.2").error().help.ends_with("closest rule set is valkey-9.1"));
+  EXPECT_TRUE(ParseRules("valkey-7.0").error().help.ends_with("closest rule set is redis-7"));
   EXPECT_EQ(ParseRules("valky-8.1").error().help, "nearest is 'valkey-8.1'");
   for (const std::string_view bad :
        {"", "redis", "redis-4", "redis-7.", "redis-7.0.1.2", "10", "redis-99999999999"}) {

@@ -135,8 +135,7 @@ void CheckConnection(const ClusterArguments& arguments) {
 
 // Returns the value of --config NAME=VALUE in Valkey's notation. A duration may have a unit.
 std::string ReadOptionValue(const std::string& name, std::string value) {
-  std::vector<std::string_view> names = sim::SimulatedOptionNames();
-  names.emplace_back("cluster-replica-no-failover");
+  const std::vector<std::string_view> names = sim::SimulatedOptionNames();
   if (std::ranges::find(names, name) == names.end()) {
     throw UsageError("--config: " + Quoted(name) + " is not a simulated option" +
                      Suggestion(name, names));

@@ -96,9 +96,9 @@ sim::History::Step StepOf(const SightingGroup& group, const Incident& incident,
 // Returns the options that were set and that all nodes are likely to have alike.
 std::vector<std::string> SharedOptions(const ClusterOptions& options) {
   // A server sets no-failover by itself while it lacks its primary's data.
-  constexpr std::string_view kLeftOut[] = {"availability-zone", "cluster-announce-",
-                                           "cluster-node-timeout", "cluster-replica-no-failover",
-                                           "tls-cluster"};
+  constexpr std::string_view kLeftOut[] = {
+      "availability-zone",           "cluster-announce-",        "cluster-node-timeout",
+      "cluster-replica-no-failover", "cluster-replica-priority", "tls-cluster"};
   std::vector<std::string> shared;
   for (const OptionInfo& info : OptionInfos()) {
     const auto names_it = [&](std::string_view name) { return info.name.starts_with(name); };

@@ -118,6 +118,7 @@ void BeginVoting(Turn& t, Epoch epoch) {
   Election& e = s.election;
   e.epoch = epoch;
   e.request = Election::Request{.at = t.ms, .retries = e.request ? e.request->retries : 0};
+  e.refusers.clear();
   if (s.rules.votes_by_voter) {
     e.votes = 0;
     e.voters.clear();

@@ -2,10 +2,13 @@
 
 #include <algorithm>
 #include <optional>
+#include <tuple>
 
 #include "core/base/check.h"
+#include "core/cluster/protocol/data_check.h"
 #include "core/cluster/protocol/elections/candidacy.h"
 #include "core/cluster/protocol/elections/manual_failover.h"
+#include "core/cluster/protocol/elections/nacks.h"
 #include "core/cluster/protocol/elections/parallel_elections.h"
 #include "core/cluster/protocol/epochs.h"
 #include "core/cluster/protocol/grants.h"
@@ -28,6 +31,10 @@ constexpr int64_t kReasonRepeatMs = 1000;
 // A vote that takes longer was probably lost or refused. It needs two fsyncs and a round trip.
 constexpr int64_t kLostVoteMs = 2000;
 constexpr int64_t kMaxRetryDoublings = 10;
+// A FAIL message has reached every voter within this time, or is lost.
+constexpr int64_t kNewFailMs = 1000;
+// So many refused elections in a row are repeated without a delay that doubles.
+constexpr int64_t kPromptRetries = 3;
 
 int64_t AuthTimeoutMs(const State& s) { return std::max(2 * s.timeout_ms(), kMinAuthTimeoutMs); }
 
@@ -72,9 +79,17 @@ bool NewToPrimary(const State& s) {
          !s.peers.Refuses(primary);
 }
 
+// A first full sync can leave a replica with data at offset 0, which Valkey takes for empty.
+bool IsBarredAsEmpty(const State& s) {
+  if (!s.options.no_failover_if_empty || s.rules.bugs.Has(Bug::kNoFailoverIgnored)) return false;
+  if (!s.rules.data_check) return s.data.repl_offset == 0;
+  return (ReplicaDataStatus(s.data) & status_bit::kUnsynced) != 0;
+}
+
 // Why this replica may not be elected without an operator.
 CantFailover Unfitness(const Turn& t) {
   if (DataTooOld(t)) return CantFailover::kDataAge;
+  if (IsBarredAsEmpty(t.s)) return CantFailover::kNoData;
   return NewToPrimary(t.s) ? CantFailover::kNewToPrimary : CantFailover::kNone;
 }
 
@@ -160,13 +175,26 @@ void Reschedule(Turn& t, Election::Plan* plan) {
   }
 }
 
+// True while a voter that sees the primary as up may only be late to hear of the FAIL. Afterwards
+// it knows better, and a forced vote would replace a primary that is accepting writes.
+bool MayForceVotes(const Turn& t) {
+  const State& s = t.s;
+  if (s.rules.forced_votes == ForcedVotes::kAlways || s.rules.bugs.Has(Bug::kRetryForcesVotes))
+    return true;
+  const int64_t age_ms = t.ms - s.peers.moment(s.my_primary(), Moment::kFail);
+  return age_ms <= 2 * s.timeout_ms() &&
+         (s.rules.forced_votes == ForcedVotes::kWhileFailLasts || age_ms <= kNewFailMs);
+}
+
 // REQUIRES: an election is planned.
 MessageRef MakeRequest(Turn& t) {
   GOSSAMER_CHECK(t.s.election.plan);
-  const bool force = t.s.manual_failover.active() || t.s.election.plan->best_ranked;
+  const bool force = t.s.manual_failover.active() || (t.s.election.plan->best_ranked &&
+                                                      t.s.my_primary().valid() && MayForceVotes(t));
   Message* request = t.s.tables->pool.Make(MessageType::kAuthRequest);
   FillHeader(t, &request->header);
   if (force) request->header.mflags[0] |= mflag::kForceAck;
+  if (MustAskForNacks(t.s)) request->header.flags |= flag::kVoteNacks;
   if (t.s.leases.succession) {
     request->header.mflags[signal_byte::kBits] |=
         ManualReady(t.s) ? signal_bit::kPlanned : signal_bit::kAutomatic;
@@ -251,6 +279,16 @@ void Expire(Turn& t) {
   Schedule(t, RetryDoublings(e));
 }
 
+// Plans a new election in place of one that too many voters have refused. DEVIATION: Valkey does so
+// without a limit, and a candidate that stays outdated uses up an epoch in every round trip.
+void ReplaceRefusedElection(Turn& t) {
+  const int64_t retries = RetryDoublings(t.s.election);
+  const bool limited = t.s.rules.contested_election_retries;
+  if (limited && retries >= kPromptRetries) return PlanRetry(t);
+  t.Event({.type = EventType::kElectionRestarted, .value = 1});
+  Schedule(t, limited ? retries + 1 : 0);
+}
+
 uint32_t VotesToWin(const State& s) {
   return s.rules.bugs.Has(Bug::kWinnerWithoutQuorum) ? s.quorum() - 1 : s.quorum();
 }
@@ -286,6 +324,7 @@ void AdvanceElection(Turn& t) {
     e.plan.reset();
     return Cant(t, CantFailover::kWaitingVotes);
   }
+  if (IsRefusedByVoters(s)) ReplaceRefusedElection(t);
   const int64_t timeout = AuthTimeoutMs(s);
   if (!e.plan || t.ms - e.plan->at > 2 * timeout) {
     Schedule(t);
@@ -350,11 +389,15 @@ int64_t ReplicaRank(const State& s) {
   if (!primary.valid()) return 0;
   int64_t rank = 0;
   const bool names_count = !s.rules.bugs.Has(Bug::kEqualOffsetsShareRank);
+  const auto preference = [&s](NodeKey node) {
+    const uint32_t priority = s.peers.facts(node).address.replica_priority;
+    return std::tuple(s.rules.extension_priority ? priority : 0, s.peers.name(node));
+  };
   s.peers.ForEachReplica(primary, [&](NodeKey other) {
     if (other == s.myself || s.peers.Has(other, flag::kNoFailover)) return;
     const int64_t offset = s.peers.repl_offset(other);
-    const bool smaller_name = names_count && s.peers.name(other) < s.peers.name(s.myself);
-    if (offset > s.data.repl_offset || (offset == s.data.repl_offset && smaller_name)) ++rank;
+    const bool preferred = names_count && preference(other) < preference(s.myself);
+    if (offset > s.data.repl_offset || (offset == s.data.repl_offset && preferred)) ++rank;
   });
   return rank;
 }
@@ -436,12 +479,13 @@ void HandleVote(Turn& t, NodeKey voter, const Header& header) {
   NoteGrantEnd(t, voter, header);
   if (IsVoteWithoutGrant(t, voter, header)) return;
   if (s.rules.votes_by_voter) {
-    // DEVIATION: the releases count every vote of the last request's epoch or a later one, also
-    // while the next request waits for its time. They forget votes only when an election is
+    // DEVIATION: releases before 9.2 count every vote of the last request's epoch or a later one,
+    // also while the next request waits for its time. They forget votes only when an election is
     // scheduled.
     if (!e.request || header.current_epoch != e.epoch) return;
     if (std::find(e.voters.begin(), e.voters.end(), voter) != e.voters.end()) return;
     e.voters.push_back(voter);
+    std::erase(e.refusers, voter);
   }
   ++e.votes;
   DelayRetry(t);
@@ -457,7 +501,7 @@ void NoteLostPromotion(Turn& t) {
   if (!s.peers.Has(s.my_primary(), flag::kFail) || s.options.replica_no_failover) return;
   // The link cannot come up, so the best data of the shard would stay too old forever.
   const bool best = s.data.repl_offset > s.peers.repl_offset(s.my_primary()) && ReplicaRank(s) == 0;
-  if (DataTooOld(t) && !best) return;
+  if ((DataTooOld(t) && !best) || IsBarredAsEmpty(s)) return;
   if (s.peers.voters().size <= s.quorum()) {
     StartManualFailover(t, ManualFailoverMode::kTakeover);
   } else if (DataTooOld(t) && !s.manual_failover.active()) {

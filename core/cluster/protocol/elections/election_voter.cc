@@ -4,6 +4,7 @@
 #include "core/cluster/protocol/data_check.h"
 #include "core/cluster/protocol/elections/election.h"
 #include "core/cluster/protocol/elections/fencing.h"
+#include "core/cluster/protocol/elections/nacks.h"
 #include "core/cluster/protocol/elections/parallel_elections.h"
 #include "core/cluster/protocol/epochs.h"
 #include "core/cluster/protocol/failure_detector.h"
@@ -113,6 +114,7 @@ void HandleVoteRequest(Turn& t, NodeKey candidate, const Header& header) {
   if (!s.i_am_voting()) return;
   if (const std::optional<VoteRefusal> objection = Objection(t, candidate, header)) {
     Refuse(t, candidate, header, *objection);
+    SendNack(t, candidate, header.current_epoch, *objection);
     return;
   }
   const NodeKey newer = NewerOwner(s, header.slots->set(), header.config_epoch);
@@ -120,6 +122,7 @@ void HandleVoteRequest(Turn& t, NodeKey candidate, const Header& header) {
     t.Mark(RarePath::kVoteRefusedForStaleSlots);
     Refuse(t, candidate, header, VoteRefusal::kStaleSlots);
     if (s.rules.update_refused_candidate) SendUpdate(t, candidate, newer);
+    SendNack(t, candidate, header.current_epoch, VoteRefusal::kStaleSlots);
     // It may be this node that is behind: it is not notified when an owner gives a slot away.
     if (s.rules.heirs_learn_slots && newer != s.myself) Probe(t, newer, signal_bit::kBrief);
     return;

@@ -69,7 +69,7 @@ void StartManualFailover(Turn& t, ManualFailoverMode mode) {
            .subject = primary,
            .value = static_cast<int64_t>(mode)});
   if (mode == ManualFailoverMode::kTakeover) {
-    if (!t.s.rules.bugs.Has(Bug::kTakeoverWithoutEpoch)) BumpConfigEpoch(t);
+    if (!t.s.rules.bugs.Has(Bug::kTakeoverWithoutEpoch)) OvertakeEpochs(t);
     s.leases.succession.reset();
     PromoteMyself(t, s.peers.facts(s.myself).config_epoch);
     return;

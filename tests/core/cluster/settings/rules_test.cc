@@ -17,8 +17,8 @@ using Switch = bool Rules::*;
 
 // The releases, oldest first, and what each brought: a switch is off before and on from then on.
 // SOURCE: core/cluster/PROTOCOL.md 2.
-const std::vector<std::string_view> kReleases = {"redis-7",    "valkey-8.0", "valkey-8.1",
-                                                 "valkey-9.0", "valkey-9.1", "gossamer"};
+const std::vector<std::string_view> kReleases = {
+    "redis-7", "valkey-8.0", "valkey-8.1", "valkey-9.0", "valkey-9.1", "valkey-9.2", "gossamer"};
 const std::vector<std::vector<Switch>> kBrought = {
     {},
     {&Rules::meet_binds_link, &Rules::light_publish, &Rules::extension_shard,
@@ -37,32 +37,22 @@ const std::vector<std::vector<Switch>> kBrought = {
     {&Rules::gossip_percent_option, &Rules::extension_zone, &Rules::stale_if_sender_newer,
      &Rules::save_nofailover, &Rules::best_ranked_starts_at_once, &Rules::safe_to_join_votes,
      &Rules::my_primary_fail_flag, &Rules::any_reset_new_shard, &Rules::info_bytes},
-    {&Rules::drop_reports_at_fail,
-     &Rules::reconnects_wait,
-     &Rules::links_keep_identity,
-     &Rules::clear_my_primary_fail,
-     &Rules::promotion_clears_fail,
-     &Rules::votes_by_voter,
-     &Rules::contested_election_retries,
-     &Rules::tcp_nodelay_outbound,
-     &Rules::silent_links_end,
-     &Rules::answers_are_fresh,
-     &Rules::empty_claims_wait,
-     &Rules::slot_commands_sync,
-     &Rules::woken_listen_first,
-     &Rules::forgotten_keep_away,
-     &Rules::late_shard_joins,
-     &Rules::claims_renew,
-     &Rules::votes_find_links,
-     &Rules::suspicions_are_own,
-     &Rules::heirs_have_data,
+    {&Rules::clear_my_primary_fail, &Rules::votes_by_voter, &Rules::vote_nacks,
+     &Rules::extension_priority, &Rules::election_on_config, &Rules::bumps_overtake,
+     &Rules::slot_commands_need_primary, &Rules::info_saves_and_links},
+    {&Rules::drop_reports_at_fail, &Rules::reconnects_wait, &Rules::links_keep_identity,
+     &Rules::promotion_clears_fail, &Rules::contested_election_retries,
+     &Rules::tcp_nodelay_outbound, &Rules::silent_links_end, &Rules::answers_are_fresh,
+     &Rules::empty_claims_wait, &Rules::slot_commands_sync, &Rules::woken_listen_first,
+     &Rules::forgotten_keep_away, &Rules::late_shard_joins, &Rules::claims_renew,
+     &Rules::votes_find_links, &Rules::suspicions_are_own, &Rules::heirs_have_data,
      &Rules::heirs_learn_slots,
 
      &Rules::fail_needs_voters}};
 
 TEST(RulesTest, NamesAreThoseOfTheBases) {
   std::vector<std::string_view> names = kReleases;
-  names.insert(names.begin() + 1, {"redis-8", "redis-8.6"});
+  names.insert(names.begin() + 1, {"redis-8", "redis-8.6", "redis-8.12"});
   EXPECT_EQ(RuleNames(), names);
   for (const std::string_view name : RuleNames()) {
     ASSERT_TRUE(FindRules(name).has_value());
