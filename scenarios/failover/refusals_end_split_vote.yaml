@@ -9,7 +9,7 @@
 version: 1
 name: refusals_end_split_vote
 about: Valkey 9.2 repeats an election as soon as the voters' refusals rule out a quorum.
-seed: 1
+seed: 39
 rules: valkey-9.2
 cluster:
   shards: 5

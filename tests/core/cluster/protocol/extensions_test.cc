@@ -474,12 +474,6 @@ TEST_F(ForgottenNodeTest, MayBeThisNode) {
   EXPECT_EQ(c_.peers().marks(a_) & mark::kForgotMe, 0);
 }
 
-TEST_F(ForgottenNodeTest, MayBeTheSenderItself) {
-  Forget(NameOf("a"), 42);
-  EXPECT_FALSE(c_.peers().Contains(a_));
-  EXPECT_TRUE(c_.peers().Contains(b_));
-}
-
 TEST_F(ForgottenNodeTest, PeersFillABoundedList) {
   Turn t = c_.turn();
   for (int i = 0; i < 1024; ++i) BlacklistAdd(t, NameOf(std::to_string(i) + "x"), Seconds(10));

@@ -449,7 +449,7 @@ TEST_F(TrustTest, AnUnknownMeetSenderIsBelievedAboutNodesThatIKnow) {
 }
 
 // Should the introducer die at once, the newcomer has the others. Redis 7.0 does not know whose
-// link it is, and waits for the first PONG.
+// link it is, and waits for the first PONG. So does 9.2, where one message cannot fill the table.
 TEST(MeetGossipTest, AStrangersMeetIntroducesNodes) {
   for (const std::string_view rules : RuleNames()) {
     Cluster c(rules);
@@ -457,7 +457,8 @@ TEST(MeetGossipTest, AStrangersMeetIntroducesNodes) {
       std::get<Heartbeat>(m->body).gossip.push_back({c.Key("y"), flag::kPrimary, 0});
       std::get<Heartbeat>(m->body).gossip.push_back({c.Key("z"), flag::kNoAddr, 0});
     });
-    EXPECT_EQ(c.peers().Contains(c.Key("y")), !rules.starts_with("redis")) << rules;
+    EXPECT_EQ(c.peers().Contains(c.Key("y")), rules.starts_with("valkey") && rules != "valkey-9.2")
+        << rules;
     EXPECT_FALSE(c.peers().Contains(c.Key("z"))) << rules;
     EXPECT_FALSE(c.peers().Contains(c.Key("x"))) << "it has no name yet";
   }

@@ -105,6 +105,7 @@ TEST(HeaderTest, CapabilitiesAreThoseOfTheRelease) {
       {"redis-7", 0},
       {"redis-8", 0},
       {"redis-8.6", 0},
+      {"redis-8.12", 0},
       {"valkey-8.0", flag::kLightPublish},
       {"valkey-8.1", flag::kLightPublish | flag::kLightModule}};
   for (const std::string_view rules : RuleNames()) {
