@@ -3,7 +3,7 @@
 # the same replica. With this seed, both are marked FAIL by the same message. Neither replica knows
 # of a failed shard ranked before its own, so both start immediately in the same epoch. Neither
 # wins, so there is no claim that would restart them. Gossamer retries after 0.5 to 1s, while Valkey
-# and Redis wait 4 T, or a minute.
+# 9.1 and Redis wait 4 T, or a minute.
 #
 # T = 15s, D = 500ms. All three voters must suspect, and be heard by one node: 1.8 T = 27s. A retry
 # comes within 2 D, one after a second meeting 4 D later; 2 D for a shard that had to wait, plus

@@ -306,7 +306,8 @@ std::vector<BadFile> BadLines() {
       {Peer("h:1@2,,shardid=" + kShard, "master", tail),
        ":2: unknown aux field: 'shardid', expected one of shard-id, nodename, tcp-port, tls-port, "
        "client-ipv4, "
-       "client-ipv6, client-tcp-port, client-tls-port, availability-zone, nearest 'shard-id'"},
+       "client-ipv6, client-tcp-port, client-tls-port, availability-zone, replica-priority, "
+       "nearest 'shard-id'"},
       {Peer("h:1@2,,nodename=a=b", "master", tail),
        ":2: bad nodename: 'a=b', expected no blanks, quotes and special characters"},
       {Peer("h:1@2,,shard-id=55", "master", tail),
