@@ -26,6 +26,10 @@ struct Binary {
   std::optional<std::string> NameOf(const std::string& directive) const;
   std::string NearestRules() const;
   std::string Text() const;
+  // Says whether its I/O threads count while they wait, which the kernel takes for computing.
+  bool HasCountingIoThreads() const {
+    return !program.ours() && program.major < (program.kind == real::ProgramKind::kValkey ? 9 : 8);
+  }
 
   real::Program program;
   Executable executable;

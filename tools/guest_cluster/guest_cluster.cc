@@ -558,9 +558,10 @@ void GuestCluster::Report(uint32_t node, const Failure& failure, std::string_vie
   const std::string what = failure.text.substr(0, failure.text.find('\n'));
   if (failure.kind == Failure::Kind::kHost) return EndRun(node, absl::UnavailableError(what));
   if (failure.kind == Failure::Kind::kUnsupported) {
-    const bool has_threads = config_.Sets("io-threads") || directives_[node].contains("io-threads");
+    const bool is_of_io = what.starts_with("a thread ") && BinaryOf(node).HasCountingIoThreads() &&
+                          (config_.Sets("io-threads") || directives_[node].contains("io-threads"));
     return EndRun(node, absl::UnimplementedError(
-                            what + (has_threads ? "; io-threads needs Valkey 9 or Redis 8" : "")));
+                            what + (is_of_io ? "; io-threads needs Valkey 9 or Redis 8" : "")));
   }
   real::CrashLog log;
   for (const std::string_view line : SplitWords(failure.text, "\n")) log.OnLine(line);

@@ -35,10 +35,7 @@ class SettingsQuery {
     for (size_t i = 0; const auto& [name, current] : defaults) {
       settings[name] = real::OtherValues(current, refusals[i++].text);
     }
-    // Their I/O threads count while they wait, which the kernel does not recognize as waiting.
-    const real::Program& program = binary_.program;
-    if (!program.ours() && program.major < (program.kind == real::ProgramKind::kValkey ? 9 : 8))
-      settings.erase("io-threads");
+    if (binary_.HasCountingIoThreads()) settings.erase("io-threads");
     RemoveRefused(defaults, &settings);
     return settings;
   }
