@@ -286,13 +286,49 @@ void Options() {
   Print("keepalive", SetAndGet(fd, SOL_SOCKET, SO_KEEPALIVE, 7));
 }
 
+int64_t StateOf(int fd) {
+  tcp_info info = {};
+  socklen_t length = sizeof info;
+  return getsockopt(fd, IPPROTO_TCP, TCP_INFO, &info, &length) != 0 ? -1 : info.tcpi_state;
+}
+
+void States() {
+  Listener listener;
+  Print("new", StateOf(socket(AF_INET, SOCK_STREAM, 0)));
+  Print("listener", StateOf(listener.fd));
+  const int client = listener.Connect();
+  const int server = listener.Accept();
+  Print("open", StateOf(server));
+  Write(client, "unread");
+  shutdown(client, SHUT_WR);
+  Await(server, POLLRDHUP);
+  Print("peer has ended", StateOf(server));
+  shutdown(server, SHUT_WR);
+  Await(client, POLLRDHUP);
+  Print("both have ended", StateOf(client));
+}
+
+void Timers() {
+  sigset_t signals;
+  sigemptyset(&signals);
+  sigaddset(&signals, SIGRTMIN + 4);
+  sigprocmask(SIG_BLOCK, &signals, nullptr);
+  sigevent event = {};
+  event.sigev_signo = SIGRTMIN + 4;
+  timer_t timer = nullptr;
+  Print("create", timer_create(CLOCK_MONOTONIC, &event, &timer));
+  const itimerspec soon = {{}, {0, 1'000'000}};
+  Print("set", timer_settime(timer, 0, &soon, nullptr));
+  Print("signal", sigwaitinfo(&signals, nullptr));
+}
+
 }  // namespace
 
 int main(int argc, char** argv) {
   const std::map<std::string, void (*)()> modes = {
       {"--version", [] {}}, {"contents", Contents},       {"names", Names}, {"epoll", Epoll},
       {"sockets", Sockets}, {"descriptors", Descriptors}, {"fork", Fork},   {"unix", UnixSockets},
-      {"links", Links},     {"options", Options}};
+      {"links", Links},     {"options", Options}, {"states", States}, {"timers", Timers}};
   if (argc != 2) return EXIT_FAILURE;
   modes.at(argv[1])();
 }

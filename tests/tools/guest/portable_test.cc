@@ -160,6 +160,17 @@ keepalive 1
 )");
 }
 
+TEST(PortableTest, StatesOfTcp) {
+  ExpectOnBothKernels("states", R"(new 7
+listener 10
+open 1
+peer has ended 8
+both have ended 7
+)");
+}
+
+TEST(PortableTest, Timers) { ExpectOnBothKernels("timers", "create 0\nset 0\nsignal 38\n"); }
+
 TEST(PortableTest, Fork) {
   ExpectOnBothKernels("fork", R"(read 1048576
 exit 7

@@ -148,6 +148,8 @@ Result GetOption(Call& call, SocketFile& socket) {
       return Give(call, linger{options.linger_s ? 1 : 0, options.linger_s.value_or(0)});
     case OptionKey(IPPROTO_TCP, TCP_NODELAY):
       return Give(call, options.no_delay ? 1 : 0);
+    case OptionKey(IPPROTO_TCP, TCP_INFO):
+      return tcp != nullptr ? Give(call, tcp->Info()) : -EOPNOTSUPP;
     default:
       break;
   }

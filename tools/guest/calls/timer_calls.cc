@@ -69,7 +69,6 @@ bool IsTimerClock(int clock) {
 }
 
 Result MakeTimer(Call& call) {
-  if (!call.kernel.is_application) return call.Unsupported("in a server");
   int id = 0;
   while (call.process.timers.contains(id)) ++id;
   PendingSignal signal = {SIGALRM, SI_TIMER, id, id};

@@ -163,7 +163,7 @@ void TcpSocket::Adopt(sim::SocketPtr socket) {
 
 void TcpSocket::Open() {
   state_ = State::kOpen;
-  heard_at_ = partial_arrives_at_ = partial_acknowledged_at_ = now();
+  received_at_ = heard_at_ = partial_arrives_at_ = partial_acknowledged_at_ = now();
   if (tap_ == nullptr && !stack_.of_application)
     tap_ = stack_.environment->NewTap(stack_.node, *socket_);
   if (tap_ != nullptr) tap_->OnEstablished(*socket_);
@@ -200,7 +200,7 @@ void TcpSocket::OnSocketEvent() {
   }
   if (connecting()) Open();
   if (std::exchange(unread_bytes_, socket_->input().size()) < socket_->input().size()) {
-    heard_at_ = now();
+    received_at_ = heard_at_ = now();
     // Data carry an acknowledgement.
     if (now() > partial_arrives_at_) partial_acknowledged_at_ = now();
   }
@@ -217,6 +217,33 @@ void TcpSocket::Fail(int error) {
 }
 
 int TcpSocket::TakeError() { return std::exchange(error_, 0); }
+
+// SOURCE: https://www.rfc-editor.org/rfc/rfc9293#section-3.3.2
+uint8_t TcpSocket::LinuxState() const {
+  if (state_ == State::kListening) return TCP_LISTEN;
+  if (!connected()) return connecting() ? TCP_SYN_SENT : TCP_CLOSE;
+  if (!output_ended_) return socket_->ended() ? TCP_CLOSE_WAIT : TCP_ESTABLISHED;
+  if (has_unacknowledged_output()) return socket_->ended() ? TCP_LAST_ACK : TCP_FIN_WAIT1;
+  return socket_->ended() ? TCP_CLOSE : TCP_FIN_WAIT2;
+}
+
+tcp_info TcpSocket::Info() const {
+  constexpr uint32_t kMedian = uint32_t{1} << 31;
+  tcp_info info = {};
+  info.tcpi_state = LinuxState();
+  if (!connected()) return info;
+  info.tcpi_snd_mss = info.tcpi_rcv_mss = info.tcpi_advmss = kSegmentBytes;
+  info.tcpi_probes = static_cast<uint8_t>(unanswered_probes_);
+  info.tcpi_last_data_recv = static_cast<uint32_t>((now() - received_at_).ms());
+  // Latency takes a machine outside the cluster first, and that has the highest number.
+  const uint32_t peer = socket_->peer_machine();
+  const auto [to, from] = std::minmax(stack_.node, peer);
+  if (from != to && !peer_.is_loopback()) {
+    const Duration one_way = stack_.environment->streams().servers().Latency(from, to, kMedian);
+    info.tcpi_rtt = static_cast<uint32_t>(2 * one_way.us);
+  }
+  return info;
+}
 
 // ---- Data ----
 

@@ -5,6 +5,7 @@
 #define GOSSAMER_TOOLS_GUEST_KERNEL_TCP_SOCKET_H_
 
 #include <netinet/in.h>
+#include <netinet/tcp.h>
 
 #include <algorithm>
 #include <cstddef>
@@ -91,12 +92,16 @@ class TcpSocket final : public SocketFile,
   InetAddress peer() const { return peer_; }
   const Options& options() const { return options_; }
   void SetOptions(const Options& options);
+  // For TCP_INFO: the state, the size of a segment, the usual round trip, the unanswered keepalive
+  // probes and the time since the last data. The other fields are 0.
+  tcp_info Info() const;
   StreamTap* tap() const { return tap_.get(); }
 
  private:
   enum class State : uint8_t { kNew, kListening, kConnecting, kOpen, kFailed };
 
   State state() const { return state_; }
+  uint8_t LinuxState() const;
   Instant now() const { return stack_.environment->scheduler().now(); }
   // Calls the function then, unless the socket is closed before.
   void At(Instant at, void (TcpSocket::*run)());
@@ -138,7 +143,8 @@ class TcpSocket final : public SocketFile,
   bool ack_timer_set_ = false;
   size_t unread_bytes_ = 0;  // at the last look
 
-  Instant heard_at_;
+  Instant received_at_;  // the last data
+  Instant heard_at_;  // those, or the answer to a probe
   Instant keepalive_due_at_ = kNever;
   int unanswered_probes_ = 0;
 };
