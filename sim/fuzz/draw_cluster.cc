@@ -122,7 +122,10 @@ class ClusterDraw {
     for (const auto& [name, values] : wishes_.settings) {
       // Numbers are many, and seldom select other code.
       const bool is_number = gossamer::ParseInteger(values.front()).has_value();
-      if (rng_.Chance(1, is_number ? one_in * 4 : one_in)) set(name, OneOf(&rng_, values));
+      if (!rng_.Chance(1, is_number ? one_in * 4 : one_in)) continue;
+      set(name, OneOf(&rng_, values));
+      // Valkey accepts this policy only beside that switch, so it is not among the settings.
+      if (name == "forkless-infrastructure-enabled") set("forkless-policy", "prefer-forkless");
     }
   }
 

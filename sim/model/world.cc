@@ -526,6 +526,11 @@ std::string World::WriteRefusal(NodeIndex node) const {
   return live(node) ? impl_->hosts.data_plane().WriteRefusal(node.value) : "";
 }
 
+bool World::MayShowBug(NodeIndex node, std::string_view bug) const {
+  const Guests* const guests = impl_->hosts.guests();
+  return guests == nullptr || guests->MayShowBug(node.value, bug);
+}
+
 SlotRefusals World::Refusals(NodeIndex index) const {
   if (node(index) == nullptr || !node(index)->state().i_am_voting()) return {};
   const State& s = node(index)->state();

@@ -84,6 +84,9 @@ class World {
   // Returns why this primary accepts no writes whatever its cluster state: an error such as MISCONF
   // or NOREPLICAS, or CLIENT PAUSE. The bounded pauses of failovers and shutdowns do not count.
   std::string WriteRefusal(NodeIndex node) const;
+  // Says whether that bug of tools/manual/evidence/bugs.md can show on this node, given the
+  // versions of the run's programs. An invalid index means any node. True without programs.
+  bool MayShowBug(NodeIndex node, std::string_view bug) const;
   // Returns the slots for which this primary answers TRYAGAIN, LOADING, CLUSTERDOWN or the like,
   // for another reason than its cluster state.
   SlotRefusals Refusals(NodeIndex index) const;

@@ -68,7 +68,7 @@ jobs:
           ref: ${{ env.GOSSAMER_COMMIT }}
           persist-credentials: false
       # With micromamba, tools/dev fetches the compiler that the simulator needs.
-      - uses: mamba-org/setup-micromamba@v2
+      - uses: mamba-org/setup-micromamba@v3
         if: steps.cache.outputs.cache-hit != 'true'
         with:
           init-shell: none

@@ -17,6 +17,7 @@
 #include "tools/guest/probe.h"
 #include "tools/guest_cluster/self_description.h"
 #include "tools/guest_cluster/start_files.h"
+#include "tools/real_server/known_bugs.h"
 #include "tools/real_server/log_line.h"
 
 namespace gossamer::guest {
@@ -260,19 +261,17 @@ std::string_view WhyMayDiffer(const Reload& reload, const Server& server) {
 
 // ---- Known bugs ----
 
-// Valkey removes the beginning of a torn transaction from the file since 9.1.2; Redis does not.
-bool RemovesTornTransactions(const real::Program& program) {
-  if (program.kind != real::ProgramKind::kValkey) return program.ours();
-  return std::pair(program.major, program.minor) >= std::pair(9, 1) && program.version != "9.1.0" &&
-         program.version != "9.1.1";
-}
-
 // SOURCE: tools/manual/evidence/bugs.md.
+
+// Several causes can be present at once, so a fixed bug must not take the place of another.
+bool HasBug(const Server& server, std::string_view name) {
+  return real::HasBug(server.binary.program, real::KnownBugNamed(name));
+}
 
 // Returns the bug that has made all later commands in the files unreadable, if any.
 std::string_view KnownCorruption(const Reload& reload, const Server& server) {
   const FileSystem& disk = server.machine.disk();
-  if (!RemovesTornTransactions(server.binary.program) && server.machine.has_lost_power() &&
+  if (HasBug(server, "torn_transaction") && server.machine.has_lost_power() &&
       std::ranges::any_of(FilesEndingIn(".incr.aof", disk), HasUnfinishedTransaction))
     return "torn_transaction";
   const bool failed = reload.result == Reload::Result::kFailed;
@@ -283,8 +282,9 @@ std::string_view KnownCorruption(const Reload& reload, const Server& server) {
 AofCheck::Omission KnownOmission(const Reload& reload, const Server& server) {
   const FileSystem& disk = server.machine.disk();
   AofCheck::Omission omission;
-  const auto add = [&omission](std::string_view bug, const std::vector<InodePtr>& bases,
-                               const std::string& state) {
+  const auto add = [&](std::string_view bug, const std::vector<InodePtr>& bases,
+                       const std::string& state) {
+    if (!HasBug(server, bug)) return;
     omission.bug = bug;
     for (const InodePtr& base : bases) absl::StrAppend(&omission.events, base->number(), " ");
     omission.events += state;
@@ -307,6 +307,7 @@ AofCheck::Omission KnownOmission(const Reload& reload, const Server& server) {
 // A base file of commands restores pending entries with XCLAIM, which skips a deleted message.
 bool MayDropPending(const Difference& difference, const Server& server) {
   return difference.what == "consumer groups" && difference.has_fewer_pending &&
+         HasBug(server, "rewrite_drops_pending") &&
          AnyContains(FilesEndingIn(".aof", server.machine.disk()), "\r\nXSETID\r\n");
 }
 

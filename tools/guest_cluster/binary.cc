@@ -16,6 +16,7 @@
 #include "sim/scenario/types/releases.h"
 #include "tools/guest/shim/channel.h"
 #include "tools/real_server/changed_lines.h"
+#include "tools/real_server/known_bugs.h"
 
 namespace gossamer::guest {
 namespace {
@@ -142,6 +143,13 @@ const Binary* BinarySet::ForSentinels() const {
 
 bool BinarySet::AllKnow(std::string_view constant) const {
   return std::ranges::all_of(all_, [&](const Binary& one) { return one.Knows(constant); });
+}
+
+bool BinarySet::MayShowBug(const Binary* binary, std::string_view name) const {
+  const real::KnownBug& bug = real::KnownBugNamed(name);
+  const auto has_it = [&bug](const Binary& one) { return real::HasBug(one.program, bug); };
+  if (binary != nullptr && bug.reach == real::KnownBug::Reach::kProcess) return has_it(*binary);
+  return std::ranges::any_of(all_, has_it);
 }
 
 absl::Status BinarySet::FindChangedLines(const std::string& diff) {

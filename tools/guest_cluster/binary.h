@@ -58,6 +58,8 @@ class BinarySet {
   // Returns that of the entry sentinel=PROGRAM, or else the first that is not ours, or null.
   const Binary* ForSentinels() const;
   bool AllKnow(std::string_view constant) const;
+  // Says whether that bug of the catalog can show on a node that runs `binary`, or on any if null.
+  bool MayShowBug(const Binary* binary, std::string_view name) const;
 
  private:
   absl::Status AddEntry(std::string_view entry);

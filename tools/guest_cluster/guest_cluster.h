@@ -50,6 +50,9 @@ class GuestCluster final : public sim::Guests, private Environment, private Topo
   void ShutDownWithFailover(uint32_t node) override;
   sim::Operators& operators() override { return operators_; }
   SyncStatus SyncStatusOf(uint32_t node) const override;
+  bool MayShowBug(uint32_t node, std::string_view bug) const override {
+    return binaries_.MayShowBug(node < nodes_.size() ? nodes_[node].binary : nullptr, bug);
+  }
 
   Instant SilentUntil(uint32_t node) override;
   sim::BlockedInterval LastBlocked(uint32_t node) override;

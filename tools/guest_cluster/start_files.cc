@@ -11,6 +11,7 @@
 #include "sim/model/host/hosts.h"
 #include "sim/model/start/start.h"
 #include "sim/scenario/types/node_settings.h"
+#include "tools/real_server/directives.h"
 #include "tools/real_server/node_files.h"
 
 namespace gossamer::guest {
@@ -55,6 +56,9 @@ void InstallConfig(const Binary& binary, const sim::NodeInfo& node, const real::
                      {"cluster-enabled", "yes"},
                      {"crash-memcheck-enabled", "no"},
                      {"enable-debug-command", "yes"}});
+  for (const char* const name : {real::kBusProtection, real::kHidesUserData}) {
+    if (!binary.program.ours() && binary.Knows(name)) directives.emplace(name, "no");
+  }
   if (node.cport != node.port + 10000)
     directives.emplace("cluster-port", std::to_string(node.cport));
   if (!node.zone.empty() && binary.Knows("availability-zone"))

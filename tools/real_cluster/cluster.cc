@@ -2,11 +2,13 @@
 
 #include <filesystem>
 #include <fstream>
+#include <set>
 
 #include "sim/model/start/start.h"
 #include "sim/scenario/load/loader.h"
 #include "sim/scenario/types/node_settings.h"
 #include "tools/real_server/clocks.h"
+#include "tools/real_server/directives.h"
 #include "tools/real_server/log_file.h"
 #include "tools/real_server/node_files.h"
 
@@ -33,6 +35,10 @@ RealCluster::RealCluster(const ClusterSpec& spec) : spec_(spec) {
   if (scenario.layout != nullptr) layout = *scenario.layout;
   infos_ = sim::DescribeNodes(scenario, spec.seed, layout);
   nodes_.resize(infos_.size());
+  std::set<std::string> protect_bus;
+  for (const Program& program : WithReplicas(*spec.programs)) {
+    if (!program.ours() && program.HasSwitch(kBusProtection)) protect_bus.insert(program.path);
+  }
   for (size_t i = 0; i < nodes_.size(); ++i) {
     RealNode& node = nodes_[i];
     node.info = infos_[i];
@@ -42,6 +48,7 @@ RealCluster::RealCluster(const ClusterSpec& spec) : spec_(spec) {
     node.rules = spec.rules.value_or(scenario.rules);
     node.options = scenario.config;
     if (scenario.workload) node.options.merge(sim::DirectivesOf(*scenario.workload));
+    if (protect_bus.contains(node.program->path)) node.options.emplace(kBusProtection, "no");
     node.primary = node.info.starts_as_primary;
   }
   view_.nodes = &infos_;

@@ -5,6 +5,7 @@ add_library(gossamer_real_server STATIC
   config_file.cc config_file.h
   crash_log.cc crash_log.h
   directives.cc directives.h
+  known_bugs.cc known_bugs.h
   log_events.cc log_events.h
   log_file.cc log_file.h
   log_line.cc log_line.h

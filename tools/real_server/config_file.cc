@@ -40,7 +40,7 @@ std::vector<std::string> PathsMatching(const std::string& pattern) {
 
 // All nodes share the file, so it cannot name one. Reports quote the log in its default format.
 bool IsIgnored(const ConfigLine& line) {
-  constexpr std::string_view kNames[] = {"cluster-announce-hostname", "log-format",
+  constexpr std::string_view kNames[] = {"cluster-announce-hostname", kHidesUserData, "log-format",
                                          "log-timestamp-format", "watchdog-period"};
   return IsSetBySimulator(line[0]) || std::ranges::count(kNames, line[0]) > 0 ||
          (line[0] == "cluster-preferred-endpoint-type" && IsWord(line.back(), "hostname"));

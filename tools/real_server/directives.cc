@@ -21,6 +21,7 @@ constexpr std::string_view kSetBySimulator[] = {"bind",
                                                 "cluster-announce-ip",
                                                 "cluster-announce-port",
                                                 "cluster-announce-tls-port",
+                                                kBusProtection,
                                                 "cluster-config-file",
                                                 "cluster-enabled",
                                                 "cluster-port",
@@ -75,8 +76,8 @@ constexpr std::string_view kPartOfGuarantees[] = {"aof-load-truncated",
                                                   "replica-ignore-",
                                                   "replica-read-only"};
 // These would only make a finding harder to read.
-constexpr std::string_view kOfLog[] = {"always-show-logo", "crash-log-enabled", "log-format",
-                                       "log-timestamp-format", "loglevel"};
+constexpr std::string_view kOfLog[] = {"always-show-logo", "crash-log-enabled",    kHidesUserData,
+                                       "log-format",       "log-timestamp-format", "loglevel"};
 
 bool IsListed(std::string_view name, std::span<const std::string_view> list) {
   return std::ranges::any_of(list, [name](std::string_view entry) {

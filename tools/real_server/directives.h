@@ -11,6 +11,11 @@
 
 namespace gossamer::real {
 
+// Redis 8.12 does not start a cluster without TLS unless this is "no".
+inline constexpr char kBusProtection[] = "cluster-bus-port-protected-mode";
+// With "yes", the default of Valkey, the log lacks the errors by which checkers judge a line.
+inline constexpr char kHidesUserData[] = "hide-user-data-from-log";
+
 // Says whether the directive concerns addresses, files or the process, which the simulator sets.
 bool IsSetBySimulator(std::string_view name);
 // Says whether a fuzzer may change the directive without knowing what it means. That holds for

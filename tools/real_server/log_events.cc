@@ -48,6 +48,7 @@ constexpr Phrase kPhrases[] = {
     Obstacle("Cannot fail over", "too old", CantFailover::kDataAge),
     {"Currently unable to failover", "expired", EventType::kElectionExpired},
     {"Failover election in progress", "", EventType::kElectionRestarted},
+    {"Failover election for epoch", "cannot reach quorum", EventType::kElectionRestarted},
     {"Election restarted", "", EventType::kElectionRestarted},
     Manual("Manual failover user request", ManualFailoverMode::kDefault),
     Manual("Manual failover requested", ManualFailoverMode::kDefault),
@@ -70,6 +71,7 @@ struct DataPhrase {
 
 constexpr DataPhrase kDataPhrases[] = {
     {"Background saving started", DataEventType::kSnapshotStarted},
+    {"Beginning forklessSaveToDisk", DataEventType::kSnapshotStarted},
     {"Background append only file rewriting started", DataEventType::kAofRewriteStarted},
     {"REPLICA sync: receiving", DataEventType::kTransferStarted},
     // Valkey and Redis. Their lines about the BGSAVE of a full sync can come seconds after the

@@ -119,6 +119,12 @@ NodesConfFormat Program::Format() const {
           .availability_zone = valkey && since(9, 1)};
 }
 
+bool Program::HasSwitch(std::string_view directive) const {
+  // The wrong port keeps a server from starting that puts unknown directives aside for its modules.
+  const auto text = OutputOf(path, {"--" + std::string(directive), "?", "--port", "?"});
+  return text.ok() && text->contains("must be 'yes' or 'no'");
+}
+
 std::optional<Program> ProgramOf(std::string_view path, std::string_view text) {
   struct Known {
     std::string_view before;

@@ -32,6 +32,8 @@ struct Program {
   // Returns the simulator's rules that come nearest; none for ours, which follows any.
   std::string_view NearestRules() const;
   NodesConfFormat Format() const;
+  // Runs it to ask whether it has this directive, whose values are yes and no.
+  bool HasSwitch(std::string_view directive) const;
   // Its log tells PFAIL at this level only.
   std::string_view LogLevel() const { return ours() ? "notice" : "debug"; }
 };

@@ -30,6 +30,7 @@ void Checker::Report(Instant at, NodeIndex node, std::string text, std::string_v
   const State* const state =
       known_bug.empty() || node == NodeIndex{} ? nullptr : probe().state(node);
   if (state != nullptr && state->rules.name == "gossamer") known_bug = {};
+  if (!known_bug.empty() && !probe().may_show_bug(node, known_bug)) known_bug = {};
   const auto is_alike = [&](const Breach& one) {
     return one.known_bug.empty() == known_bug.empty();
   };

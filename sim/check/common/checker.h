@@ -81,7 +81,7 @@ class Checker : public Observer {
   // Each of these four counts one case. The first two judge it: the rule holds, or is violated.
   void Pass() { ++cases_.judged; }
   // `known_bug` names the entry of tools/manual/evidence/bugs.md whose cause is present, if any. It
-  // is ignored if the node runs Gossamer, which has none of them.
+  // is ignored if the node runs Gossamer, which has none of them, or a version without that bug.
   void Report(Instant at, NodeIndex node, std::string text, std::string_view known_bug = {});
   // `reason` is a short phrase that is the same for all such cases: "corrupted message".
   void Exempt(Instant at, NodeIndex node, std::string_view reason);

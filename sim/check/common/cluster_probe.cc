@@ -117,6 +117,9 @@ class WorldProbe : public ClusterProbe {
     return node != NodeIndex{} && world_.HasOtherRules(node);
   }
   bool runs_programs() const override { return world_.options().programs != nullptr; }
+  bool may_show_bug(NodeIndex node, std::string_view bug) const override {
+    return world_.MayShowBug(node, bug);
+  }
   const HazardLog& hazards() const override { return world_.hazards(); }
 
  private:

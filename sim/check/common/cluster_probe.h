@@ -11,6 +11,7 @@
 #include <memory>
 #include <optional>
 #include <string>
+#include <string_view>
 
 #include "core/base/ids.h"
 #include "core/base/time.h"
@@ -120,6 +121,8 @@ class ClusterProbe {
   virtual std::string write_refusal(NodeIndex /*node*/) const { return {}; }
   // See World::Refusals. By default, a sync_obstacle applies to all slots.
   virtual SlotRefusals refusals(NodeIndex node) const;
+  // See World::MayShowBug.
+  virtual bool may_show_bug(NodeIndex /*node*/, std::string_view /*bug*/) const { return true; }
 
  private:
   mutable ClusterOptions default_options_;  // for probes that do not override options()

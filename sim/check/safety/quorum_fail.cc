@@ -110,8 +110,8 @@ std::string_view QuorumFail::KnownBugOf(Instant at, NodeIndex node, NodeKey subj
   // It may have stepped down in the same instant.
   const bool was_primary = s->i_am_primary() || restarted_primaries_.contains(node);
   if (was_primary && !s->health.safe_to_join) return "quorum_after_restart";
-  const auto counts_in_redis = [&](NodeIndex other) {
-    return s->rules.name.starts_with("redis") &&
+  const auto counts_without_slots = [&](NodeIndex other) {
+    return probe().may_show_bug(node, "slotless_primary") &&
            std::ranges::any_of(s->peers.order(), [&](NodeKey key) {
              return s->peers.IsPrimary(key) && probe().IndexOf(key) == other;
            });
@@ -121,7 +121,7 @@ std::string_view QuorumFail::KnownBugOf(Instant at, NodeIndex node, NodeKey subj
     const NodeIndex reporter{i};
     if (until[i] == kNobody) continue;
     const bool recent = until[i] == kNever || at - until[i] <= validity();
-    if (voted_[i] == kNever && recent && counts_in_redis(reporter) && --missing == 0)
+    if (voted_[i] == kNever && recent && counts_without_slots(reporter) && --missing == 0)
       return "slotless_primary";
     if (voted_[i] == kNever || reporter == node) continue;
     if (HasReported(at, reporter, until[i]) && !SuspectedOnlyAsReplica(reporter, subject)) continue;

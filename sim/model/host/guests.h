@@ -11,6 +11,7 @@
 #include <cstdint>
 #include <map>
 #include <string>
+#include <string_view>
 #include <vector>
 
 #include "sim/model/common/node_info.h"
@@ -68,6 +69,8 @@ class Guests : public DataPlane {
   virtual void ShutDownWithFailover(uint32_t node) = 0;
   virtual Operators& operators() = 0;
   virtual SyncStatus SyncStatusOf(uint32_t node) const = 0;
+  // See World::MayShowBug.
+  virtual bool MayShowBug(uint32_t node, std::string_view bug) const = 0;
 
  protected:
   Guests() : DataPlane(/*has_threads=*/false) {}

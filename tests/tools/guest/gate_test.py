@@ -168,6 +168,15 @@ class Gate(FaultyCase):
         output = self.sim("run", REGRESSIONS / "torn_transaction.yaml", "--binary", REDIS, code=1).stdout
         self.assertIn("known bug torn_transaction", " ".join(output.split()))
 
+    def test_a_bug_is_named_only_in_the_versions_that_have_it(self):
+        script = self.work / "server"
+        for version, is_named in (("9.2.2", True), ("255.255.255", False)):
+            script.write_text(f'#!/bin/sh\n[ "$1" = --version ] && echo "Valkey server v={version}"\nexec {REDIS} "$@"\n')
+            script.chmod(0o755)
+            output = " ".join(self.sim("run", REGRESSIONS / "aof_hole_after_short_write.yaml", "--binary", script, code=1).stdout.split())
+            self.assertIn("Bad file format", output)
+            self.assertEqual("known bug aof_hole_after_short_write" in output, is_named, output)
+
 
 class Configuration(Case):
     def with_file(self, binary, text, code=0):

@@ -81,6 +81,8 @@ TEST(LogEventsTest, ReadsNodesEpochsAndReasons) {
   EXPECT_EQ(read("Migrating to orphaned primary <A> () in shard <B>")->node->str(), WithIds("<A>"));
   EXPECT_EQ(read("Failover auth denied to <A>: already voted for epoch 4")->event.value,
             static_cast<int64_t>(VoteRefusal::kAlreadyVoted));
+  EXPECT_EQ(read("Failover election for epoch 7 cannot reach quorum 2")->event,
+            (Event{.type = EventType::kElectionRestarted, .epoch = {7}}));
   EXPECT_EQ(read("Ready to accept connections"), std::nullopt);
 }
 

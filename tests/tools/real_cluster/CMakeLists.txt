@@ -7,6 +7,7 @@ gossamer_test(real_cluster_test
     agreement_test.cc
     check_scenario_test.cc
     comparison_test.cc
+    known_bugs_test.cc
     log_line_test.cc
     machine_test.cc
     node_files_test.cc

@@ -36,6 +36,13 @@ TEST(Program, IsKnownByWhatItSaysOfItself) {
   EXPECT_FALSE(ProgramOf("ls", "ls (GNU coreutils) 9.1\n").has_value());
 }
 
+TEST(Program, IsAskedForASwitch) {
+  const auto programs = FindPrograms("redis-server");
+  ASSERT_TRUE(programs.ok()) << programs.status();
+  EXPECT_TRUE(programs->front().HasSwitch("protected-mode"));
+  EXPECT_FALSE(programs->front().HasSwitch("no-such-switch"));
+}
+
 TEST(Program, OneThatIsNotThereIsNamed) {
   EXPECT_EQ(FindPrograms("no-such-server").status().message(),
             "no program 'no-such-server', neither beside this one nor in PATH");
