@@ -74,6 +74,7 @@ struct DataPhrase {
 
 constexpr DataPhrase kDataPhrases[] = {
     {"Background saving started", DataEventType::kSnapshotStarted},
+    {"Beginning forklessSaveToDisk", DataEventType::kSnapshotStarted},
     {"Background append only file rewriting started", DataEventType::kAofRewriteStarted},
     {"REPLICA sync: receiving", DataEventType::kTransferStarted},
     // Valkey and Redis. Their lines about the BGSAVE of a full sync can come seconds after the
