@@ -34,9 +34,9 @@ void FindKeysOfCall(DataState* data, const Command& command,
 Request Prepare(const DataState& data, const Session& session,
                 std::span<const std::string_view> words) {
   const Command* command = data.commands.Find(words[0]);
-  if (!session.replays()) return PrepareAs(command, data, session, words);
+  if (!session.from_primary) return PrepareAs(command, data, session, words);
   // The stream has changes under their usual names, whatever clients have to call them.
-  if (command == nullptr || !IsWord(words[0], command->name)) {
+  if (session.replays() && (command == nullptr || !IsWord(words[0], command->name))) {
     const Command* row = data.commands.FindRow(Lower(words[0]));
     if (row != nullptr && IsPropagated(*row)) command = row;
   }

@@ -17,8 +17,8 @@ constexpr std::pair<char, KeyEventKind> kLetters[] = {
     {'g', EventKind::kGeneric}, {'$', EventKind::kString},   {'l', EventKind::kList},
     {'s', EventKind::kSet},     {'h', EventKind::kHash},     {'z', EventKind::kSortedSet},
     {'x', EventKind::kExpired}, {'e', EventKind::kEvicted},  {'t', EventKind::kStream},
-    {'d', EventKind::kModule},  {'p', EventKind::kPathHash}, {'n', EventKind::kNew}, {'K', EventKind::kByKey},
-    {'E', EventKind::kByEvent}, {'m', EventKind::kMiss}};
+    {'d', EventKind::kModule},  {'p', EventKind::kPathHash}, {'n', EventKind::kNew},
+    {'K', EventKind::kByKey},   {'E', EventKind::kByEvent},  {'m', EventKind::kMiss}};
 constexpr uint32_t kAll =
     BitOf(EventKind::kGeneric) | BitOf(EventKind::kString) | BitOf(EventKind::kList) |
     BitOf(EventKind::kSet) | BitOf(EventKind::kHash) | BitOf(EventKind::kSortedSet) |

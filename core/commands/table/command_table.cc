@@ -4,6 +4,7 @@
 #include <array>
 #include <bit>
 #include <cstring>
+#include <ranges>
 
 #include "core/base/check.h"
 #include "core/base/hash.h"
@@ -54,7 +55,8 @@ std::vector<Command> MakeRows() {
         SortedUnionCommands(), StreamCommands(),      StringCommands(),      TransactionCommands(),
         GeoCommands(),         HyperLogLogCommands(), TrackingCommands(),    SlotStatsCommands(),
         FunctionCommands(),    AclCommands(),         StreamGroupCommands(), StreamInfoCommands(),
-        StreamReadCommands(),  HashExpiryCommands(),  MigrationCommands(),   HotKeyCommands(), PathHashCommands()}) {
+        StreamReadCommands(),  HashExpiryCommands(),  MigrationCommands(),   HotKeyCommands(),
+        PathHashCommands()}) {
     rows.insert(rows.end(), family.begin(), family.end());
   }
   std::sort(rows.begin(), rows.end(),
@@ -75,7 +77,7 @@ const std::vector<Command>& AllRows() {
 
 std::vector<Command> MakeRedisRows() {
   std::vector<Command> rows;
-  for (const RedisWrite& write : RedisWrites()) {
+  for (const RedisWrite& write : std::array{RedisWrites(), SetExpiryWrites()} | std::views::join) {
     const Command* const counted_as = RowNamed(AllRows(), write.counted_as);
     GOSSAMER_CHECK(counted_as != nullptr);
     Command& row = rows.emplace_back(write.row);

@@ -33,7 +33,6 @@ std::span<const Command> ScanCommands();
 std::span<const Command> ScriptCommands();
 std::span<const Command> ServerCommands();
 std::span<const Command> SetCommands();
-std::span<const Command> SetExpiryCommands();
 std::span<const Command> SlotStatsCommands();
 std::span<const Command> SortCommands();
 std::span<const Command> SortedRangeCommands();
@@ -47,13 +46,15 @@ std::span<const Command> StringCommands();
 std::span<const Command> TrackingCommands();
 std::span<const Command> TransactionCommands();
 
-// A write that Redis propagates and Valkey lacks. Only a primary or an append-only file can run it.
+// A write that Redis propagates and Valkey lacks. Only a primary, an append-only file or a slot
+// migration can run it.
 struct RedisWrite {
   // The command of Valkey under which it is counted. Its function runs if the row has none.
   std::string_view counted_as;
   Command row;
 };
 std::span<const RedisWrite> RedisWrites();
+std::span<const RedisWrite> SetExpiryWrites();
 
 }  // namespace gossamer
 

@@ -82,15 +82,15 @@ using enum Category;
 using enum KeyUse;
 
 // clang-format off
-constexpr Command kSetExpiryCommands[] = {
-    {"saddex", -5, kWrite, kSet, "", SAddEx, "", {KeyAt(1, kReadWrite | kInsert)}},
-    {"spersist", -5, kWrite, kSet, "", SPersist, "", {KeyAt(1, kReadWrite | kUpdate)}},
-    {"spexpireat", -6, kWrite, kSet, "", SPExpireAt, "", {KeyAt(1, kReadWrite | kUpdate)}},
+constexpr RedisWrite kSetExpiryWrites[] = {
+    {"sadd", {"saddex", -5, kWrite, kSet, "", SAddEx, "", {KeyAt(1, kReadWrite | kInsert)}}},
+    {"sadd", {"spersist", -5, kWrite, kSet, "", SPersist, "", {KeyAt(1, kReadWrite | kUpdate)}}},
+    {"sadd", {"spexpireat", -6, kWrite, kSet, "", SPExpireAt, "", {KeyAt(1, kReadWrite | kUpdate)}}},
 };
 // clang-format on
 
 }  // namespace
 
-std::span<const Command> SetExpiryCommands() { return kSetExpiryCommands; }
+std::span<const RedisWrite> SetExpiryWrites() { return kSetExpiryWrites; }
 
 }  // namespace gossamer

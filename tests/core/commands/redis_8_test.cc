@@ -141,10 +141,10 @@ TEST(Redis8, TheEndOfASlotMigrationIsReplayed) {
 }
 
 TEST(Redis8, WritesWithoutACounterpartAreRefusedByName) {
-  for (const std::string& write : {WireCommand({"ARSET", "jobs", "0", "v"}),
-                                   WireCommand({"BLESS", "SET", "jobs", "NO-EVICT"}),
-                                   WireCommand({"LMOVEM", "jobs", "b", "LEFT", "MIDDLE"}),
-                                   WireCommand({"BITOP", "NAND", "jobs", "a", "b"})}) {
+  for (const std::string& write :
+       {WireCommand({"ARSET", "jobs", "0", "v"}), WireCommand({"BLESS", "SET", "jobs", "NO-EVICT"}),
+        WireCommand({"LMOVEM", "jobs", "b", "LEFT", "MIDDLE"}),
+        WireCommand({"BITOP", "NAND", "jobs", "a", "b"})}) {
     for (const std::string& bytes :
          {write, WireCommand({"MULTI"}) + write + WireCommand({"EXEC"})}) {
       CommandRig rig;
