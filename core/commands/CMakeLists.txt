@@ -44,6 +44,8 @@ gossamer_layer(commands
     dispatch/expiry_options.cc
     dispatch/help.cc
     dispatch/permissions.cc
+    dispatch/refusal_texts.cc
+    dispatch/refusal_texts.h
     dispatch/reply_conditions.cc
     dispatch/reply_conditions.h
     dispatch/request_keys.cc

@@ -1,4 +1,4 @@
-// The constants of the RDB format. SOURCE: Valkey 9.2 and Redis 8.12, rdb.h.
+// The constants of the RDB format. SOURCE: Valkey 9.2, rdb.h. SOURCE: Redis 8.12, rdb.h.
 #ifndef GOSSAMER_CORE_PERSISTENCE_RDB_FORMAT_H_
 #define GOSSAMER_CORE_PERSISTENCE_RDB_FORMAT_H_
 

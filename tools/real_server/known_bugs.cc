@@ -22,7 +22,7 @@ constexpr std::string_view kUnreleased = AffectedVersions::kDevelopment;
 constexpr VersionNumber kNextValkey = {9, 3, 0};
 constexpr VersionNumber kNextRedis = {8, 13, 0};
 
-// SOURCE: tools/manual/evidence/bugs.md, "Affected versions", which links the fixes.
+// The catalog links the fixes. SOURCE: tools/manual/evidence/bugs.md.
 constexpr KnownBug kKnownBugs[] = {
     {"moved_slots_power_cut", kCluster, kAll, kAll},
     {"minutes_old_fail", kProcess, kAll, kAll},

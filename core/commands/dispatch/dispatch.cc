@@ -13,6 +13,7 @@
 #include "core/commands/dispatch/command_outcome.h"
 #include "core/commands/dispatch/eviction.h"
 #include "core/commands/dispatch/permissions.h"
+#include "core/commands/dispatch/refusal_texts.h"
 #include "core/commands/dispatch/reply_conditions.h"
 #include "core/commands/dispatch/request_keys.h"
 #include "core/commands/dispatch/script_runs.h"
@@ -22,17 +23,6 @@ namespace gossamer {
 namespace {
 
 using Words = std::span<const std::string_view>;
-
-constexpr size_t kShown = 128;  // of a word that is quoted
-
-std::string UnknownCommand(Words words) {
-  std::string arguments;
-  for (size_t i = 1; i < words.size() && arguments.size() < kShown; ++i) {
-    arguments += "'" + std::string(words[i].substr(0, kShown - arguments.size())) + "' ";
-  }
-  return "ERR unknown command '" + std::string(words[0].substr(0, kShown)) +
-         "', with args beginning with: " + arguments;
-}
 
 // These words begin lines of HTTP. A web page can make a browser send commands in a request, so the
 // connection ends.
@@ -65,12 +55,6 @@ bool MayListen(const Command& command) {
          std::find(kNames.begin(), kNames.end(), command.name) != kNames.end();
 }
 
-std::string SubscriberError(const Command& command) {
-  return "ERR Can't execute '" + std::string(command.name) +
-         "': only (P|S)SUBSCRIBE / (P|S)UNSUBSCRIBE / PING / QUIT / RESET are allowed in this "
-         "context";
-}
-
 // CLIENT REPLY OFF drops all replies; SKIP drops its own and that of the next command. To be called
 // once for each.
 bool DropsReply(Session* session) {
@@ -89,12 +73,6 @@ bool IsForMember(const Command& command) {
 
 bool HasDiskError(const DataState& data) {
   return (!data.save.last_ok && data.options.writes_need_dumps) || !data.aof.error.empty();
-}
-
-std::string DiskError(const DataState& data) {
-  if (!data.aof.error.empty()) return "MISCONF Errors writing to the AOF file: " + data.aof.error;
-  return "MISCONF The last RDB snapshot failed; see the log. Writes are refused until one "
-         "succeeds, or until stop-writes-on-bgsave-error is set to no.";
 }
 
 // A Dispatcher takes one request through all checks.
@@ -272,8 +250,8 @@ class Dispatcher {
         return ArityError(*subcommand);
       }
       if (subcommand == nullptr && ChecksSubcommands(*command_)) {
-        return "ERR unknown subcommand '" + std::string(words[1].substr(0, kShown)) + "'. Try " +
-               absl::AsciiStrToUpper(ToAbsl(command_->name)) + " HELP.";
+        return "ERR unknown subcommand '" + std::string(words[1].substr(0, kQuotedRequestBytes)) +
+               "'. Try " + absl::AsciiStrToUpper(ToAbsl(command_->name)) + " HELP.";
       }
       if (subcommand != nullptr) command_ = subcommand;
     }
