@@ -10,11 +10,12 @@ void PathVisitor::Visit(const StoredPath& stored) {
 
 bool FrozenPathHash::Next(PathVisitor* visitor) {
   if (abandoned() || (queue_.empty() && !next_)) return false;
-  if (queue_.empty()) {
-    Walk(visitor);
-  } else if (!Step(&queue_.front(), visitor)) {
+  if (!queue_.empty()) {
+    if (Step(&queue_.front(), visitor)) return true;
     queue_.pop_front();
   }
+  // The walk does not wait for an empty queue, which a steady flow of removals would prevent.
+  if (next_) Walk(visitor);
   return true;
 }
 
@@ -80,7 +81,7 @@ void FrozenPathHash::Follow(const PathHash& taken) {
   view->changes_ = changes_;
   view->next_ = next_;
   view->CountPreserved(sizeof(Waiting) + sizeof(FrozenPathHash) + (next_ ? next_->size() : 0));
-  queue_.push_back({.taken = std::move(view)});
+  (next_ ? queue_ : only_kept_).push_back({.taken = std::move(view)});
 }
 
 }  // namespace gossamer

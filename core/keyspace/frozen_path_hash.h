@@ -67,6 +67,7 @@ class FrozenPathHash final : public FrozenValue {
   uint64_t changes_;                                 // of the path hash, when it was frozen
   std::optional<std::string> next_ = std::string();  // where the walk goes on, until it has ended
   std::list<Waiting> queue_;
+  std::list<Waiting> only_kept_;  // what was taken after the walk had ended
 };
 
 }  // namespace gossamer

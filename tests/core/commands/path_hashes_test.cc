@@ -311,6 +311,21 @@ TEST(PathHashes, ViewsShowThePathsAsTheyWereWhileAllChanges) {
   }
 }
 
+TEST(PathHashes, AViewEndsHoweverManySubtreesAreRemoved) {
+  PathWriter writer(1);
+  for (int i = 0; i < 3000; ++i) writer.Set();
+  const auto view = writer.rig.data.keys.Freeze(PathEntry(writer.rig, "k"));
+  PathCollector seen;
+  for (int step = 0; static_cast<FrozenPathHash&>(*view).Next(&seen); ++step) {
+    ASSERT_LT(step, 2000);
+    for (int i = 0; i < 5; ++i) {
+      writer.rig("PHSET k new FIELDS 1 f v");
+      writer.rig("PHPATHDEL k new WITHSUBPATHS");
+    }
+  }
+  EXPECT_TRUE(seen.model == writer.model);
+}
+
 TEST(PathHashes, WhatIsRemovedIsFreedInSteps) {
   for (const char* removal : {"DEL k", "PHPATHDEL k many WITHSUBPATHS", "PHDEL k wide"}) {
     CommandRig rig;
