@@ -214,7 +214,7 @@ Entry* Keyspace::PutCollection(DatabaseId database, const Key& key, Entry* old, 
   entry->set_type(type);
   std::memcpy(entry->mutable_value().data(), &collection, sizeof(collection));
   Place(&db, key, old, entry);
-  if (type == ValueType::kHash) Reschedule(database, *entry);
+  if (MayHaveExpiringFields(type)) Reschedule(database, *entry);
   if (type == ValueType::kPathHash) ++db.path_hashes;
   if (old == nullptr) TellOfChange(database, key.text);
   return entry;
@@ -250,7 +250,7 @@ void Keyspace::Schedule(Database* database, const Entry& hash, Expiry due) {
 }
 
 void Keyspace::Forget(Database* database, const Entry& entry) {
-  if (entry.type() == ValueType::kHash) Schedule(database, entry, {});
+  if (MayHaveExpiringFields(entry.type())) Schedule(database, entry, {});
   if (entry.type() == ValueType::kPathHash) --database->path_hashes;
 }
 

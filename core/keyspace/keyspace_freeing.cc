@@ -12,7 +12,7 @@ namespace {
 constexpr size_t kFreedAtOnce = 1000;
 
 bool IsScheduled(const Entry& entry) {
-  return entry.type() == ValueType::kHash &&
+  return MayHaveExpiringFields(entry.type()) &&
          static_cast<const FieldTable*>(CollectionOf(entry))->scheduled().exists();
 }
 

@@ -26,13 +26,15 @@ namespace gossamer {
 class RdbCursor;
 class RdbPathReader;
 class RdbStreamReader;
+class RdbTemplates;
 
 // What an RDB file says of a key besides its value.
 struct RdbKeyFacts {
   Expiry expiry;
   std::optional<uint64_t> idle_s;
   std::optional<uint32_t> frequency;
-  std::vector<Expiry> field_expiries;  // of a hash: one for each field, or none at all
+  std::vector<Expiry> field_expiries;  // of a hash or set: one for each element, or none at all
+  bool never_evicted = false;          // by BLESS of Redis
 };
 
 struct RdbString {
@@ -79,6 +81,11 @@ class RdbSink {
   virtual absl::Status OnStrings(DatabaseId database, std::span<const RdbString> strings);
   // For a sink that takes parts of some types only.
   virtual bool takes_parts_of(ValueType /*type*/) const { return takes_parts(); }
+  // Takes a write to the keys so far: see rdb_command.h.
+  virtual absl::Status OnCommand(DatabaseId /*database*/,
+                                 std::span<const std::string_view> /*words*/) {
+    return absl::UnimplementedError("a command among the keys, which this reader does not accept");
+  }
 
  protected:
   ~RdbSink() = default;
@@ -107,7 +114,9 @@ class RdbReader {
   // Once done(): the bytes of the last Feed that followed the end of the RDB data.
   std::string_view rest() const { return rest_; }
   // No item is incomplete.
-  bool between_items() const { return rest_.empty() && !collection_ && !stream_ && !paths_; }
+  bool between_items() const {
+    return rest_.empty() && !collection_ && !stream_ && !paths_ && !reads_template();
+  }
 
  private:
   friend PayloadError ReadDumpPayload(std::string_view payload, RdbSink* sink, std::string* why);
@@ -131,6 +140,10 @@ class RdbReader {
   // Ends with an error: the key holds `what`.
   void Refuse(std::string_view key, std::string_view what);
   void ReadStreamPart(RdbCursor* at);
+  RdbTemplates& templates();
+  bool reads_template() const;
+  void ReadTemplatePart(RdbCursor* at);
+  void ReadBitmap(std::string_view key, RdbCursor* at);
   void BeginPathHash(std::string_view key, RdbCursor* at);
   size_t ReadParts(std::string_view bytes);
   // Adds the elements in a packed string, and returns false if it is malformed.
@@ -144,7 +157,7 @@ class RdbReader {
     std::string key;
     uint64_t left = 0;       // texts, or nodes
     bool has_parts = false;  // the sink has got some of them
-    int64_t soonest_ms = 0;  // of a kRedisExpiringHashType
+    int64_t soonest_ms = 0;  // for rdb::ExpiryPlace::kBefore
   };
 
   // The elements at hand. They refer to the input where they can, and otherwise to chunks.
@@ -197,6 +210,7 @@ class RdbReader {
   std::optional<Unfinished> collection_;
   Texts texts_;
   std::unique_ptr<RdbStreamReader> stream_;
+  std::unique_ptr<RdbTemplates> templates_;
   std::unique_ptr<RdbPathReader> paths_;
   absl::Status error_;
 };

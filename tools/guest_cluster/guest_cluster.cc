@@ -511,7 +511,10 @@ void GuestCluster::OnExit(uint32_t node, int wait_status) {
   if (wait_status == 0 || (wait_status == SIGTERM && n.watch->starting())) return;
   std::string text = n.crash.Text(wait_status);
   if (n.watch->starting() && !n.crash.has_crashed()) text += FileDamageOf(&nodes_[node].machine);
-  const std::string excuse = WhyMayExit(node, text);
+  const std::string refusal = std::exchange(n.refusal, {});
+  const std::string excuse =
+      refusal.empty() ? WhyMayExit(node, text) : "call that is not simulated";
+  if (!refusal.empty()) text += "; " + refusal;
   const bool had_errors = n.machine.errors().last_error_at() >= n.started_at;
   if (!had_errors && !n.has_damaged_files &&
       (n.crash.rejects_configuration() || (!begun_ && !n.crash.has_crashed()))) {
@@ -548,7 +551,6 @@ std::string GuestCluster::WhyMayExit(uint32_t node, const std::string& text) con
 void GuestCluster::OnFailure(uint32_t node, const Failure& failure) {
   if (failure.kind == Failure::Kind::kTornWrite)
     return WhileRunning(node, now(), [this, node] { world_.hosts->Kill(node); });
-  // A crash report may use calls that the program otherwise does not.
   if (nodes_[node].crash.has_crashed()) return OnExit(node, SIGABRT);
   WhileRunning(node, now(), [this, node] { world_.hosts->Pause(node, kPausedByHang); });
   Report(node, failure, "");
@@ -558,9 +560,10 @@ void GuestCluster::Report(uint32_t node, const Failure& failure, std::string_vie
   const std::string what = failure.text.substr(0, failure.text.find('\n'));
   if (failure.kind == Failure::Kind::kHost) return EndRun(node, absl::UnavailableError(what));
   if (failure.kind == Failure::Kind::kUnsupported) {
-    const bool has_threads = config_.Sets("io-threads") || directives_[node].contains("io-threads");
+    const bool is_of_io = what.starts_with("a thread ") && BinaryOf(node).HasCountingIoThreads() &&
+                          (config_.Sets("io-threads") || directives_[node].contains("io-threads"));
     return EndRun(node, absl::UnimplementedError(
-                            what + (has_threads ? "; io-threads needs Valkey 9 or Redis 8" : "")));
+                            what + (is_of_io ? "; io-threads needs Valkey 9 or Redis 8" : "")));
   }
   real::CrashLog log;
   for (const std::string_view line : SplitWords(failure.text, "\n")) log.OnLine(line);

@@ -45,9 +45,13 @@ constexpr Phrase kPhrases[] = {
     Denial("", VoteRefusal::kNotReplica),
     {"Vote refused", "", EventType::kVoteRefused},
     Obstacle("Currently unable to failover", "Disconnected", CantFailover::kDataAge),
+    Obstacle("Currently unable to failover", "no data", CantFailover::kNoData),
+    Obstacle("Cannot fail over", "if-empty", CantFailover::kNoData),
     Obstacle("Cannot fail over", "too old", CantFailover::kDataAge),
     {"Currently unable to failover", "expired", EventType::kElectionExpired},
     {"Failover election in progress", "", EventType::kElectionRestarted},
+    {"Failover election for epoch", "cannot reach quorum", EventType::kElectionRestarted, 1},
+    {"Election restarted", "refused", EventType::kElectionRestarted, 1},
     {"Election restarted", "", EventType::kElectionRestarted},
     Manual("Manual failover user request", ManualFailoverMode::kDefault),
     Manual("Manual failover requested", ManualFailoverMode::kDefault),
@@ -70,6 +74,7 @@ struct DataPhrase {
 
 constexpr DataPhrase kDataPhrases[] = {
     {"Background saving started", DataEventType::kSnapshotStarted},
+    {"Beginning forklessSaveToDisk", DataEventType::kSnapshotStarted},
     {"Background append only file rewriting started", DataEventType::kAofRewriteStarted},
     {"REPLICA sync: receiving", DataEventType::kTransferStarted},
     // Valkey and Redis. Their lines about the BGSAVE of a full sync can come seconds after the

@@ -1,7 +1,6 @@
 #include "core/commands/dispatch/collections.h"
 
 #include <algorithm>
-#include <cmath>
 #include <cstring>
 #include <set>
 #include <string>
@@ -53,7 +52,8 @@ void AddElements(ValueType type, std::span<const std::string_view> elements,
         field_expiries, &table);
   }
   if (type == ValueType::kSet) {
-    for (const std::string_view member : elements) table.Put(member, "");
+    for (size_t i = 0; i < elements.size(); ++i)
+      table.Put(elements[i], "", field_expiries.empty() ? Expiry{} : field_expiries[i]);
     return;
   }
   for (size_t i = 0; i + 1 < elements.size(); i += 2) {
@@ -79,19 +79,6 @@ size_t CountElements(ValueType type, const Collection& collection) {
   return elements;
 }
 
-static void DropSignsOfZeros(const DataOptions& options, SortedTable* set) {
-  if (!IsListpackSize(options, set->size(), set->longest())) return;
-  std::vector<std::string> members;
-  set->ForEach([&members](const Field& member) {
-    if (member.score == 0 && std::signbit(member.score)) members.emplace_back(member.name.view());
-  });
-  for (const std::string& member : members) {
-    // An equal score would be no change.
-    set->EraseMember(member);
-    set->PutScore(member, 0);
-  }
-}
-
 void StoreCollection(Call& call, const Key& key, ValueType type,
                      std::unique_ptr<Collection> value) {
   const DatabaseId database = call.session.database;
@@ -100,9 +87,6 @@ void StoreCollection(Call& call, const Key& key, ValueType type,
     if (old == nullptr) return;
     Remove(call, key, old);
   } else {
-    if (type == ValueType::kSortedSet) {
-      DropSignsOfZeros(call.data.options, static_cast<SortedTable*>(value.get()));
-    }
     NoteNew(call.data,
             call.data.keys.PutCollection(database, key, old, type, std::move(value), {}));
     if (old == nullptr) NoteKeyEvent(call, KeyEventKind::kNew, "new", key.text);
@@ -144,6 +128,23 @@ void CollectionKey::DropIfEmpty() {
   if (entry_ == nullptr || CollectionOf(*entry_)->size() != 0) return;
   Remove(call_, key_, entry_);
   entry_ = nullptr;
+}
+
+SetKey::~SetKey() {
+  if (changed_ && entry() != nullptr)
+    call().data.keys.Reschedule(call().session.database, *entry());
+}
+
+std::shared_ptr<const Collection> WithoutHiddenMembers(const Call& call, const Entry& entry) {
+  const Collection* const whole = CollectionOf(entry);
+  const Expiry now = ExpiryClock(call);
+  if (entry.type() != ValueType::kSet ||
+      static_cast<const FieldTable*>(whole)->CountOverAt(now) == 0) {
+    return {std::shared_ptr<void>(), whole};
+  }
+  std::unique_ptr<Collection> copy = whole->Copy();
+  static_cast<FieldTable&>(*copy).EraseOverAt(now);
+  return copy;
 }
 
 std::vector<FieldTable::Place> DrawFields(const FieldTable& table, int64_t count, Rng* rng,

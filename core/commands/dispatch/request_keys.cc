@@ -47,11 +47,26 @@ bool CrossesDatabases(const Command& command, RequestWords words, DatabaseId dat
 }  // namespace
 
 std::vector<Key> QueuedKeys(const DataState& data, const Session& session) {
-  std::vector<Key> keys;
+  if (!session.transaction.open()) return {};
+  std::vector<Key> keys = data.keys_of_call;
   ForEachQueued(data, session, [&](const Command& command, RequestWords words) {
     ForEachKeyOf(data, command, words, [&keys](const Key& key) { keys.push_back(key); });
   });
   return keys;
+}
+
+bool MayRedirectInCluster(const DataState& data, const Session& session, const Command& command) {
+  if (session.readonly || data.routing->my_primary == Routing::kNobody) return false;
+  return data.keys_of_call.empty() && (command.name != "exec" || QueuedKeys(data, session).empty());
+}
+
+std::string RedirectionToPrimary(const DataState& data, const Session& session) {
+  const Routing& routing = *data.routing;
+  if (!routing.in_cluster) {
+    return "REDIRECT " + data.primary.ip + ":" + std::to_string(data.primary.port);
+  }
+  const Routing::Place& place = PlaceOf(routing, routing.my_primary, session.tls);
+  return "REDIRECT " + (session.ipv6 ? place.ipv6 : place.ipv4);
 }
 
 bool UsesGrantedSlot(const DataState& data, const Session& session, const Command& command) {
@@ -84,6 +99,7 @@ void SurveyOpenSlot(const DataState& data, const Session& session, const Command
     });
   };
   if (command.name == "exec") {
+    survey(command, words);
     ForEachQueued(data, session, survey);
   } else if (!session.transaction.open()) {
     survey(command, words);

@@ -14,7 +14,6 @@
 #include "core/commands/dispatch/unclaimed_imports.h"
 #include "core/commands/table/families.h"
 #include "core/commands/util/numbers.h"
-#include "core/commands/util/redis_commands.h"
 
 namespace gossamer {
 namespace {
@@ -114,15 +113,16 @@ int64_t SetSlotTimeoutMs(const Call& call) {
 }
 
 // Has the replicas obey SETSLOT before this node does, so that its successor knows who has
-// the slot. Returns true when the command waits for them, or has failed for lack of them. SOURCE:
-// Valkey 9.1, cluster_legacy.c clusterCommandSetSlot().
+// the slot. Returns true when the command waits for them, or has failed for lack of them. In a
+// transaction or a script it is only sent to them. SOURCE: Valkey 9.2, cluster_legacy.c
+// clusterCommandSetSlot().
 bool LacksReplicas(Call& call) {
   constexpr uint32_t kFirstToObey = 0x70300;
   Session& s = call.session;
   if (!IsWord(call.words[1], "setslot")) return false;
   const bool resumed = std::exchange(s.resumed, false);
-  if (s.from_primary || s.in_exec || call.data.replica) return false;
-  if (resumed) {
+  if (s.from_primary || call.data.replica) return false;
+  if (resumed && !s.in_exec) {
     if (HasCopies(call.data, s)) return false;
     call.reply.Error(kNoGoodReplicas);
     return true;
@@ -137,12 +137,19 @@ bool LacksReplicas(Call& call) {
       });
   if (able == 0) return false;
   // While writes are paused the stream must not go on.
+  if (s.in_exec && call.data.writes_paused()) {
+    call.reply.Error("TRYAGAIN SETSLOT cannot wait in a transaction or script for paused writes");
+    return true;
+  }
   if (WaitsForWrites(&call.data, &s)) return true;
   ClusterCommand command = CommandOf(call);
   command.only_checks = true;
   if (!call.host.RunCluster(command, CountKeys(call)).ok()) return false;
+  // Otherwise the log would hold the command back, and its offset would be unknown.
+  if (s.in_exec) call.data.log.OpenTransaction();
   call.data.log.Append(s.database.value, call.words);
   call.data.aof.LeaveOut(call.data.log.end(), WireBytes(call.words));
+  if (s.in_exec) return false;
   s.wait_offset = call.data.log.end();
   s.wait_replicas = able;
   s.wait_disk.reset();
@@ -246,29 +253,10 @@ void FlushSlots(Call& call, const SlotSet& slots) {
   call.reply.Simple("OK");
 }
 
-// TRIMSLOTS RANGES count first last [first last ...], with which Redis 8.4 ends a slot migration.
-void ReplaySlotTrim(Call& call) {
-  const auto bounds = call.words.subspan(3);
-  const bool counted = IsWord(call.words[1], "ranges") && bounds.size() % 2 == 0 &&
-                       ParseInteger(call.words[2]) == std::ssize(bounds) / 2;
-  if (!counted) return call.reply.Error(kSyntaxError);
-  SlotSet slots;
-  for (size_t i = 0; i < bounds.size(); i += 2) {
-    const int64_t first = ParseInteger(bounds[i]).value_or(-1);
-    const int64_t last = ParseInteger(bounds[i + 1]).value_or(-1);
-    if (first < 0 || first > last || last >= kSlots) {
-      return call.reply.Error("ERR Invalid or out of range slot");
-    }
-    slots.SetRange({static_cast<Slot>(first), static_cast<Slot>(last)});
-  }
-  FlushSlots(call, slots);
-}
-
 void FlushSlot(Call& call) {
   if (!InCluster(call)) return;
   // No other code checks the arity of CLUSTER's subcommands.
   if (!call.command.Fits(call.words.size())) return WrongArity(call.command, &call.reply);
-  if (call.session.replays() && IsRedisSlotTrim(call.words[0])) return ReplaySlotTrim(call);
   const std::optional<int64_t> slot = ParseInteger(call.words[2]);
   if (!slot || *slot < 0 || *slot >= kSlots) {
     return call.reply.Error("ERR Invalid or out of range slot");
@@ -348,7 +336,7 @@ constexpr Command kClusterCommands[] = {
      "nondeterministic_output"},
     {"cluster|replicas", 3, kAdmin | kStale, kNone, "5.0.0", Cluster, "See CLUSTER HELP.", {}, "",
      "nondeterministic_output"},
-    {"cluster|replicate", -3, kAdmin | kStale | kNoAsyncLoading, kNone, "3.0.0", Cluster,
+    {"cluster|replicate", -3, kAdmin | kNoScript | kStale | kNoAsyncLoading, kNone, "3.0.0", Cluster,
      "See CLUSTER HELP."},
     {"cluster|reset", -2, kAdmin | kNoScript | kStale, kNone, "3.0.0", Cluster,
      "See CLUSTER HELP."},

@@ -160,7 +160,7 @@ void Scan(Call& call) {
   found.Reply(std::to_string(cursor == 0 ? 0 : cursor | high_bit));
 }
 
-// Valkey shows the scores of a skiplist with 17 digits here, unlike anywhere else.
+// Valkey shows the scores of a large sorted set with 17 digits here, unlike anywhere else.
 std::string ScannedScore(const Call& call, const FieldTable& set, double score) {
   const bool packed = IsListpackSize(call.data.options, set.most(), set.longest());
   return packed ? DoubleText(score) : absl::StrFormat("%.17g", score);
@@ -337,6 +337,7 @@ void FlushDb(Call& call) {
   if (!ReadFlushMode(call)) return;
   const uint64_t removed = call.data.keys.size(call.session.database);
   call.data.migrations.OnFlush(SlotSet::All());
+  call.data.hot_keys.Forget(call.session.database.value);
   if (removed == call.data.keys.size() && !call.data.keys.has_barrier()) {
     DropAllKeys(call);
   } else {
@@ -354,6 +355,7 @@ void FlushAll(Call& call) {
   call.host.BeforeFlush();
   call.data.migrations.OnFlush(SlotSet::All());
   DropAllKeys(call);
+  call.data.hot_keys.Reset(call.data.now.mono);
   call.host.AfterFlushAll();
   Changed(call, std::max<uint64_t>(removed, 1));
   call.reply.Simple("OK");
