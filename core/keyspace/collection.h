@@ -43,12 +43,14 @@ struct CollectionHome {
     uint64_t position = 0;
   };
 
-  // Calls visit(view) for each frozen view of a value. REQUIRES: they are of the type View.
+  // Calls visit(view) for each frozen view of a value. `visit` may create views of other values.
+  // REQUIRES: they are of the type View.
   template <class View, class Visit>
   void ForEachView(const void* value, Visit visit) const {
     if (frozen.empty()) return;
-    const auto [begin, end] = frozen.equal_range(value);
-    for (auto at = begin; at != end; ++at) visit(static_cast<View*>(at->second));
+    for (auto at = frozen.lower_bound(value); at != frozen.end() && at->first == value; ++at) {
+      visit(static_cast<View*>(at->second));
+    }
   }
 
   Slab slab;

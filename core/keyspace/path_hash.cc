@@ -261,17 +261,9 @@ void PathHash::Join(Trail* trail) {
 
 // ---- Changing ----
 
-// These views register others when they are told of a change, which ForEachView does not allow.
-static std::vector<FrozenPathHash*> ViewsOfPathHash(const PathHash& hash) {
-  std::vector<FrozenPathHash*> views;
-  hash.home().ForEachView<FrozenPathHash>(
-      &hash, [&views](FrozenPathHash* view) { views.push_back(view); });
-  return views;
-}
-
 void PathHash::BeforeChange(std::string_view path, const Node& node) const {
-  for (FrozenPathHash* view : ViewsOfPathHash(*this))
-    view->Preserve({path, *node.fields, node.changed});
+  home_.ForEachView<FrozenPathHash>(
+      this, [&](FrozenPathHash* view) { view->Preserve({path, *node.fields, node.changed}); });
 }
 
 void PathHash::Change(std::string_view path, absl::FunctionRef<void(FieldTable&)> change) {
@@ -313,7 +305,7 @@ std::unique_ptr<Collection> PathHash::TakeAll(std::string_view prefix) {
   taken->root_ = Reshaped(*top, std::string(prefix.substr(0, trail.above)).append(top->label()),
                           top->children());
   FreeNode(top);
-  for (FrozenPathHash* view : ViewsOfPathHash(*this)) view->Follow(*taken);
+  home_.ForEachView<FrozenPathHash>(this, [&](FrozenPathHash* view) { view->Follow(*taken); });
   return taken;
 }
 
