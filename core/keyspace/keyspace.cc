@@ -238,12 +238,15 @@ void Keyspace::Schedule(Database* database, const Entry& hash, Expiry due) {
   auto& fields = static_cast<FieldTable&>(*CollectionOf(hash));
   if (fields.scheduled() == due) return;
   const size_t bytes = ScheduleBytes(hash);
+  const uint64_t sets = hash.type() == ValueType::kSet ? 1 : 0;
   if (fields.scheduled().exists()) {
     database->field_schedule.erase({fields.scheduled(), std::string(hash.key())});
+    database->expiring_sets -= sets;
     home_->slab.Uncount(bytes);
   }
   if (due.exists()) {
     database->field_schedule.emplace(due, hash.key());
+    database->expiring_sets += sets;
     home_->slab.Count(bytes);
   }
   fields.set_scheduled(due);

@@ -279,6 +279,8 @@ class Keyspace {
   uint64_t expiring(DatabaseId database) const { return at(database).expiring.size(); }
   // How many keys are path hashes, which older RDB versions cannot hold.
   uint64_t path_hashes(DatabaseId database) const { return at(database).path_hashes; }
+  // The number of sets in which a member has an expiry.
+  uint64_t expiring_sets(DatabaseId database) const { return at(database).expiring_sets; }
   const FieldSchedule& field_schedule(DatabaseId database) const {
     return at(database).field_schedule;
   }
@@ -317,6 +319,7 @@ class Keyspace {
     SlotIndexes expiring;  // it has no slots until a key has an expiry
     FieldSchedule field_schedule;
     uint64_t path_hashes = 0;
+    uint64_t expiring_sets = 0;
     DatabaseId id_at_cut;
   };
   // The entries of a cleared slot that are not freed yet: those from `position` on.

@@ -116,7 +116,7 @@ void Keyspace::Clear(DatabaseId database, Freeing freeing) {
   TellOfChanges({database});
   Database& db = at(database);
   if (db.slots.size() <= kFreedAtOnce) freeing = Freeing::kNow;
-  db.path_hashes = 0;
+  db.path_hashes = db.expiring_sets = 0;
   FieldSchedule schedule = std::exchange(db.field_schedule, {});
   if (freeing == Freeing::kLazy && !schedule.empty()) {
     garbage_.push_back({.id_at_cut = {}, .index = {}, .field_schedule = std::move(schedule)});

@@ -68,8 +68,10 @@ class ElementBatch {
   }
   void Add(const Field& field) {
     if (field.expiry.exists() && type_ == ValueType::kSet) {
-      return AppendCommand({"SADDEX", key_, "PXAT", IntegerText(field.expiry.unix_ms).view(),
-                            "MEMBERS", "1", field.name.view()},
+      // A Valkey replica skips a command that it does not know, but must not lose the member.
+      AppendCommand({"SADD", key_, field.name.view()}, out_);
+      return AppendCommand({"SPEXPIREAT", key_, IntegerText(field.expiry.unix_ms).view(), "MEMBERS",
+                            "1", field.name.view()},
                            out_);
     }
     if (field.expiry.exists()) {

@@ -23,6 +23,13 @@ inline constexpr int kMaxRedisVersion = 17;
 inline constexpr int kMostRedisVersion = kMaxRedisVersion;  // the name in 0.2.0
 inline constexpr int kMaxValkeyVersion = 81;
 inline constexpr int kMostValkeyVersion = kMaxValkeyVersion;  // the name in 0.2.0
+// The version of files with a kExpiringSetType. Other servers refuse it before they discard data.
+inline constexpr int kExpiringSetVersion = 999;
+
+constexpr bool IsKnownVersion(int version) {
+  return version == kExpiringSetVersion ||
+         version <= (version < kFirstValkeyOnlyVersion ? kMaxRedisVersion : kMaxValkeyVersion);
+}
 
 enum Opcode : uint8_t {
   kRedisNoEviction = 241,

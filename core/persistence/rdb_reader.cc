@@ -202,7 +202,7 @@ size_t RdbReader::ReadMagic(std::string_view bytes) {
   const int most = valkey ? rdb::kMaxValkeyVersion : rdb::kMaxRedisVersion;
   if (error != std::errc() || end != digits.data() + digits.size() || version < 1) {
     Fail("a version that is not a number");
-  } else if (version > most && !sink_.tries_any_version()) {
+  } else if (!rdb::IsKnownVersion(version) && !sink_.tries_any_version()) {
     Fail("version " + std::to_string(version) + " is newer than " + std::to_string(most) +
          ", the newest that this build reads; with rdb-version-check relaxed it tries anyway");
   }
@@ -516,8 +516,7 @@ bool TakePayloadFooter(std::string_view* payload, bool any_version, int* version
   uint64_t crc = 0;
   std::memcpy(&number, payload->data() + payload->size() - kFooter, sizeof(number));
   std::memcpy(&crc, payload->data() + payload->size() - sizeof(crc), sizeof(crc));
-  const bool known = number <= (number < rdb::kFirstValkeyOnlyVersion ? rdb::kMaxRedisVersion
-                                                                      : rdb::kMaxValkeyVersion);
+  const bool known = rdb::IsKnownVersion(number);
   if (version != nullptr) *version = number;
   // Without a checksum there is a 0.
   const uint64_t found = Crc64(0, payload->substr(0, payload->size() - sizeof(crc)));

@@ -8,6 +8,7 @@
 #include <utility>
 
 #include "absl/functional/function_ref.h"
+#include "absl/strings/str_cat.h"
 #include "core/base/bytes.h"
 #include "core/base/integer_text.h"
 #include "core/persistence/crc64.h"
@@ -78,11 +79,6 @@ rdb::Type TypeOf(const Entry& entry) {
     default:
       return rdb::kStringType;
   }
-}
-
-int OldestVersionWith(rdb::Type type) {
-  if (type == rdb::kPathHashType) return rdb::kPathHashVersion;
-  return HasExpiries(type) ? rdb::kFieldExpiryVersion : rdb::kWrittenVersion;
 }
 
 template <class AppendString>
@@ -233,12 +229,34 @@ void AppendPayloadFooter(size_t from, std::string* out, int version) {
   AppendLittle(Crc64(0, std::string_view(*out).substr(from)), out);
 }
 
+int OldestVersionFor(ValueType type, const Collection& value) {
+  if (type == ValueType::kPathHash) return rdb::kPathHashVersion;
+  if (!MayHaveExpiringFields(type) || !static_cast<const FieldTable&>(value).expires())
+    return rdb::kWrittenVersion;
+  return type == ValueType::kSet ? rdb::kExpiringSetVersion : rdb::kFieldExpiryVersion;
+}
+
+int OldestVersionFor(const Entry& entry) {
+  return entry.type() == ValueType::kString ? rdb::kWrittenVersion
+                                            : OldestVersionFor(entry.type(), *CollectionOf(entry));
+}
+
+int OldestVersionFor(const Keyspace& keys) {
+  int version = rdb::kWrittenVersion;
+  for (uint32_t i = 0; i < keys.databases(); ++i) {
+    if (keys.expiring_sets({i}) != 0) return rdb::kExpiringSetVersion;
+    if (keys.path_hashes({i}) != 0) version = rdb::kPathHashVersion;
+    if (!keys.field_schedule({i}).empty()) version = std::max(version, rdb::kFieldExpiryVersion);
+  }
+  return version;
+}
+
 void AppendDumpPayload(const Entry& entry, std::string* out) {
   const size_t before = out->size();
   out->push_back(static_cast<char>(TypeOf(entry)));
   AppendValue(
       entry, [out](std::string_view text) { AppendRdbString(text, true, out); }, [] {}, out);
-  AppendPayloadFooter(before, out, OldestVersionWith(TypeOf(entry)));
+  AppendPayloadFooter(before, out, OldestVersionFor(entry));
 }
 
 void RdbWriter::Begin(bool for_valkey_9) {
@@ -246,8 +264,9 @@ void RdbWriter::Begin(bool for_valkey_9) {
 }
 
 void RdbWriter::BeginAs(int version) {
-  out_ += version >= rdb::kFirstValkeyOnlyVersion ? "VALKEY0" : "REDIS00";
-  out_ += std::to_string(version);
+  out_ += version >= rdb::kFirstValkeyOnlyVersion
+              ? absl::StrCat("VALKEY", absl::Dec(version, absl::kZeroPad3))
+              : absl::StrCat("REDIS", absl::Dec(version, absl::kZeroPad4));
   Aux("redis-ver", "7.0.15");
   Aux("redis-bits", "64");
 }

@@ -35,6 +35,11 @@ void AppendRdbLength(uint64_t length, std::string* out);
 void AppendRdbString(std::string_view text, bool compress, std::string* out);
 // Appends a payload's footer: the version, and the checksum of *out from offset `from`.
 void AppendPayloadFooter(size_t from, std::string* out, int version = rdb::kWrittenVersion);
+// These return the oldest RDB version that can hold a value or all keys. It is the one that is
+// written, so that as many servers as possible can read it.
+int OldestVersionFor(ValueType type, const Collection& value);
+int OldestVersionFor(const Entry& entry);
+int OldestVersionFor(const Keyspace& keys);
 // Appends what DUMP returns for a key.
 void AppendDumpPayload(const Entry& entry, std::string* out);
 

@@ -1,24 +1,12 @@
 #include "core/persistence/snapshot.h"
 
+#include <algorithm>
+
 #include "core/persistence/aof_checksum.h"
 #include "core/persistence/crc64.h"
 #include "core/persistence/value_encoder.h"
 
 namespace gossamer {
-namespace {
-
-// Returns the oldest RDB version that can hold the keys, so that as many servers as possible read
-// it.
-int OldestVersionFor(const Keyspace& keys, bool has_imports) {
-  int version = has_imports ? rdb::kFieldExpiryVersion : rdb::kWrittenVersion;
-  for (uint32_t i = 0; i < keys.databases(); ++i) {
-    if (keys.path_hashes({i}) != 0) return rdb::kPathHashVersion;
-    if (!keys.field_schedule({i}).empty()) version = rdb::kFieldExpiryVersion;
-  }
-  return version;
-}
-
-}  // namespace
 
 Snapshot::Snapshot(Keyspace* keys, const Options& options)
     : keys_(*keys),
@@ -45,7 +33,8 @@ Snapshot::Snapshot(Keyspace* keys, const Options& options)
       drain(Take());
     });
   }
-  writer_.BeginAs(OldestVersionFor(keys_, !options.imports.empty()));
+  writer_.BeginAs(
+      std::max(OldestVersionFor(keys_), options.imports.empty() ? 0 : rdb::kFieldExpiryVersion));
   for (const auto& [name, value] : options.facts) writer_.Aux(name, value);
   for (const std::string& code : options.functions) writer_.Functions(code);
   for (const PendingImport& import : options.imports) writer_.Import(import);

@@ -48,7 +48,7 @@ bool EqualsWithoutCase(std::string_view a, std::string_view lower) {
 std::vector<std::vector<std::string>> ReplconfArguments(const ReplicaSession::Options& options) {
   std::vector<std::vector<std::string>> requests = {
       {"listening-port", std::to_string(options.listening_port)},
-      {"capa", "eof", "capa", "psync2"},
+      {"capa", "eof", "capa", "psync2", "capa", std::string(kTakesExpiringSets)},
       {"version", kVersion}};
   if (!options.announced_host.empty()) requests.push_back({"ip-address", options.announced_host});
   for (const std::string_view name : options.compressions) {

@@ -39,6 +39,8 @@ inline constexpr std::string_view kOtherIdPrefix = "also-id:";
 inline constexpr std::string_view kLeftIdPrefix = "left-id:";
 // The replica has its data from the node to which it is connecting again.
 inline constexpr std::string_view kHasFollowed = "has-followed";
+// The replica can load sets whose members expire.
+inline constexpr std::string_view kTakesExpiringSets = "expiring-sets";
 // The replica wants the primary's lineage (stored_position.h), which ends with its present stream.
 // The reply is kLineageReply and that text, where other primaries say OK.
 inline constexpr std::string_view kWantsLineage = "lineage";

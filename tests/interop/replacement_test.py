@@ -128,5 +128,19 @@ class Replacement(case.Case):
             until(lambda one=primary, other=replica: one("DBSIZE") == other("DBSIZE"), "both copies to have all keys")
 
 
+class OlderReplica(case.Case):
+    def test_it_keeps_its_data_if_it_cannot_load_those_of_the_primary(self):
+        primary = self.fleet.ours(cluster_enabled="no")
+        primary("HSETEX", "session", "EX", 9000, "FIELDS", 1, "user", "ann")
+        replica = self.fleet.redis(cluster_enabled="no")
+        replica("SET", "own", 1)
+        replica("REPLICAOF", "127.0.0.1", primary.port)
+        until(lambda: "it cannot load hash fields that expire" in primary.log(), "the refusal")
+        self.assertEqual(replica("KEYS", "*"), ["own"])
+        primary("HPERSIST", "session", "FIELDS", 1, "user")
+        until(lambda: replica.replication()["master_link_status"] == "up", "the full sync")
+        self.assertEqual(replica("HGET", "session", "user"), "ann")
+
+
 if __name__ == "__main__":
     case.main()

@@ -5,7 +5,6 @@
 #include <vector>
 
 #include "core/base/strings.h"
-#include "core/commands/dispatch/eviction.h"
 #include "core/commands/state/access_clock.h"
 #include "core/commands/util/numbers.h"
 #include "core/persistence/command_writer.h"
@@ -30,16 +29,6 @@ void LogForOne(Call& call, std::span<const std::string_view> words) {
   writer.Plain({"SELECT", std::to_string(call.session.database.value)});
   writer.Plain({words.begin(), words.end()});
   data.aof.added.emplace_back(begin, writer.Take());
-}
-
-// A primary removes the expired members of a set before a command sees them, so that replicas get
-// the same result from the command. Returns the entry, or null if no member is left.
-[[gnu::noinline]] Entry* WithoutExpiredMembers(Call& call, const Key& key, Entry* entry) {
-  DataState& data = call.data;
-  if (call.session.from_primary || data.replica || data.options.import_mode || data.writes_paused())
-    return entry;
-  RemoveExpiredFields(&data, call.session.database, key);
-  return data.keys.Find(call.session.database, key);
 }
 
 }  // namespace
@@ -89,9 +78,6 @@ Entry* Peek(Call& call, DatabaseId database, const Key& key) {
 
 Entry* FindToWrite(Call& call, const Key& key) {
   Entry* entry = Peek(call, call.session.database, key);
-  if (entry != nullptr && entry->type() == ValueType::kSet && HasExpiringFields(*entry)) {
-    entry = WithoutExpiredMembers(call, key, entry);
-  }
   if (entry != nullptr && !call.session.no_touch) NoteUse(&call.data, entry);
   return entry;
 }

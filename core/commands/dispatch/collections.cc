@@ -1,6 +1,7 @@
 #include "core/commands/dispatch/collections.h"
 
 #include <algorithm>
+#include <array>
 #include <cstring>
 #include <set>
 #include <string>
@@ -9,6 +10,7 @@
 #include "core/base/strings.h"
 #include "core/commands/dispatch/arguments.h"
 #include "core/commands/dispatch/call.h"
+#include "core/commands/dispatch/eviction.h"
 #include "core/commands/state/access_clock.h"
 #include "core/commands/util/numbers.h"
 #include "core/keyspace/path_hash.h"
@@ -133,6 +135,27 @@ void CollectionKey::DropIfEmpty() {
 SetKey::~SetKey() {
   if (changed_ && entry() != nullptr)
     call().data.keys.Reschedule(call().session.database, *entry());
+}
+
+void SetKey::RemoveIfExpiredMember(std::string_view member) {
+  const std::optional<Field> found = value()->Find(member);
+  if (!found || !found->expiry.IsOverAt(ExpiryClock(call()))) return;
+  DataState& data = call().data;
+  Change().Erase(member);
+  ++data.stats.expired_fields;
+  const std::array<std::string_view, 3> words = {"SREM", name(), member};
+  if (!data.replica) data.log.AppendAutomatic(call().session.database.value, words);
+  Note(KeyEventKind::kExpired, "sexpired");
+  // A replica deletes the key with its last member, and the key's own expiry with it.
+  DropIfEmpty();
+}
+
+void RemoveExpiredBeforeStore(Call& call, const Key& key) {
+  if (!call.command.Has(CommandFlag::kWrite) || call.data.replica || !ExpiryClock(call).exists())
+    return;
+  const Entry* const entry = call.data.keys.Find(call.session.database, key);
+  if (entry != nullptr && entry->type() == ValueType::kSet)
+    RemoveExpiredFields(&call.data, call.session.database, key);
 }
 
 std::shared_ptr<const Collection> WithoutHiddenMembers(const Call& call, const Entry& entry) {

@@ -86,8 +86,8 @@ class TypedKey : public CollectionKey {
   Value& Change() { return static_cast<Value&>(CollectionKey::Change()); }
 };
 
-// Members can have an expiry, which only Redis gives them. A primary removes expired members when
-// it looks a set up. A replica or a paused primary cannot, so commands that read must hide them.
+// Members can have an expiry, which only Redis gives them. Commands hide expired members. A replica
+// does not when it replays a write, so the primary first removes those on which the write depends.
 class SetKey : public TypedKey<FieldTable> {
  public:
   SetKey(Call& call, const Key& key) : TypedKey(call, key, ValueType::kSet) {}
@@ -95,13 +95,18 @@ class SetKey : public TypedKey<FieldTable> {
   SetKey& operator=(const SetKey&) = delete;
   ~SetKey();
 
-  using TypedKey::entry;
+  // Removes the member if it has expired, and logs that. The key goes with its last member.
+  void RemoveIfExpired(std::string_view member) {
+    if (value() != nullptr && value()->expires()) RemoveIfExpiredMember(member);
+  }
   FieldTable& Change() {
     changed_ = true;
     return TypedKey::Change();
   }
 
  private:
+  void RemoveIfExpiredMember(std::string_view member);
+
   bool changed_ = false;
 };
 struct SortedKey : TypedKey<SortedTable> {
@@ -111,6 +116,8 @@ struct ListKey : TypedKey<ElementList> {
   ListKey(Call& call, const Key& key) : TypedKey(call, key, ValueType::kList) {}
 };
 
+// To be called before a command looks up a key whose members it may store elsewhere.
+void RemoveExpiredBeforeStore(Call& call, const Key& key);
 // Returns the collection of an entry without owning it, or for a set with expired members a copy
 // without those.
 std::shared_ptr<const Collection> WithoutHiddenMembers(const Call& call, const Entry& entry);

@@ -199,6 +199,7 @@ struct ConnectedReplica {
   std::string_view compression = {};
   uint64_t compressed_bytes = 0;
   uint64_t uncompressed_bytes = 0;
+  int rdb_version = 0;  // the newest that it can load; 0 for a tool that loads nothing
 };
 
 using Follower = ConnectedReplica;  // the name in 0.2.0

@@ -1,5 +1,6 @@
 // DUMP and RESTORE move single values. SOURCE: Valkey 9.1, cluster.c dumpCommand() and
 // restoreCommand().
+#include <algorithm>
 #include <memory>
 #include <optional>
 #include <span>
@@ -14,6 +15,7 @@
 #include "core/commands/table/families.h"
 #include "core/commands/util/numbers.h"
 #include "core/keyspace/stream.h"
+#include "core/persistence/rdb_cursor.h"
 #include "core/persistence/rdb_reader.h"
 #include "core/persistence/rdb_writer.h"
 
@@ -105,7 +107,9 @@ struct Payload final : RdbSink {
     return absl::OkStatus();
   }
 
-  bool tries_any_version() const override { return call.data.options.tries_any_dump; }
+  bool tries_any_version() const override {
+    return call.data.options.tries_any_dump || call.session.from_primary;
+  }
 
   explicit Payload(const Call& restore) : call(restore), keys(restore.data.keys) {}
 
@@ -166,10 +170,16 @@ Entry* PutPayload(Call& call, const Key& key, Entry* old, Payload* payload, Expi
 
 // Tells replicas of the key, with the client's options and a time that is the same everywhere.
 void LogRestore(Call& call, const RestoreOptions& options, const Entry& entry) {
-  // A string is written again, in a version that any release reads.
+  // Replicas and files get a payload of another server in a version that as many as possible read.
+  // Valkey would skip the key otherwise.
   std::string own;
-  const bool logs = call.data.log.active() && !call.data.replica;
-  if (logs && entry.type() == ValueType::kString) AppendDumpPayload(entry, &own);
+  if (call.data.log.active() && !call.data.replica) {
+    constexpr size_t kFooterBytes = sizeof(uint16_t) + sizeof(uint64_t);
+    const std::string_view given = call.words[3];
+    const int version = RdbCursor(given.substr(given.size() - kFooterBytes)).Little<uint16_t>();
+    const bool foreign = version > rdb::kWrittenVersion && version != OldestVersionFor(entry);
+    if (foreign || entry.type() == ValueType::kString) AppendDumpPayload(entry, &own);
+  }
   const IntegerText ms(entry.expires() ? entry.expiry().unix_ms : 0);
   std::vector<std::string_view> words = {"RESTORE", entry.key(), ms.view(),
                                          own.empty() ? call.words[3] : own};
@@ -177,6 +187,15 @@ void LogRestore(Call& call, const RestoreOptions& options, const Entry& entry) {
   words.insert(words.end(), call.words.begin() + 4, call.words.end());
   if (!options.absolute) words.emplace_back("ABSTTL");
   LogAs(call, words);
+}
+
+// Valkey skips a RESTORE of its primary that it cannot apply, so a failover would lose the key.
+bool ReplicasCanLoad(const Call& call, const Payload& payload) {
+  if (payload.collection == nullptr || call.session.from_primary) return true;
+  const int needed = OldestVersionFor(payload.type, *payload.collection);
+  return std::ranges::all_of(call.data.followers, [needed](const ConnectedReplica& replica) {
+    return replica.rdb_version == 0 || needed <= replica.rdb_version;
+  });
 }
 
 void Restore(Call& call) {
@@ -192,6 +211,9 @@ void Restore(Call& call) {
   if (*ttl < 0) return call.reply.Error("ERR Invalid TTL value, must be >= 0");
   Payload payload(call);
   if (!ReadPayload(call, &payload)) return;
+  if (!ReplicasCanLoad(call, payload)) {
+    return call.reply.Error("ERR A replica of this node is too old to load this value");
+  }
   Expiry expiry;
   const int64_t from = options.absolute ? 0 : call.now_ms();
   if (*ttl != 0 && __builtin_add_overflow(*ttl, from, &expiry.unix_ms)) {

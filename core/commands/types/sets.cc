@@ -19,13 +19,22 @@ bool Contains(const FieldTable* set, std::string_view member) {
   return set != nullptr && set->Contains(member);
 }
 
-bool IsVisibleMember(const Call& call, const FieldTable* set, std::string_view name) {
+bool HasLive(const FieldTable* set, std::string_view name, Expiry now) {
   if (set == nullptr || !set->expires()) return Contains(set, name);
   const std::optional<Field> member = set->Find(name);
-  return member && !member->expiry.IsOverAt(ExpiryClock(call));
+  return member && !member->expiry.IsOverAt(now);
 }
 
-size_t CountVisible(const Call& call, const FieldTable* set) {
+// Calls visit(name) for each member that has not expired. `set` may be null.
+template <class Visit>
+void ForEachLive(const FieldTable* set, Expiry now, Visit visit) {
+  if (set == nullptr) return;
+  set->ForEach([&](const Field& member) {
+    if (!member.expiry.IsOverAt(now)) visit(member.name.view());
+  });
+}
+
+size_t CountLive(const Call& call, const FieldTable* set) {
   return set == nullptr ? 0 : set->size() - set->CountOverAt(ExpiryClock(call));
 }
 
@@ -36,6 +45,7 @@ void SAdd(Call& call) {
   if (!set.ok()) return;
   int64_t added = 0;
   for (const std::string_view member : call.words.subspan(2)) {
+    set.RemoveIfExpired(member);
     // A member that is there already is no change to those who watch the set.
     if (Contains(set.value(), member)) continue;
     set.Change().PutAt(std::nullopt, member, "");
@@ -50,6 +60,7 @@ void SRem(Call& call) {
   if (!set.ok()) return;
   int64_t removed = 0;
   for (const std::string_view member : call.words.subspan(2)) {
+    set.RemoveIfExpired(member);
     if (!Contains(set.value(), member)) continue;
     set.Change().Erase(member);
     ++removed;
@@ -66,13 +77,14 @@ void SMove(Call& call) {
   SetKey to(call, call.keys[1]);
   if (!to.ok()) return;
   const std::string_view member = call.words[3];
-  if (!Contains(from.value(), member)) return call.reply.Integer(0);
+  if (!HasLive(from.value(), member, ExpiryClock(call))) return call.reply.Integer(0);
   call.reply.Integer(1);
   if (call.keys[0].text == call.keys[1].text) return;
   const Expiry expiry = from.value()->Find(member)->expiry;
   from.Change().Erase(member);
   from.Note(KeyEventKind::kSet, "srem");
   from.DropIfEmpty();
+  to.RemoveIfExpired(member);
   const std::optional<Field> there = to.size() == 0 ? std::nullopt : to.value()->Find(member);
   if (!there || there->expiry != expiry) to.Change().Put(member, "", expiry);
   if (!there) to.Note(KeyEventKind::kSet, "sadd");
@@ -86,7 +98,7 @@ void SIsMember(Call& call) {
   const SetKey set(call, call.keys[0]);
   if (!set.ok()) return;
   if (needs_key && set.value() == nullptr) return call.reply.Integer(-1);
-  call.reply.Integer(IsVisibleMember(call, set.value(), call.words[2]) ? 1 : 0);
+  call.reply.Integer(HasLive(set.value(), call.words[2], ExpiryClock(call)) ? 1 : 0);
 }
 
 void SMIsMember(Call& call) {
@@ -94,23 +106,21 @@ void SMIsMember(Call& call) {
   if (!set.ok()) return;
   call.reply.Array(call.words.size() - 2);
   for (const std::string_view member : call.words.subspan(2)) {
-    call.reply.Integer(IsVisibleMember(call, set.value(), member) ? 1 : 0);
+    call.reply.Integer(HasLive(set.value(), member, ExpiryClock(call)) ? 1 : 0);
   }
 }
 
 void SCard(Call& call) {
   const SetKey set(call, call.keys[0]);
-  if (set.ok()) call.reply.Integer(static_cast<int64_t>(CountVisible(call, set.value())));
+  if (set.ok()) call.reply.Integer(static_cast<int64_t>(CountLive(call, set.value())));
 }
 
 void SMembers(Call& call) {
   const SetKey set(call, call.keys[0]);
   if (!set.ok()) return;
-  call.reply.Set(CountVisible(call, set.value()));
-  if (set.size() == 0) return;
-  set.value()->ForEach([&call, now = ExpiryClock(call)](const Field& member) {
-    if (!member.expiry.IsOverAt(now)) call.reply.Bulk(member.name.view());
-  });
+  call.reply.Set(CountLive(call, set.value()));
+  ForEachLive(set.value(), ExpiryClock(call),
+              [&call](std::string_view name) { call.reply.Bulk(name); });
 }
 
 // ---- Chance ----
@@ -126,9 +136,10 @@ void SPop(Call& call) {
   }
   SetKey set(call, call.keys[0]);
   if (!set.ok()) return;
-  if (set.size() == 0) return count ? call.reply.Set(0) : call.reply.Null();
+  if (CountLive(call, set.value()) == 0) return count ? call.reply.Set(0) : call.reply.Null();
   std::vector<std::string> members;
-  for (const auto place : DrawFields(*set.value(), count.value_or(1), &call.data.rng)) {
+  for (const auto place :
+       DrawFields(*set.value(), count.value_or(1), &call.data.rng, ExpiryClock(call))) {
     members.emplace_back(set.value()->at(place).name.view());
   }
   if (count) call.reply.Set(members.size());
@@ -158,31 +169,23 @@ void SPop(Call& call) {
 
 enum class Operation : uint8_t { kUnion, kIntersection, kDifference };
 
-// The sets of a command, null for those that are not there.
-struct Operands {
+// Returns the sets of the keys from `first` on, null for those that are not there; nothing after an
+// error reply.
+std::optional<std::vector<const FieldTable*>> ReadSets(Call& call, size_t first) {
   std::vector<const FieldTable*> sets;
-  std::vector<std::shared_ptr<const Collection>> copies;  // these keep some of the sets alive
-};
-
-// Returns the sets of the keys from `first` on, or nothing after an error reply.
-std::optional<Operands> ReadSets(Call& call, size_t first) {
-  Operands operands;
   for (const Key& key : call.keys.subspan(first)) {
+    RemoveExpiredBeforeStore(call, key);
     const SetKey set(call, key);
     set.CountAsRead();
     if (!set.ok()) return std::nullopt;
-    const Collection* visible = set.value();
-    if (visible != nullptr && set.value()->expires()) {
-      visible = operands.copies.emplace_back(WithoutHiddenMembers(call, *set.entry())).get();
-    }
-    operands.sets.push_back(static_cast<const FieldTable*>(visible));
+    sets.push_back(set.value());
   }
-  return operands;
+  return sets;
 }
 
 // Calls visit(member) for what the sets have in common, until it returns false.
 template <class Visit>
-void ForCommon(std::vector<const FieldTable*> sets, Visit visit) {
+void ForCommon(std::vector<const FieldTable*> sets, Expiry now, Visit visit) {
   if (std::find(sets.begin(), sets.end(), nullptr) != sets.end()) return;
   // The smallest is gone through.
   std::sort(sets.begin(), sets.end(),
@@ -190,15 +193,16 @@ void ForCommon(std::vector<const FieldTable*> sets, Visit visit) {
   sets.erase(std::unique(sets.begin(), sets.end()), sets.end());
   sets[0]->ForEachWhile([&](const Field& member) {
     const std::string_view name = member.name.view();
-    const auto has = [name](const FieldTable* set) { return Contains(set, name); };
-    return !std::all_of(sets.begin() + 1, sets.end(), has) || visit(name);
+    const auto has = [name, now](const FieldTable* set) { return HasLive(set, name, now); };
+    return member.expiry.IsOverAt(now) || !std::all_of(sets.begin() + 1, sets.end(), has) ||
+           visit(name);
   });
 }
 
 size_t SizeOf(const FieldTable* set) { return set == nullptr ? 0 : set->size(); }
 
 // Large sets are asked for each member. The members of small ones are erased from the result.
-void SubtractSets(const std::vector<const FieldTable*>& sets, FieldTable* result) {
+void SubtractSets(const std::vector<const FieldTable*>& sets, Expiry now, FieldTable* result) {
   if (sets[0] == nullptr || std::ranges::count(sets, sets[0]) > 1) return;
   std::vector<const FieldTable*> others(sets.begin() + 1, sets.end());
   std::erase(others, nullptr);
@@ -206,46 +210,42 @@ void SubtractSets(const std::vector<const FieldTable*>& sets, FieldTable* result
     return set->size() * 4 > sets[0]->size();
   });
   TableBuilder builder(result, sets[0]->size());
-  sets[0]->ForEach([&](const Field& member) {
-    const std::string_view name = member.name.view();
+  ForEachLive(sets[0], now, [&](std::string_view name) {
     if (std::none_of(others.begin(), small,
-                     [name](const FieldTable* set) { return set->Contains(name); }))
+                     [name, now](const FieldTable* set) { return HasLive(set, name, now); }))
       builder.Add(name);
   });
   builder.Finish();
   for (const FieldTable* set : std::span(small, others.end()))
-    set->ForEach([result](const Field& member) { result->Erase(member.name.view()); });
+    ForEachLive(set, now, [result](std::string_view name) { result->Erase(name); });
 }
 
-std::unique_ptr<FieldTable> Combine(const Keyspace& keys, Operation operation,
+std::unique_ptr<FieldTable> Combine(const Call& call, Operation operation,
                                     const std::vector<const FieldTable*>& sets) {
-  std::unique_ptr<FieldTable> result = keys.NewMembers();
+  const Expiry now = ExpiryClock(call);
+  std::unique_ptr<FieldTable> result = call.data.keys.NewMembers();
   if (operation == Operation::kDifference) {
-    SubtractSets(sets, result.get());
+    SubtractSets(sets, now, result.get());
     return result;
   }
   // Packed sets have the same order on every node. Their union keeps it, since SORT can store it.
   if (operation == Operation::kUnion && std::ranges::all_of(sets, [](const FieldTable* set) {
         return set == nullptr || set->packed();
       })) {
-    for (const FieldTable* set : sets) {
-      if (set != nullptr)
-        set->ForEach([&result](const Field& member) { result->Put(member.name.view(), ""); });
-    }
+    for (const FieldTable* set : sets)
+      ForEachLive(set, now, [&result](std::string_view name) { result->Put(name, ""); });
     return result;
   }
   const auto [smallest, largest] = std::ranges::minmax(sets, {}, SizeOf);
   TableBuilder builder(result.get(), SizeOf(operation == Operation::kUnion ? largest : smallest));
   if (operation == Operation::kIntersection) {
-    ForCommon(sets, [&builder](std::string_view member) {
+    ForCommon(sets, now, [&builder](std::string_view member) {
       builder.Add(member);
       return true;
     });
   } else {
-    for (const FieldTable* set : sets) {
-      if (set != nullptr)
-        set->ForEach([&builder](const Field& member) { builder.Add(member.name.view()); });
-    }
+    for (const FieldTable* set : sets)
+      ForEachLive(set, now, [&builder](std::string_view name) { builder.Add(name); });
   }
   builder.Finish();
   return result;
@@ -259,9 +259,9 @@ Operation OperationOf(const Command& command) {
 
 // SUNION, SINTER, SDIFF.
 void Combined(Call& call) {
-  const auto operands = ReadSets(call, 0);
-  if (!operands) return;
-  const auto result = Combine(call.data.keys, OperationOf(call.command), operands->sets);
+  const auto sets = ReadSets(call, 0);
+  if (!sets) return;
+  const auto result = Combine(call, OperationOf(call.command), *sets);
   call.reply.Set(result->size());
   result->ForEach([&call](const Field& member) { call.reply.Bulk(member.name.view()); });
 }
@@ -284,10 +284,10 @@ void InheritExpiries(Operation operation, const std::vector<const FieldTable*>& 
 
 // SUNIONSTORE, SINTERSTORE, SDIFFSTORE.
 void StoreCombined(Call& call) {
-  const auto operands = ReadSets(call, 1);
-  if (!operands) return;
-  auto result = Combine(call.data.keys, OperationOf(call.command), operands->sets);
-  InheritExpiries(OperationOf(call.command), operands->sets, result.get());
+  const auto sets = ReadSets(call, 1);
+  if (!sets) return;
+  auto result = Combine(call, OperationOf(call.command), *sets);
+  InheritExpiries(OperationOf(call.command), *sets, result.get());
   call.reply.Integer(static_cast<int64_t>(result->size()));
   StoreCollection(call, call.keys[0], ValueType::kSet, std::move(result));
 }
@@ -307,10 +307,10 @@ void SInterCard(Call& call) {
     if (!read) return;
     limit = *read;
   }
-  const auto operands = ReadSets(call, 0);
-  if (!operands) return;
+  const auto sets = ReadSets(call, 0);
+  if (!sets) return;
   int64_t common = 0;
-  ForCommon(operands->sets,
+  ForCommon(*sets, ExpiryClock(call),
             [&common, limit](std::string_view /*member*/) { return ++common != limit; });
   call.reply.Integer(common);
 }

@@ -94,6 +94,7 @@ bool ReadOptions(Call& call, Options* options) {
 // Returns nothing after WRONGTYPE.
 std::optional<std::vector<std::string>> ReadElements(Call& call, Options* options) {
   std::vector<std::string> elements;
+  if (options->store) RemoveExpiredBeforeStore(call, call.keys[0]);
   const Entry* entry = FindToRead(call, call.keys[0]);
   if (entry == nullptr) return elements;
   const ValueType type = entry->type();

@@ -120,6 +120,7 @@ bool ReadOptions(Call& call, size_t at, Combination* wanted) {
 std::optional<std::vector<Source>> FindSources(Call& call) {
   std::vector<Source> sources;
   for (const Key& key : call.keys.subspan(IsStore(call) ? 1 : 0)) {
+    RemoveExpiredBeforeStore(call, key);
     const Entry* entry = FindToRead(call, key);
     Source source;
     if (entry != nullptr) {

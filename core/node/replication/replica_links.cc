@@ -11,6 +11,7 @@
 #include "core/commands/dispatch/data_orders.h"
 #include "core/commands/state/access_clock.h"
 #include "core/commands/util/numbers.h"
+#include "core/persistence/rdb_writer.h"
 #include "core/replication/replica_session.h"
 
 namespace gossamer::server {
@@ -29,6 +30,13 @@ uint32_t VersionOf(std::string_view text) {
     text.remove_prefix(std::min(dot + 1, text.size()));
   }
   return version;
+}
+
+int RdbVersionOf(uint32_t version) {
+  constexpr uint32_t kValkey90 = 0x90000;
+  constexpr uint32_t kValkey92 = 0x90200;
+  if (version < kValkey90) return rdb::kWrittenVersion;
+  return version < kValkey92 ? rdb::kFieldExpiryVersion : rdb::kPathHashVersion;
 }
 
 void NoteId(std::string_view prefix, std::string_view capability, std::vector<std::string>* ids) {
@@ -59,6 +67,7 @@ void ReplicaLinks::NoteCapability(std::string_view name, Feed* feed) const {
   feed->saves_newer_data = feed->saves_newer_data || IsWord(name, kSavesNewerData);
   feed->has_followed = feed->has_followed || IsWord(name, kHasFollowed);
   feed->copies = feed->copies || IsWord(name, kCopiesReplica);
+  if (IsWord(name, kTakesExpiringSets)) feed->rdb_version = rdb::kExpiringSetVersion;
   if (IsWord(name, "dual-channel"))
     feed->dual_channel = config_.dual_channel && config_.diskless_sync;
   NoteId(kOtherIdPrefix, name, &feed->other_ids);
@@ -96,6 +105,7 @@ void ReplicaLinks::OnReplconf(Call& call) {
     } else if (IsWord(option, "getack")) {
       return;
     } else if (IsWord(option, "version")) {
+      feed.rdb_version = std::max(feed.rdb_version, RdbVersionOf(VersionOf(value)));
       // A replica without a version is sent no SETSLOT.
       if (config_.replicates_setslot) feed.version = VersionOf(value);
     } else if (IsWord(option, "set-cluster-node-id")) {
@@ -153,6 +163,7 @@ void ReplicaLinks::OnSync(Call& call, bool linked) {
   if (feed.wants_history && TryPartialSync(call, &feed)) return;
   if (feed.wants_history && call.words[1] != "?") ++data_.stats.refused_partial_syncs;
   feed.channel = 0;
+  if (RefusesAsTooOld(call, feed)) return;
   if (feed.wants_history && feed.dual_channel && !feed.is_channel) {
     // It asks again once it knows where its snapshot ends.
     call.session.replica = false;
@@ -164,6 +175,24 @@ void ReplicaLinks::OnSync(Call& call, bool linked) {
   feed.asked_at = data_.now.mono;
   log_.Notice({DataEventType::kFullSyncRequested},
               "Replica " + call.session.address + " asks for a full synchronization");
+}
+
+// Such a replica would replace its own files, or even discard its data, before it fails. Tools that
+// only store the snapshot send SYNC or rdb-only.
+bool ReplicaLinks::RefusesAsTooOld(Call& call, const Feed& feed) {
+  const int needed = OldestVersionFor(data_.keys);
+  if (needed <= feed.rdb_version || !feed.wants_history || feed.dump_only || feed.is_channel)
+    return false;
+  const std::string why = needed == rdb::kExpiringSetVersion ? "set members that expire"
+                          : needed == rdb::kPathHashVersion  ? "path hashes"
+                                                             : "hash fields that expire";
+  log_.Warning({DataEventType::kFullSyncRequested, 1},
+               "Replica " + call.session.address + " gets no full sync: it cannot load " + why +
+                   " (see runbook.md#a-replica-does-not-sync)");
+  call.session.replica = false;
+  // After any other error, a replica would try again with SYNC.
+  call.reply.Error("NOMASTERLINK This replica cannot load " + why + ", which the data have");
+  return true;
 }
 
 bool ReplicaLinks::TryPartialSync(Call& call, Feed* feed) {
@@ -370,6 +399,7 @@ void ReplicaLinks::PublishFollowers() {
     replica.channel = feed.is_channel ? kSnapshot : feed.channel != 0 ? kMain : kOnly;
     replica.online = (feed.stage == Stage::kStream || miscounted) && replica.channel == kOnly;
     replica.version = feed.version;
+    replica.rdb_version = feed.wants_history && !feed.dump_only ? feed.rdb_version : 0;
     replica.acknowledged = miscounted ? feed.position : feed.acknowledged;
     replica.synced = feed.synced;
     replica.acknowledged_at = feed.acknowledged_at;

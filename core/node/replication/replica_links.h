@@ -21,6 +21,7 @@
 #include "core/node/environment/environment.h"
 #include "core/node/persistence/dump_pace.h"
 #include "core/persistence/compression.h"
+#include "core/persistence/rdb_format.h"
 #include "core/persistence/snapshot.h"
 
 namespace gossamer::server {
@@ -94,6 +95,7 @@ class ReplicaLinks {
     std::string announced_host;
     uint16_t port = 0;
     uint32_t version = 0;
+    int rdb_version = rdb::kWrittenVersion;  // the newest that it says it can load
     bool takes_mark = false;     // accepts a snapshot delimited by an EOF mark instead of a length
     bool wants_history = false;  // it said PSYNC, not SYNC
     bool saves_newer_data = false;
@@ -184,6 +186,8 @@ class ReplicaLinks {
   void Forget(uint64_t id);
   void NoteCapability(std::string_view name, Feed* feed) const;
   // Returns whether the replica can go on from `position`, and has it do so.
+  // Replies with an error, and returns true, if the replica could not load a snapshot.
+  bool RefusesAsTooOld(Call& call, const Feed& feed);
   bool TryPartialSync(Call& call, Feed* feed);
 
   // The command stream: see replica_streams.cc.

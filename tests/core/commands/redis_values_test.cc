@@ -144,7 +144,39 @@ TEST_F(RedisValues, APrimaryDeletesExpiredMembersBeforeAWrite) {
   EXPECT_EQ(rig_.Logged(), "SREM few 2; SADD few 2");
   EXPECT_EQ(Members(rig_, "few"), "1 2 3");
   EXPECT_EQ(rig_("SPOP gone"), "nil");
+  EXPECT_EQ(rig_("SISMEMBER gone g"), "0");
+  EXPECT_EQ(rig_.Logged(), "") << "active expiry removes what no write depends on";
+  EXPECT_EQ(rig_("SREM gone g"), "0");
   EXPECT_EQ(Members(rig_, "gone"), "no key");
+}
+
+TEST_F(RedisValues, AStoredResultIsTheSameOnReplicas) {
+  rig_.data.options.eviction.ignores_reads = true;
+  rig_.data.options.import_mode = true;
+  for (const std::string store : {"ZUNIONSTORE to 1 s", "SORT s STORE to", "SINTERSTORE to s"}) {
+    Replay("SADDEX s PXAT 1 MEMBERS 1 2");
+    rig_("SADD s 1");
+    rig_.Logged();
+    EXPECT_EQ(rig_(store), "1");
+    EXPECT_EQ(rig_.Logged(), "SREM s 2; " + store);
+  }
+}
+
+TEST_F(RedisValues, ReplicasGetAPayloadThatTheyCanLoad) {
+  rig_.data.followers.emplace_back().rdb_version = rdb::kPathHashVersion;
+  const int64_t before = rig_.data.log.end();
+  ASSERT_EQ(Restore("\x1f\x01\x01\x01p\x01y"), "OK");
+  std::string own;
+  AppendDumpPayload(*rig_.data.keys.Find({0}, rig_.data.keys.KeyOf("k")), &own);
+  EXPECT_THAT(std::string(rig_.data.log.From(before)), testing::HasSubstr(own));
+  own.clear();
+  AppendDumpPayload(*rig_.data.keys.Find({0}, rig_.data.keys.KeyOf("few")), &own);
+  EXPECT_THAT(rig_.Run({"RESTORE", "copy", "0", own}), testing::HasSubstr("too old"));
+
+  EXPECT_EQ(OldestVersionFor(rig_.data.keys), rdb::kExpiringSetVersion);
+  rig_("DEL few");
+  rig_("SREM many a b");
+  EXPECT_EQ(OldestVersionFor(rig_.data.keys), rdb::kWrittenVersion);
 }
 
 TEST_F(RedisValues, AReplicaHidesExpiredMembers) {

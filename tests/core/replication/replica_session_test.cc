@@ -35,7 +35,8 @@ TEST(ReplicaSession, AFullSyncInPiecesOfAnySize) {
     ASSERT_EQ(talk.Say(kGreeting, piece), absl::OkStatus());
     EXPECT_EQ(talk.out,
               "*3\r\n$8\r\nREPLCONF\r\n$14\r\nlistening-port\r\n$4\r\n7000\r\n"
-              "*5\r\n$8\r\nREPLCONF\r\n$4\r\ncapa\r\n$3\r\neof\r\n$4\r\ncapa\r\n$6\r\npsync2\r\n"
+              "*7\r\n$8\r\nREPLCONF\r\n$4\r\ncapa\r\n$3\r\neof\r\n$4\r\ncapa\r\n$6\r\npsync2\r\n"
+              "$4\r\ncapa\r\n$13\r\nexpiring-sets\r\n"
               "*3\r\n$8\r\nREPLCONF\r\n$7\r\nversion\r\n$5\r\n9.2.0\r\n"
               "*3\r\n$5\r\nPSYNC\r\n$1\r\n?\r\n$2\r\n-1\r\n");
     ASSERT_EQ(talk.Say("+FULLRESYNC " + kId + " 100\r\n\n", piece), absl::OkStatus());
