@@ -428,8 +428,7 @@ def _comparable_errors(frame):
     return frame.holding(re.sub(r"(?<= script: )\w+, (?=on @)|\0", "", frame.value))
 
 
-_REPLY_WITH_MAPS = """xread xreadgroup lcs acl|getuser function|stats
-                      command|getkeysandflags""".split()
+_REPLY_WITH_MAPS = "xread xreadgroup lcs function|stats command|getkeysandflags".split()
 
 
 def _script_reply(outcome):
@@ -523,6 +522,15 @@ def _client_lines(outcome):
         return [field if field.partition("=")[0] in compared else field.partition("=")[0]
                 for field in text.split(" ")]
     return outcome.equal(fields)
+
+
+@rule("acl|getuser")
+def _user(outcome):
+    """Roles came with 9.2."""
+    fields = outcome.ours.value
+    if outcome.pair.version < (9, 2) and outcome.ours.plain()[-2:] == ["roles", []]:
+        fields = fields[:-2]
+    return fields == outcome.theirs.value
 
 
 @rule("acl|log")
