@@ -1,10 +1,10 @@
 // An RdbReader reads an RDB file in whatever pieces it arrives.
 //
-// It reads the versions of Redis up to 8 and of Valkey 7.2 to 9.1. What it is given is never
-// trusted: lengths are checked before memory is allocated, and the checksum at the end is compared.
-// An error is final and names the byte where it was found; absl::StatusCode::kUnimplemented says
-// that the RDB file is in order, but has something that this build cannot hold. SOURCE: Valkey 9.1,
-// rdb.c rdbLoadRio(). Thread safety: none.
+// It reads the files of Redis and Valkey, also of newer versions as long as it knows their types.
+// What it is given is never trusted: lengths are checked before memory is allocated, and the
+// checksum at the end is compared. An error is final and names the byte where it was found;
+// absl::StatusCode::kUnimplemented says that the RDB file is in order, but has something that this
+// build cannot hold. SOURCE: Valkey 9.2, rdb.c rdbLoadRio(). Thread safety: none.
 #ifndef GOSSAMER_CORE_PERSISTENCE_RDB_READER_H_
 #define GOSSAMER_CORE_PERSISTENCE_RDB_READER_H_
 
@@ -24,14 +24,17 @@
 namespace gossamer {
 
 class RdbCursor;
+class RdbPathReader;
 class RdbStreamReader;
+class RdbTemplates;
 
 // What an RDB file says of a key besides its value.
 struct RdbKeyFacts {
   Expiry expiry;
   std::optional<uint64_t> idle_s;
   std::optional<uint32_t> frequency;
-  std::vector<Expiry> field_expiries;  // of a hash: one for each field, or none at all
+  std::vector<Expiry> field_expiries;  // of a hash or set: one for each element, or none at all
+  bool never_evicted = false;          // by BLESS of Redis
 };
 
 struct RdbString {
@@ -43,13 +46,14 @@ struct RdbString {
 class RdbSink {
  public:
   // Whether to read newer RDB versions too, as long as they contain nothing unknown.
-  virtual bool tries_any_version() const { return false; }
+  virtual bool tries_any_version() const { return true; }
   virtual void OnAux(std::string_view name, std::string_view value) = 0;
   // Returns an error if the key cannot be taken.
   virtual absl::Status OnString(DatabaseId database, std::string_view key, std::string_view value,
                                 const RdbKeyFacts& facts) = 0;
   // The same for a collection. Elements of a hash are fields and values in turn, those of a sorted
-  // set members and the 8 bytes of their scores.
+  // set members and the 8 bytes of their scores. A path hash has groups of a path, a decimal count,
+  // and so many fields with their values; a part may continue the last path of the one before.
   virtual absl::Status OnElements(DatabaseId database, std::string_view key, ValueType type,
                                   std::span<const std::string_view> elements,
                                   const RdbKeyFacts& facts) = 0;
@@ -77,6 +81,11 @@ class RdbSink {
   virtual absl::Status OnStrings(DatabaseId database, std::span<const RdbString> strings);
   // For a sink that takes parts of some types only.
   virtual bool takes_parts_of(ValueType /*type*/) const { return takes_parts(); }
+  // Takes a write to the keys so far: see rdb_command.h.
+  virtual absl::Status OnCommand(DatabaseId /*database*/,
+                                 std::span<const std::string_view> /*words*/) {
+    return absl::UnimplementedError("a command among the keys, which this reader does not accept");
+  }
 
  protected:
   ~RdbSink() = default;
@@ -85,9 +94,9 @@ class RdbSink {
 // What is wrong with a payload of DUMP: it is damaged or of a newer version, it is malformed, or it
 // is a value that this build cannot hold.
 enum class PayloadError : uint8_t { kNone, kChecksum, kFormat, kType };
-// Removes the version and the checksum at the end of a payload. Returns false if it is damaged or
-// of a newer version.
-bool TakePayloadFooter(std::string_view* payload, bool any_version = false);
+// Removes the version and the checksum at the end of a payload, and stores the version in *version
+// if that is given. Returns false if the payload is damaged, or too new without `any_version`.
+bool TakePayloadFooter(std::string_view* payload, bool any_version = true, int* version = nullptr);
 // Reads the payload of DUMP, and gives the value to the sink under an empty key. *why gets what is
 // known of a wrong format.
 PayloadError ReadDumpPayload(std::string_view payload, RdbSink* sink, std::string* why = nullptr);
@@ -105,7 +114,9 @@ class RdbReader {
   // Once done(): the bytes of the last Feed that followed the end of the RDB data.
   std::string_view rest() const { return rest_; }
   // No item is incomplete.
-  bool between_items() const { return rest_.empty() && !collection_ && stream_ == nullptr; }
+  bool between_items() const {
+    return rest_.empty() && !collection_ && !stream_ && !paths_ && !reads_template();
+  }
 
  private:
   friend PayloadError ReadDumpPayload(std::string_view payload, RdbSink* sink, std::string* why);
@@ -129,6 +140,11 @@ class RdbReader {
   // Ends with an error: the key holds `what`.
   void Refuse(std::string_view key, std::string_view what);
   void ReadStreamPart(RdbCursor* at);
+  RdbTemplates& templates();
+  bool reads_template() const;
+  void ReadTemplatePart(RdbCursor* at);
+  void ReadBitmap(std::string_view key, RdbCursor* at);
+  void BeginPathHash(std::string_view key, RdbCursor* at);
   size_t ReadParts(std::string_view bytes);
   // Adds the elements in a packed string, and returns false if it is malformed.
   bool AddUnpacked(uint8_t type, std::string_view packed);
@@ -141,7 +157,7 @@ class RdbReader {
     std::string key;
     uint64_t left = 0;       // texts, or nodes
     bool has_parts = false;  // the sink has got some of them
-    int64_t soonest_ms = 0;  // of a kRedisExpiringHashType
+    int64_t soonest_ms = 0;  // for rdb::ExpiryPlace::kBefore
   };
 
   // The elements at hand. They refer to the input where they can, and otherwise to chunks.
@@ -194,6 +210,8 @@ class RdbReader {
   std::optional<Unfinished> collection_;
   Texts texts_;
   std::unique_ptr<RdbStreamReader> stream_;
+  std::unique_ptr<RdbTemplates> templates_;
+  std::unique_ptr<RdbPathReader> paths_;
   absl::Status error_;
 };
 

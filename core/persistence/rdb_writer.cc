@@ -13,6 +13,7 @@
 #include "core/persistence/crc64.h"
 #include "core/persistence/lzf.h"
 #include "core/persistence/rdb_format.h"
+#include "core/persistence/rdb_path_hash.h"
 #include "core/persistence/rdb_stream.h"
 #include "core/persistence/value_encoder.h"
 
@@ -56,30 +57,40 @@ bool AppendCompressed(std::string_view text, std::string* out) {
   return true;
 }
 
+bool HasExpiries(rdb::Type type) {
+  return type == rdb::kExpiringHashType || type == rdb::kExpiringSetType;
+}
+
 rdb::Type TypeOf(const Entry& entry) {
   switch (entry.type()) {
     case ValueType::kList:
       return rdb::kListType;
     case ValueType::kSet:
-      return rdb::kSetType;
+      return HasExpiringFields(entry) ? rdb::kExpiringSetType : rdb::kSetType;
     case ValueType::kHash:
-      return static_cast<const FieldTable*>(CollectionOf(entry))->expires() ? rdb::kExpiringHashType
-                                                                            : rdb::kHashType;
+      return HasExpiringFields(entry) ? rdb::kExpiringHashType : rdb::kHashType;
     case ValueType::kSortedSet:
       return rdb::kSortedSetType;
     case ValueType::kStream:
       return rdb::kStreamType2;
+    case ValueType::kPathHash:
+      return rdb::kPathHashType;
     default:
       return rdb::kStringType;
   }
+}
+
+int OldestVersionWith(rdb::Type type) {
+  if (type == rdb::kPathHashType) return rdb::kPathHashVersion;
+  return HasExpiries(type) ? rdb::kFieldExpiryVersion : rdb::kWrittenVersion;
 }
 
 template <class AppendString>
 void AppendField(rdb::Type type, const Field& field, AppendString append_string, std::string* out) {
   append_string(field.name.view());
   if (type == rdb::kSortedSetType) return AppendLittle(field.score, out);
-  if (type != rdb::kSetType) append_string(field.value.view());
-  if (type != rdb::kExpiringHashType) return;
+  if (type == rdb::kHashType || type == rdb::kExpiringHashType) append_string(field.value.view());
+  if (!HasExpiries(type)) return;
   AppendLittle<int64_t>(field.expiry.exists() ? field.expiry.unix_ms : -1, out);
 }
 
@@ -104,6 +115,10 @@ void AppendValue(const Entry& entry, absl::FunctionRef<void(std::string_view)> a
   }
   const Collection& collection = *CollectionOf(entry);
   AppendRdbLength(collection.size(), out);
+  if (entry.type() == ValueType::kPathHash) {
+    RdbPathWriter writer(append_string, out);
+    return PathHashOf(entry).ForEach([&writer](const StoredPath& stored) { writer.Visit(stored); });
+  }
   if (entry.type() == ValueType::kList) {
     const auto& list = static_cast<const ElementList&>(collection);
     return list.ForEachBlock([&](std::string_view coded) {
@@ -174,6 +189,10 @@ void EncodeLarge(rdb::Type type, bool compress, ValueEncoder* encoder) {
   encoder->Once([size](std::string* out) { AppendRdbLength(size, out); });
   encoder->Repeat([encoder, type, append](std::string* out) {
     const auto append_string = [&](std::string_view text) { append(text, out); };
+    if (type == rdb::kPathHashType) {
+      RdbPathWriter writer(append_string, out);
+      return encoder->view<FrozenPathHash>().Next(&writer);
+    }
     if (type == rdb::kListType) {
       return encoder->view<FrozenList>().NextBlock(
           [&](std::string_view coded) { AppendListBlock(coded, append_string, out); });
@@ -219,13 +238,16 @@ void AppendDumpPayload(const Entry& entry, std::string* out) {
   out->push_back(static_cast<char>(TypeOf(entry)));
   AppendValue(
       entry, [out](std::string_view text) { AppendRdbString(text, true, out); }, [] {}, out);
-  const bool fields_expire = TypeOf(entry) == rdb::kExpiringHashType;
-  AppendPayloadFooter(before, out, fields_expire ? rdb::kFieldExpiryVersion : rdb::kWrittenVersion);
+  AppendPayloadFooter(before, out, OldestVersionWith(TypeOf(entry)));
 }
 
 void RdbWriter::Begin(bool for_valkey_9) {
-  out_ += for_valkey_9 ? "VALKEY0" + std::to_string(rdb::kFieldExpiryVersion)
-                       : "REDIS00" + std::to_string(rdb::kWrittenVersion);
+  BeginAs(for_valkey_9 ? rdb::kFieldExpiryVersion : rdb::kWrittenVersion);
+}
+
+void RdbWriter::BeginAs(int version) {
+  out_ += version >= rdb::kFirstValkeyOnlyVersion ? "VALKEY0" : "REDIS00";
+  out_ += std::to_string(version);
   Aux("redis-ver", "7.0.15");
   Aux("redis-bits", "64");
 }

@@ -5,6 +5,20 @@
 #include "core/persistence/value_encoder.h"
 
 namespace gossamer {
+namespace {
+
+// Returns the oldest RDB version that can hold the keys, so that as many servers as possible read
+// it.
+int OldestVersionFor(const Keyspace& keys, bool has_imports) {
+  int version = has_imports ? rdb::kFieldExpiryVersion : rdb::kWrittenVersion;
+  for (uint32_t i = 0; i < keys.databases(); ++i) {
+    if (keys.path_hashes({i}) != 0) return rdb::kPathHashVersion;
+    if (!keys.field_schedule({i}).empty()) version = rdb::kFieldExpiryVersion;
+  }
+  return version;
+}
+
+}  // namespace
 
 Snapshot::Snapshot(Keyspace* keys, const Options& options)
     : keys_(*keys),
@@ -12,7 +26,8 @@ Snapshot::Snapshot(Keyspace* keys, const Options& options)
       last_line_(options.last_line),
       freezes_(options.drain == nullptr),
       usage_(options.usage),
-      writer_({options.format.compress, /*checksum=*/false}) {
+      writer_({options.format.compress && options.compression == Compression::kNone,
+               /*checksum=*/false}) {
   if (options.as_commands) {
     commands_.emplace();
     out_ = options.first_line;
@@ -22,17 +37,15 @@ Snapshot::Snapshot(Keyspace* keys, const Options& options)
     keys_.Cut(this);
     return;
   }
+  if (options.compression != Compression::kNone)
+    compressor_.emplace(options.compression, CompressedContent::kRdb, checksum_);
   if (options.drain != nullptr) {
     writer_.DrainInto([this, drain = options.drain](std::string bytes) {
       Output(std::move(bytes));
       drain(Take());
     });
   }
-  bool fields_expire = false;
-  for (uint32_t i = 0; i < keys_.databases(); ++i) {
-    fields_expire = fields_expire || !keys_.field_schedule({i}).empty();
-  }
-  writer_.Begin(fields_expire || !options.imports.empty());
+  writer_.BeginAs(OldestVersionFor(keys_, !options.imports.empty()));
   for (const auto& [name, value] : options.facts) writer_.Aux(name, value);
   for (const std::string& code : options.functions) writer_.Functions(code);
   for (const PendingImport& import : options.imports) writer_.Import(import);
@@ -116,6 +129,8 @@ bool Snapshot::Step(size_t keys) {
   } else if (!Walk(keys) && queue_.empty()) {
     Finish();
   }
+  // Here it counts against the caller's slice of time.
+  if (compressor_) Compress();
   return !done_;
 }
 
@@ -135,7 +150,21 @@ void Snapshot::Finish() {
   AppendLittle(Crc64(crc_, out_), &out_);
 }
 
+void Snapshot::Compress() {
+  const std::string bytes = TakeUncompressed();
+  expanded_bytes_ += bytes.size();
+  compressor_->Add(bytes, &compressed_);
+}
+
 std::string Snapshot::Take() {
+  if (!compressor_) return TakeUncompressed();
+  Compress();
+  done_ ? compressor_->End(&compressed_) : compressor_->Flush(&compressed_);
+  expanded_bytes_ = 0;
+  return std::exchange(compressed_, {});
+}
+
+std::string Snapshot::TakeUncompressed() {
   if (queue_.empty()) Output(TakeWritten());
   if (checksum_ && !done_) crc_ = Crc64(crc_, out_);
   return std::exchange(out_, {});

@@ -116,7 +116,14 @@ NodesConfFormat Program::Format() const {
   return {.aux_fields = since(7, 2),
           .client_addresses = valkey && since(8, 0),
           .client_ports = valkey && since(9, 0),
-          .availability_zone = valkey && since(9, 1)};
+          .availability_zone = valkey && since(9, 1),
+          .replica_priority = valkey && since(9, 2)};
+}
+
+bool Program::HasSwitch(std::string_view directive) const {
+  // The wrong port keeps a server from starting that puts unknown directives aside for its modules.
+  const auto text = OutputOf(path, {"--" + std::string(directive), "?", "--port", "?"});
+  return text.ok() && text->contains("must be 'yes' or 'no'");
 }
 
 std::optional<Program> ProgramOf(std::string_view path, std::string_view text) {

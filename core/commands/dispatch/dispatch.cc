@@ -13,6 +13,7 @@
 #include "core/commands/dispatch/command_outcome.h"
 #include "core/commands/dispatch/eviction.h"
 #include "core/commands/dispatch/permissions.h"
+#include "core/commands/dispatch/refusal_texts.h"
 #include "core/commands/dispatch/reply_conditions.h"
 #include "core/commands/dispatch/request_keys.h"
 #include "core/commands/dispatch/script_runs.h"
@@ -22,17 +23,6 @@ namespace gossamer {
 namespace {
 
 using Words = std::span<const std::string_view>;
-
-constexpr size_t kShown = 128;  // of a word that is quoted
-
-std::string UnknownCommand(Words words) {
-  std::string arguments;
-  for (size_t i = 1; i < words.size() && arguments.size() < kShown; ++i) {
-    arguments += "'" + std::string(words[i].substr(0, kShown - arguments.size())) + "' ";
-  }
-  return "ERR unknown command '" + std::string(words[0].substr(0, kShown)) +
-         "', with args beginning with: " + arguments;
-}
 
 // These words begin lines of HTTP. A web page can make a browser send commands in a request, so the
 // connection ends.
@@ -65,12 +55,6 @@ bool MayListen(const Command& command) {
          std::find(kNames.begin(), kNames.end(), command.name) != kNames.end();
 }
 
-std::string SubscriberError(const Command& command) {
-  return "ERR Can't execute '" + std::string(command.name) +
-         "': only (P|S)SUBSCRIBE / (P|S)UNSUBSCRIBE / PING / QUIT / RESET are allowed in this "
-         "context";
-}
-
 // CLIENT REPLY OFF drops all replies; SKIP drops its own and that of the next command. To be called
 // once for each.
 bool DropsReply(Session* session) {
@@ -89,12 +73,6 @@ bool IsForMember(const Command& command) {
 
 bool HasDiskError(const DataState& data) {
   return (!data.save.last_ok && data.options.writes_need_dumps) || !data.aof.error.empty();
-}
-
-std::string DiskError(const DataState& data) {
-  if (!data.aof.error.empty()) return "MISCONF Errors writing to the AOF file: " + data.aof.error;
-  return "MISCONF The last RDB snapshot failed; see the log. Writes are refused until one "
-         "succeeds, or until stop-writes-on-bgsave-error is set to no.";
 }
 
 // A Dispatcher takes one request through all checks.
@@ -272,8 +250,8 @@ class Dispatcher {
         return ArityError(*subcommand);
       }
       if (subcommand == nullptr && ChecksSubcommands(*command_)) {
-        return "ERR unknown subcommand '" + std::string(words[1].substr(0, kShown)) + "'. Try " +
-               absl::AsciiStrToUpper(ToAbsl(command_->name)) + " HELP.";
+        return "ERR unknown subcommand '" + std::string(words[1].substr(0, kQuotedRequestBytes)) +
+               "'. Try " + absl::AsciiStrToUpper(ToAbsl(command_->name)) + " HELP.";
       }
       if (subcommand != nullptr) command_ = subcommand;
     }
@@ -301,9 +279,7 @@ class Dispatcher {
       if (!gate_error_.empty()) return std::string(gate_error_);
     }
     if (session_.from_primary || session_.state_checked) return {};
-    if (IsRedirected()) {
-      return "REDIRECT " + data_.primary.ip + ":" + std::to_string(data_.primary.port);
-    }
+    if (IsRedirected()) return RedirectionToPrimary(data_, session_);
     if (!data_.routing->in_cluster) return {};
     return command_->name == "exec" ? ExecRedirection() : RedirectionOf(data_.keys_of_call);
   }
@@ -386,9 +362,11 @@ class Dispatcher {
     reply_.Raw(std::exchange(session_.messages, {}));
   }
 
-  // Outside of a cluster a client may ask to be sent on to the primary.
+  // A client may ask to be sent on to the primary.
   bool IsRedirected() const {
-    if (!data_.replica || !session_.follows_redirects || data_.routing->in_cluster) return false;
+    if (!data_.replica || !session_.follows_redirects) return false;
+    if (data_.routing->in_cluster && !MayRedirectInCluster(data_, session_, *command_))
+      return false;
     return Runs(CommandFlag::kWrite) || (!session_.readonly && Runs(CommandFlag::kReadOnly));
   }
 
@@ -410,6 +388,7 @@ class Dispatcher {
     Call call{data_, host_, session_, *command_, request_.words, data_.keys_of_call, reply_};
     ran_ = true;
     if (!data_.slot_stats.empty()) NoteSlot();
+    if (data_.hot_keys.on()) CountHotKeys(call);
     if (data_.commit.holds()) NoteAccess(call);
     const size_t events = data_.key_events.size();
     // The keys that a read finds expired leave the replicas together.
@@ -421,7 +400,7 @@ class Dispatcher {
     if (data_.lease_end != kNever) NoteLease(call);
     if (ends && !session_.runs_anew()) show();
     if (session_.tracking.on && command_->Has(CommandFlag::kReadOnly) && !call.keys.empty() &&
-        !RunsScript(*command_)) {
+        !RunsScript(*command_) && !HasUse(command_->keys[0].use, KeyUse::kNotKey)) {
       data_.tracking.Remember(session_, call.keys,
                               static_cast<size_t>(data_.options.most_tracked_keys));
     }

@@ -51,7 +51,7 @@ void ScriptLoad(Call& call) {
   ScriptCache& scripts = call.data.scripting.scripts;
   const std::string digest = TextOf(Sha1(call.words[2]));
   if (scripts.Find(digest) == nullptr) {
-    const auto added = scripts.Add(digest, call.words[2]);
+    const auto added = scripts.Add(digest, call.words[2], /*keep=*/true);
     if (!added.ok()) return call.reply.Error("ERR " + std::string(added.status().message()));
   }
   scripts.Keep(digest);

@@ -27,6 +27,7 @@
 #include "core/commands/acl/acl_users.h"
 #include "core/commands/state/command_log.h"
 #include "core/commands/state/commit_gate.h"
+#include "core/commands/state/hot_keys.h"
 #include "core/commands/state/key_events.h"
 #include "core/commands/state/key_tracking.h"
 #include "core/commands/state/latency_histogram.h"
@@ -50,6 +51,7 @@ struct EvictionPolicy {
   enum class Order : uint8_t { kNone, kLeastRecent, kLeastFrequent, kRandom, kSoonestExpiry };
   Order order = Order::kNone;
   bool only_expiring = false;
+  bool ignores_reads = false;  // only a write makes a key recent
   friend bool operator==(const EvictionPolicy&, const EvictionPolicy&) = default;
 };
 
@@ -97,7 +99,7 @@ struct DataOptions {
   bool import_mode = false;
   int64_t key_save_delay_us = 0;      // minimum snapshot time per key, for tests
   int64_t most_logged_denials = 128;  // maximum length of ACL LOG
-  bool tries_any_dump = false;        // rdb-version-check relaxed
+  bool tries_any_dump = true;         // rdb-version-check relaxed
   int64_t listed_migrations = 1000;   // maximum length of CLUSTER GETSLOTMIGRATIONS
   int64_t migration_lag_bytes = 0;    // most unsent bytes at which a source pauses; -1: no limit
   std::string availability_zone;      // reported by HELLO
@@ -160,6 +162,7 @@ struct DataStats {
   Duration time_over_limit = {};
   Duration current_time_over_limit = {};
   Duration snapshot_pause_time = {};  // see Pauses::BySnapshot
+  uint64_t throttle_pauses = 0;       // with PauseReason::kReplicaLag
 };
 
 // Calls of one command. Their time is the host's to measure.
@@ -192,6 +195,10 @@ struct ConnectedReplica {
   uint64_t sync_copy = 0;       // its copy ID, if it follows this node in the present term
   // In a dual-channel sync a replica has two entries until its snapshot is sent.
   enum class Channel : uint8_t { kOnly, kSnapshot, kMain } channel = Channel::kOnly;
+  // The algorithm of its command stream, if any, and the bytes after and before compression.
+  std::string_view compression = {};
+  uint64_t compressed_bytes = 0;
+  uint64_t uncompressed_bytes = 0;
 };
 
 using Follower = ConnectedReplica;  // the name in 0.2.0
@@ -203,6 +210,7 @@ struct FollowedPrimary {
   std::string_view state = "connect";  // or connecting, sync, connected
   // Why this replica could not load or apply what the primary sent; empty once it is in sync again.
   std::string error = {};
+  int64_t last_full_sync_ms = -1;  // from the start of its transfer to the end of its load
 };
 
 // Results and progress of RDB saves.
@@ -218,6 +226,14 @@ struct SaveFacts {
   // Of the snapshot under way.
   uint64_t total_keys = 0;
   uint64_t processed_keys = 0;
+
+  // Estimates the rest of a snapshot that has taken so long; -1 without one or before its first
+  // key.
+  int64_t SecondsLeft(int64_t elapsed_s) const {
+    if (elapsed_s < 0 || processed_keys == 0) return -1;
+    const uint64_t left = total_keys - std::min(total_keys, processed_keys);
+    return static_cast<int64_t>(left * static_cast<uint64_t>(elapsed_s) / processed_keys);
+  }
 };
 
 // What commands need to know of the append-only file.
@@ -247,7 +263,7 @@ struct ClusterView {
 struct DataState {
   DataState(const Keyspace::Shape& shape, const Renames& renamed, std::string history,
             uint64_t seed)
-      : keys(shape), commands(renamed), log(std::move(history)), rng(seed, "data") {
+      : keys(shape), commands(renamed), log(std::move(history)), rng(seed, "data"), hot_keys(seed) {
     stats_by_command.resize(commands.rows().size());
   }
 
@@ -360,6 +376,7 @@ struct DataState {
   // is.
   uint64_t reroutes = 0;
   LogTerm log_term;
+  HotKeys hot_keys;
 };
 
 // An empty replica loads a full sync while it arrives, and the keys appear at its end.

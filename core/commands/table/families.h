@@ -22,10 +22,12 @@ std::span<const Command> FunctionCommands();
 std::span<const Command> GeoCommands();
 std::span<const Command> HashCommands();
 std::span<const Command> HashExpiryCommands();
+std::span<const Command> HotKeyCommands();
 std::span<const Command> HyperLogLogCommands();
 std::span<const Command> KeyCommands();
 std::span<const Command> ListCommands();
 std::span<const Command> MigrationCommands();
+std::span<const Command> PathHashCommands();
 std::span<const Command> PubsubCommands();
 std::span<const Command> ScanCommands();
 std::span<const Command> ScriptCommands();
@@ -44,13 +46,15 @@ std::span<const Command> StringCommands();
 std::span<const Command> TrackingCommands();
 std::span<const Command> TransactionCommands();
 
-// A write that Redis propagates and Valkey lacks. Only a primary or an append-only file can run it.
+// A write that Redis propagates and Valkey lacks. Only a primary, an append-only file or a slot
+// migration can run it.
 struct RedisWrite {
   // The command of Valkey under which it is counted. Its function runs if the row has none.
   std::string_view counted_as;
   Command row;
 };
 std::span<const RedisWrite> RedisWrites();
+std::span<const RedisWrite> SetExpiryWrites();
 
 }  // namespace gossamer
 

@@ -85,7 +85,11 @@ void PrimaryStream::SkipKeys() {
 
 absl::Status PrimaryStream::OnDump(std::string_view bytes) {
   const absl::Status read = reader_->Feed(bytes);
-  return read.ok() ? read : Reject(kCannotLoad + std::string(read.message()));
+  return read.ok() ? read : RejectDump(read);
+}
+
+absl::Status PrimaryStream::RejectDump(const absl::Status& why) {
+  return Reject(kCannotLoad + std::string(why.message()));
 }
 
 absl::Status PrimaryStream::EndDump(FunctionLibraries* libraries) {
@@ -95,7 +99,7 @@ absl::Status PrimaryStream::EndDump(FunctionLibraries* libraries) {
   if (wanted && (loader_->log_term().term != wanted->first || position_.offset < wanted->second))
     return absl::AbortedError("the RDB snapshot lacks the data that the node had reported");
   const absl::Status functions = libraries->Restore(loader_->functions(), true, false);
-  return functions.ok() ? functions : Reject(kCannotLoad + std::string(functions.message()));
+  return functions.ok() ? functions : RejectDump(functions);
 }
 
 absl::Status PrimaryStream::CheckDump() {
@@ -190,6 +194,16 @@ std::optional<int64_t> PrimaryStream::synced() const {
 
 namespace {
 
+// No server replicates the other administrative commands. One like REPLICAOF would destroy this
+// stream while it runs.
+bool IsForOperators(const DataState& data, const Request& request) {
+  const Command* const command =
+      request.command->container ? data.commands.FindCalled(request.words) : request.command;
+  if (command == nullptr || !command->Has(CommandFlag::kAdmin)) return false;
+  return !command->Has(CommandFlag::kWrite) && command->name != "cluster|setslot" &&
+         command->name != "cluster|syncslots";
+}
+
 void NoteForeignWrite(const Request& request, DataState* data) {
   const Slot slot = request.key.slot;
   if (!data->routing->in_cluster || request.key.text.empty() || IsOfMyShard(*data->routing, slot))
@@ -254,6 +268,10 @@ absl::Status PrimaryStream::Apply(std::span<const std::string_view> words) {
     return Diverge("the primary sent " + std::string(words[0].substr(0, 64)) +
                    ", which this build does not support" +
                    (request.command == nullptr ? FirstKeyNote(words) : ""));
+  }
+  if (IsForOperators(data_, request)) {
+    return Diverge("the primary sent the administrative command " +
+                   std::string(request.command->name) + ", but only writes are expected");
   }
   if (data_.Has(Bug::kFailedWriteAcknowledged) && request.command->Has(CommandFlag::kDenyOom) &&
       !FitsMaxMemory(data_)) {

@@ -6,7 +6,6 @@
 #include "core/base/strings.h"
 
 namespace gossamer {
-namespace {
 
 bool IsSecretDirective(std::string_view name) {
   constexpr std::string_view kSecret[] = {"requirepass",
@@ -15,12 +14,11 @@ bool IsSecretDirective(std::string_view name) {
                                           "primaryuser",
                                           "masteruser",
                                           "tls-key-file-pass",
+                                          "tls-alt-key-file-pass",
                                           "tls-client-key-file-pass"};
   return std::any_of(std::begin(kSecret), std::end(kSecret),
                      [name](std::string_view secret) { return IsWord(name, secret); });
 }
-
-}  // namespace
 
 std::vector<std::string_view> WithoutSecrets(std::span<const std::string_view> words,
                                              std::string_view name) {
@@ -46,6 +44,11 @@ std::vector<std::string_view> WithoutSecrets(std::span<const std::string_view> w
     const size_t values = IsWord(words[at], "auth2") ? 2 : IsWord(words[at], "auth") ? 1 : 0;
     cover(at + 1, values);
     at += values;
+  }
+  const bool migrates =
+      IsWord(name, "cluster") && words.size() > 1 && IsWord(words[1], "migrateslots");
+  for (size_t at = 2; migrates && at < words.size(); ++at) {
+    if (IsWord(words[at], "auth")) cover(at + 1, 2);
   }
   if (IsWord(name, "config") && words.size() > 1 && IsWord(words[1], "set")) {
     for (size_t at = 2; at < words.size(); at += 2) {

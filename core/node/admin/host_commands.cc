@@ -51,7 +51,7 @@ HostCommands::HostCommands(ServerConfig* config, const Environment& env)
       env_(env),
       log_(env.log),
       shutdown_(
-          *config, &log_, [this](const DataState& data) { return SaveAtEnd(data); },
+          *config, &log_, this, [this](const DataState& data) { return SaveAtEnd(data); },
           [this] { env_.process.Exit(); }),
       handover_(config, &log_, [this](DataState* data) { FollowConfigured(data); }),
       migrator_(&env.dialer),
@@ -96,6 +96,7 @@ std::optional<KnownNode> HostCommands::FindNode(std::string_view id) {
     known->claimed -= member.state().slots.not_claiming();
     if (peers.HasInLink(node)) known->link = peers.in_link(node).value;
     known->foreign = IsForeign(member.state(), node);
+    known->no_failover = peers.Has(node, flag::kNoFailover);
   });
   return known;
 }
@@ -124,6 +125,7 @@ void HostCommands::RunInfo(Call& call) {
     facts.most_input = std::max<uint64_t>(facts.most_input, session->input_bytes);
     facts.most_output = std::max<uint64_t>(facts.most_output, session->output_bytes);
   }
+  facts.priority_clients = parts_.clients->priority_clients();
   facts.client_bytes = parts_.clients->CountBytes();
   for (const Session* session : exports()) {
     if (session->exports_slots) facts.export_bytes += session->memory_bytes();
@@ -274,9 +276,11 @@ void HostCommands::WriteLog(ScriptLogLevel level, std::string_view text) {
 }
 
 bool HostCommands::WhileScriptRuns(Call& call, uint64_t /*steps*/, RunningScript* running) {
-  running->runs_for = ScriptClock() - running->began;
+  const Duration before = std::exchange(running->runs_for, ScriptClock() - running->began);
   const int64_t threshold_ms = config_.busy_script_ms;
   if (threshold_ms == 0 || running->runs_for < Millis(threshold_ms)) return true;
+  // The script asks every few microseconds, and would spend most of its time on other clients.
+  if (running->runs_for.ms() == before.ms()) return true;
   // The primary's stream and files have no client; they have to be obeyed first.
   Connection* const client = parts_.clients->Find(reloads_for_.value_or(call.session.id));
   if (client != nullptr) {
@@ -293,6 +297,7 @@ bool HostCommands::WhileScriptRuns(Call& call, uint64_t /*steps*/, RunningScript
     env_.process.ServeOthers(client->socket());
     call.data.now = now;
     parts_.replica_links->PublishFollowers();
+    running->runs_for = ScriptClock() - running->began;
   }
   // Half of what a script changes must not be saved.
   if (!env_.process.exiting() || (running->wrote && shutdown_.saves())) return true;
@@ -363,8 +368,12 @@ void HostCommands::RunSave(Call& call) {
   if (call.command.name == "bgrewriteaof") return RewriteAppendOnlyFile(call);
   const bool background = call.command.name == "bgsave";
   if (call.words.size() == 2 && IsWord(call.words[1], "cancel")) return CancelSave(call);
-  const bool may_wait = call.words.size() == 2 && IsWord(call.words[1], "schedule");
-  if (call.words.size() > 1 && !may_wait) return call.reply.Error(kSyntaxError);
+  for (const std::string_view word : call.words.subspan(1)) {
+    if (IsWord(word, "cancel"))
+      return call.reply.Error("ERR Cancel cannot be combined with other options");
+    if (!IsWord(word, "schedule")) return call.reply.Error(kSyntaxError);
+  }
+  const bool may_wait = call.words.size() > 1;
   if (parts_.saver->running()) {
     return call.reply.Error("ERR Background save already in progress");
   }

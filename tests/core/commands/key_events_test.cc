@@ -56,6 +56,11 @@ TEST_F(KeyEventsTest, ArePublishedForKeyChanges) {
       {"SUNIONSTORE l s", "del l"},
       {"ZADD z INCR 1 a", "zincr z"},
       {"ZPOPMIN z", "zpopmin z, del z"},
+      {"PHSET p a FIELDS 1 f v", "phset p"},
+      {"PHMSET p ab FIELDS 1 f v b FIELDS 1 f v", "phmset p"},
+      {"PHDEL p b g", ""},
+      {"PHDEL p b f", "phdel p"},
+      {"PHPATHDEL p a WITHSUBPATHS", "phpathdel p, del p"},
       {"HSET h f 1", "hset h"},
       {"HINCRBY h f 1", "hincrby h"},
       {"GET nothing", ""}};
@@ -79,7 +84,7 @@ TEST_F(KeyEventsTest, NewKeyMissAndExpiredEvents) {
 TEST(KeyEventKinds, AreWrittenAsValkeyWritesThem) {
   const std::pair<const char*, const char*> cases[] = {{"KA", "AK"},   {"EA", "AE"},
                                                        {"gKE", "gKE"}, {"$lshzxeKE", "$lshzxeKE"},
-                                                       {"", ""},       {"nmE", "Emn"}};
+                                                       {"", ""},       {"nmE", "nEm"}};
   for (const auto& [given, shown] : cases) {
     ASSERT_TRUE(ParseKeyEventKinds(given).has_value()) << given;
     EXPECT_EQ(KeyEventKindsText(*ParseKeyEventKinds(given)), shown);

@@ -218,6 +218,13 @@ TEST(RemedyTest, TuningIsReportedButWithholdsNothing) {
   EXPECT_EQ(c.AuditWithoutSimulation().steps.size(), 1u);
 }
 
+TEST(RemedyTest, ReplicaPrioritiesMayDiffer) {
+  FullyReadCluster c;
+  c.Set(2, "cluster-replica-priority", "0");
+  c.Set(3, "cluster-replica-priority", "5");
+  EXPECT_THAT(c.Facts().problems, IsEmpty());
+}
+
 TEST(RemedyTest, NoReplicaMovesToAShardWithOtherUsers) {
   FullyReadCluster c({"ab", "bb", "ca"});
   for (const size_t node : {2, 3}) c.report(node).users->emplace("shop", "on");
@@ -374,6 +381,7 @@ TEST(CopiesTest, SecretsAreComparedButNotKept) {
   EXPECT_NE(rules("on #abc"), rules("on #def"));
   EXPECT_EQ(ReadUsers(ListReply({"user a on", "user gossamer-job-1-x off +@all"}), number)->size(),
             1U);
+  EXPECT_EQ(ReadUsers(ListReply({"role a +get", "user a on role=a"}), number).value().size(), 2U);
   EXPECT_NE(rules("+@read -get"), rules("-get +@read"));
   for (const char* name :
        {"requirepass", "masterauth", "tls-key-file-pass", "ldap.bind_key", "hz"}) {
