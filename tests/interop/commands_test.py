@@ -529,8 +529,9 @@ class SlowLogTest(case.Case):
                 for words in (["MULTI"], ["SET", "a", "1"], ["GET", "a"], ["EXEC"]):
                     server(*words)
                 entries = [entry[3] for entry in server("SLOWLOG", "GET")]
-                self.assertEqual(entries[:2], [["GET", "a"], ["SET", "a", "1"]])
-                self.assertNotIn(["EXEC"], entries)
+                # Since Valkey 9.2, the transaction as a whole is logged, too.
+                whole = [["EXEC"]] if program == self.fleet.ours else []
+                self.assertEqual(entries[:len(whole) + 2], [*whole, ["GET", "a"], ["SET", "a", "1"]])
 
 
 class ClusterInfoTest(case.Case):

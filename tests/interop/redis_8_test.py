@@ -25,13 +25,15 @@ WRITES = (
     "HSET {h} {n} 1", "HINCRBYFLOAT {h} {n} 0.5", "HEXPIRE {h} 900{id} GT FIELDS 2 {n} 1", "HEXPIRE {h} 900{id} FIELDS 1 {n} NX",
     "HSETEX {h} FNX EX 900{id} FIELDS 1 {n} 2", "HSETEX {h} FIELDS 1 {n} 3 EX 900{id}", "HGETEX {h} PERSIST FIELDS 1 {n}",
     "HGETDEL {h} FIELDS 1 {n}", "HSETEX {h} FXX KEEPTTL FIELDS 1 {n} 4", "HINCRBY {h} {n} 1", "HPERSIST {h} FIELDS 2 {n} 1",
-    "SET v{a} {n} IFNE 1", "SET v{a} {n} IFDNE 0123456789abcdef GET", "DELEX v{a}", "DELEX v{a} IFNE {n}", "INCREX v{a} BYINT {n} UBOUND 40 SATURATE",
-    "MSETEX 2 v{a} {n} v{b} 1 XX EX 900{id}", "SETBIT v{a} {id} 1", "BITOP {operation} v{a} v{b} v{c} v{a}", "PFADD p{a} {n} {id}", "PFMERGE p{a} p{b}",
-    "RPUSH l{a} {n} {id} x", "LMOVEM l{a} l{b} {end} {other_end} COUNT 3 {order}", "BLMOVEM l{a} l{b} {end} {other_end} 0.001 EXACTLY 2 {order}",
-    "ZADD z{a} {n} {id} {id} {n}", "ZUNIONSTORE z{a} 2 z{b} z{c} WEIGHTS 2 {n} AGGREGATE COUNT", "ZINTERSTORE z{a} 2 z{b} z{c} AGGREGATE COUNT",
-    "ZMOVE z{a} z{b} MAX COUNT 2", "ZMOVE z{a} z{b} BYSCORE ({id} {n}", "ZMOVEMEMBER z{a} z{b} NX MEMBERS 2 {n} {id}", "ZREMRANGEBYLEX z{a} [{id} ({n}")
-CHOICES = {"policy": ("", "KEEPREF", "DELREF", "ACKED"), "mode": ("SILENT", "FAIL", "FATAL"), "operation": ("DIFF", "DIFF1", "ANDOR", "ONE"),
-           "end": ("LEFT", "RIGHT"), "other_end": ("LEFT", "RIGHT"), "order": ("OBO", "BULK")}
+    "SET v{a} {n} IFNE 1", "SET v{a} {n} IFDNE 0123456789abcdef GET", "DELEX v{a}", "DELEX v{a} IFNE {n}",
+    "INCREX v{a} BYINT {n} UBOUND 40 SATURATE", "MSETEX 2 v{a} {n} v{b} 1 XX EX 900{id}", "SETBIT v{a} {id} 1",
+    "BITOP {operation} v{a} v{b} v{c} v{a}", "PFADD p{a} {n} {id}", "PFMERGE p{a} p{b}", "RPUSH l{a} {n} {id} x",
+    "LMOVEM l{a} l{b} {end} {other_end} COUNT 3 {order}", "BLMOVEM l{a} l{b} {end} {other_end} 0.001 EXACTLY 2 {order}",
+    "ZADD z{a} {n} {id} {id} {n}", "ZUNIONSTORE z{a} 2 z{b} z{c} WEIGHTS 2 {n} AGGREGATE COUNT",
+    "ZINTERSTORE z{a} 2 z{b} z{c} AGGREGATE COUNT", "ZMOVE z{a} z{b} MAX COUNT 2", "ZMOVE z{a} z{b} BYSCORE ({id} {n}",
+    "ZMOVEMEMBER z{a} z{b} NX MEMBERS 2 {n} {id}", "ZREMRANGEBYLEX z{a} [{id} ({n}")
+CHOICES = {"policy": ("", "KEEPREF", "DELREF", "ACKED"), "mode": ("SILENT", "FAIL", "FATAL"), "order": ("OBO", "BULK"),
+           "operation": ("DIFF", "DIFF1", "ANDOR", "ONE"), "end": ("LEFT", "RIGHT"), "other_end": ("LEFT", "RIGHT")}
 
 
 def write(redis: Server, keys: range) -> None:
@@ -49,7 +51,7 @@ def write(redis: Server, keys: range) -> None:
 
 def value(server: Server, key: str) -> Any:
     if key.startswith("v"):
-        return server("BITFIELD_RO", key, *["GET", "i64", "#0", "GET", "i64", "#1"]), server("BITPOS", key, 0, -1), server("PEXPIRETIME", key)
+        return server("BITFIELD_RO", key, "GET", "i64", 0, "GET", "i64", 64), server("BITPOS", key, 0, -1), server("PEXPIRETIME", key)
     if key.startswith("p"):
         return server("PFCOUNT", key)
     if key.startswith("l"):

@@ -106,21 +106,21 @@ constexpr SyntaxRow kSyntaxRows[] = {
     {"hdel hmget", "key field..."},
     {"hello", "[protover [AUTH username password] [SETNAME clientname]]"},
     {"hexists hget hstrlen", "key field"},
-    {"hexpire", "key seconds [NX|[XX] [GT|LT]] FIELDS numfields field..."},
-    {"hexpireat", "key unix-time-seconds [NX|[XX] [GT|LT]] FIELDS numfields field..."},
-    {"hexpiretime hgetdel hpersist hpexpiretime hpttl httl", "key FIELDS numfields field..."},
+    {"hexpire", "key seconds [NX|[XX] [GT|LT]] FIELDS (numfields field...)"},
+    {"hexpireat", "key unix-time-seconds [NX|[XX] [GT|LT]] FIELDS (numfields field...)"},
+    {"hexpiretime hgetdel hpersist hpexpiretime hpttl httl", "key FIELDS (numfields field...)"},
     {"hgetex",
      "key [EX seconds|PX milliseconds|EXAT unix-time-seconds|PXAT unix-time-milliseconds|PERSIST] "
-     "FIELDS numfields field..."},
+     "FIELDS (numfields field...)"},
     {"hincrby hincrbyfloat", "key field increment"},
     {"hmset hset", "key (field value)..."},
-    {"hpexpire", "key milliseconds [NX|[XX] [GT|LT]] FIELDS numfields field..."},
-    {"hpexpireat", "key unix-time-milliseconds [NX|[XX] [GT|LT]] FIELDS numfields field..."},
+    {"hpexpire", "key milliseconds [NX|[XX] [GT|LT]] FIELDS (numfields field...)"},
+    {"hpexpireat", "key unix-time-milliseconds [NX|[XX] [GT|LT]] FIELDS (numfields field...)"},
     {"hrandfield", "key [count [WITHVALUES]]"},
     {"hscan", "key cursor [MATCH pattern] [COUNT count] [NOVALUES]"},
     {"hsetex",
      "key [NX|XX] [FNX|FXX] [EX seconds|PX milliseconds|EXAT unix-time-seconds|PXAT "
-     "unix-time-milliseconds|KEEPTTL] FIELDS numfields (field value)..."},
+     "unix-time-milliseconds|KEEPTTL] FIELDS (numfields (field value)...)"},
     {"hsetnx", "key field value"},
     {"incrby incrbyfloat", "key increment"},
     {"info", "[section...]"},
@@ -157,16 +157,16 @@ constexpr SyntaxRow kSyntaxRows[] = {
     {"phdel", "key path [field...]"},
     {"phget", "key path field..."},
     {"phgetall phpathexists", "key path"},
-    {"phmget", "key (path FIELDS numfields field...)..."},
-    {"phmset", "key (path FIELDS numfields (field value)...)..."},
+    {"phmget", "key (path FIELDS (numfields field...))..."},
+    {"phmset", "key (path FIELDS (numfields (field value)...))..."},
     {"phpathcount", "key [PREFIX prefix]"},
     {"phpathdel", "key path [WITHSUBPATHS]"},
     {"phpathscan", "key cursor [PREFIX prefix] [COUNT count]"},
     {"phprefixes",
-     "key query [LENGTHS] [WITHVALUES|FIELDS numfields field...] [COUNT count] [MAXPATHLEN "
+     "key query [LENGTHS] [WITHVALUES|FIELDS (numfields field...)] [COUNT count] [MAXPATHLEN "
      "length] [EXCLUDESELF]"},
     {"phscan", "key path cursor [MATCH pattern] [COUNT count]"},
-    {"phset", "key path [FNX|FXX] FIELDS numfields (field value)..."},
+    {"phset", "key path [FNX|FXX] FIELDS (numfields (field value)...)"},
     {"ping", "[message]"},
     {"psetex", "key milliseconds value"},
     {"psubscribe", "pattern..."},
@@ -203,7 +203,7 @@ constexpr SyntaxRow kSyntaxRows[] = {
     {"wait", "numreplicas milliseconds"},
     {"waitaof", "numlocal numreplicas milliseconds"},
     {"xack", "key group id..."},
-    {"xackdel", "key group [KEEPREF|DELREF|ACKED] IDS numids id..."},
+    {"xackdel", "key group [KEEPREF|DELREF|ACKED] IDS (numids id...)"},
     {"xadd",
      "key [NOMKSTREAM] [(MAXLEN|MINID) [=|~] threshold [LIMIT count]] (*|id) (field value)..."},
     {"xautoclaim", "key group consumer min-idle-time start-id [COUNT count] [JUSTID]"},
@@ -211,7 +211,7 @@ constexpr SyntaxRow kSyntaxRows[] = {
      "key group consumer min-idle-time id... [IDLE milliseconds] [TIME unix-time-milliseconds] "
      "[RETRYCOUNT count] [FORCE] [JUSTID] [LASTID id]"},
     {"xdel", "key id..."},
-    {"xdelex", "key [KEEPREF|DELREF|ACKED] IDS numids id..."},
+    {"xdelex", "key [KEEPREF|DELREF|ACKED] IDS (numids id...)"},
     {"xpending", "key group [[IDLE min-idle-time] start-id end-id count [consumer]]"},
     {"xrange", "key start-id end-id [COUNT count]"},
     {"xread", "[COUNT count] [BLOCK milliseconds] STREAMS key... id..."},
@@ -254,10 +254,9 @@ std::string_view TypeOfValue(std::string_view name) {
   constexpr std::pair<std::string_view, std::string_view> kTypes[] = {
       {"key", "destination key key1 key2 newkey source"},
       {"integer",
-       "bit count db decrement end index index1 index2 length limit milliseconds numfields numids "
-       "numkeys "
-       "numlocal numreplicas port protover rank seconds slot start stop unix-time-milliseconds "
-       "unix-time-seconds"},
+       "bit count db decrement end frequency index index1 index2 length limit milliseconds "
+       "numfields numids numkeys numlocal numreplicas port protover rank seconds slot start stop"},
+      {"unix-time", "unix-time-milliseconds unix-time-seconds"},
       {"double", "height increment latitude longitude radius score timeout weight width"},
       {"pattern", "pattern"}};
   for (const auto& [type, names] : kTypes) {

@@ -176,6 +176,15 @@ int FewestArguments(const ArgumentSyntax& syntax) {
   return count + (syntax.token.empty() ? 0 : 1);
 }
 
+TEST(CommandSyntaxTest, HasTheTypesAndBlocksOfValkey) {
+  const CommandRig r;
+  const std::vector<ArgumentSyntax> arguments = ArgumentsOf(*r.data.commands.Find("hexpireat"));
+  ASSERT_EQ(arguments.size(), 4u);
+  EXPECT_EQ(arguments[1].type, "unix-time");
+  EXPECT_EQ(arguments[3].token, "FIELDS");
+  EXPECT_EQ(arguments[3].parts.size(), 2u);
+}
+
 TEST(CommandSyntaxTest, AgreesWithTheArityOfEveryCommand) {
   const CommandRig r;
   for (const Command& command : r.data.commands.rows()) {

@@ -122,8 +122,8 @@ def _hash_table_order(outcome):
 
 @rule("acl|cat command|list")
 def _command_names(outcome):
-    return outcome.equal(lambda frame: unordered(
-        frame.holding([name for name in frame.value if name.value not in outcome.pair.added])))
+    added = outcome.pair.added | ({"pathhash"} if outcome.pair.version < (9, 2) else set())
+    return outcome.equal(lambda frame: unordered(frame.holding([name for name in frame.value if name.value not in added])))
 
 
 @rule("command|count")
