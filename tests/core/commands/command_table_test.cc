@@ -107,7 +107,7 @@ TEST(CommandTable, WhatIsNotServedStandsInTheManual) {
     std::ranges::replace(name, '|', ' ');
     EXPECT_NE(manual.find("`" + name + "`"), std::string::npos) << name;
   }
-  EXPECT_NE(rig("LOLWUT").find("Valkey ver. 9.1"), std::string::npos);
+  EXPECT_NE(rig("LOLWUT").find("Valkey ver. 9.2"), std::string::npos);
 }
 
 std::string KeysOf(std::string_view line) {
