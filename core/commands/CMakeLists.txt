@@ -21,6 +21,7 @@ gossamer_layer(commands
     state/command_log.cc
     state/commit_gate.cc
     state/function_libraries.cc
+    state/hot_keys.cc
     state/key_events.cc
     state/key_tracking.cc
     state/latency_log.cc
@@ -43,6 +44,8 @@ gossamer_layer(commands
     dispatch/expiry_options.cc
     dispatch/help.cc
     dispatch/permissions.cc
+    dispatch/refusal_texts.cc
+    dispatch/refusal_texts.h
     dispatch/reply_conditions.cc
     dispatch/reply_conditions.h
     dispatch/request_keys.cc
@@ -57,8 +60,11 @@ gossamer_layer(commands
     transfer/slot_export.cc
     types/bitmaps.cc
     types/blocking.cc
+    types/bounded_increment.cc
+    types/bounded_increment.h
     types/dumps.cc
     types/expiry.cc
+    types/field_scan.h
     types/geo.cc
     types/group_delivery.cc
     types/hash_expiry.cc
@@ -67,7 +73,10 @@ gossamer_layer(commands
     types/hyperloglogs.cc
     types/keys.cc
     types/lists.cc
+    types/path_hashes.cc
+    types/redis_writes.cc
     types/scan.cc
+    types/set_expiry.cc
     types/sets.cc
     types/sort.cc
     types/sorted_ranges.cc
@@ -88,6 +97,7 @@ gossamer_layer(commands
     server/connection.cc
     server/diagnosis.cc
     server/functions.cc
+    server/hotkeys.cc
     server/migration_commands.cc
     server/pubsub.cc
     server/scripts.cc
@@ -120,6 +130,7 @@ gossamer_layer(commands
     state/commit_gate.h
     state/data_state.h
     state/function_libraries.h
+    state/hot_keys.h
     state/key_events.h
     state/key_tracking.h
     state/latency_histogram.h

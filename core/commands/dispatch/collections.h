@@ -19,16 +19,18 @@
 
 namespace gossamer {
 
-// Returns a collection of these elements; those of a hash are fields and values in turn, those of a
-// sorted set members and the bytes of their scores. A stream begins empty.
+// Returns a collection of these elements, which have the form of RdbSink::OnElements. A stream
+// begins empty.
 std::unique_ptr<Collection> MakeCollection(const Keyspace& keys, ValueType type,
                                            std::span<const std::string_view> elements,
                                            std::span<const Expiry> field_expiries = {});
 // Adds such elements to a collection that is no stream.
 void AddElements(ValueType type, std::span<const std::string_view> elements,
                  std::span<const Expiry> field_expiries, Collection* collection);
+// Returns how many elements describe such a collection, if none of them is repeated.
+size_t CountElements(ValueType type, const Collection& collection);
 
-// Says whether Valkey would keep a sorted set in a listpack, which turns a score of -0 into 0.
+// Says whether Valkey would keep a sorted set in a listpack.
 inline bool IsListpackSize(const DataOptions& options, size_t members, size_t longest_bytes) {
   return members <= static_cast<size_t>(options.packed_sorted_members) &&
          longest_bytes <= static_cast<size_t>(options.packed_sorted_bytes);
@@ -84,8 +86,23 @@ class TypedKey : public CollectionKey {
   Value& Change() { return static_cast<Value&>(CollectionKey::Change()); }
 };
 
-struct SetKey : TypedKey<FieldTable> {
+// Members can have an expiry, which only Redis gives them. A primary removes expired members when
+// it looks a set up. A replica or a paused primary cannot, so commands that read must hide them.
+class SetKey : public TypedKey<FieldTable> {
+ public:
   SetKey(Call& call, const Key& key) : TypedKey(call, key, ValueType::kSet) {}
+  SetKey(const SetKey&) = delete;
+  SetKey& operator=(const SetKey&) = delete;
+  ~SetKey();
+
+  using TypedKey::entry;
+  FieldTable& Change() {
+    changed_ = true;
+    return TypedKey::Change();
+  }
+
+ private:
+  bool changed_ = false;
 };
 struct SortedKey : TypedKey<SortedTable> {
   SortedKey(Call& call, const Key& key) : TypedKey(call, key, ValueType::kSortedSet) {}
@@ -93,6 +110,10 @@ struct SortedKey : TypedKey<SortedTable> {
 struct ListKey : TypedKey<ElementList> {
   ListKey(Call& call, const Key& key) : TypedKey(call, key, ValueType::kList) {}
 };
+
+// Returns the collection of an entry without owning it, or for a set with expired members a copy
+// without those.
+std::shared_ptr<const Collection> WithoutHiddenMembers(const Call& call, const Entry& entry);
 
 // Returns what HRANDFIELD and SRANDMEMBER return for a count: distinct fields, or with a negative
 // one as many as asked for. Skips fields expired at `now`. REQUIRES: an unexpired field exists.

@@ -23,6 +23,7 @@ struct CommandEvent {
 constexpr CommandEvent kCommandEvents[] = {
     {"append", EventKind::kString, "append"},
     {"bitop", EventKind::kString, "set", true},
+    {"bitroarop", EventKind::kString, "set", true},
     {"decr", EventKind::kString, "incrby"},
     {"decrby", EventKind::kString, "incrby"},
     {"expire", EventKind::kGeneric, "expire", true},
@@ -44,6 +45,10 @@ constexpr CommandEvent kCommandEvents[] = {
     {"pexpireat", EventKind::kGeneric, "expire", true},
     {"pfadd", EventKind::kString, "pfadd"},
     {"pfmerge", EventKind::kString, "pfadd"},
+    {"phdel", EventKind::kPathHash, "phdel"},
+    {"phmset", EventKind::kPathHash, "phmset"},
+    {"phpathdel", EventKind::kPathHash, "phpathdel"},
+    {"phset", EventKind::kPathHash, "phset"},
     {"psetex", EventKind::kString, "set", true},
     {"restore", EventKind::kGeneric, "restore", true},
     {"restore-asking", EventKind::kGeneric, "restore", true},

@@ -34,15 +34,29 @@ void DumpLoader::OnEmpty(std::string_view key) {
   if (++empty_keys_ <= kMaxNames) empty_names_.emplace_back(key.substr(0, kMaxBytes));
 }
 
+absl::Status DumpLoader::OnCommand(DatabaseId database, std::span<const std::string_view> words) {
+  if (runner_ == nullptr) return RdbSink::OnCommand(database, words);
+  has_commands_ = true;
+  if (lacks_expired()) return absl::AbortedError("a command may need keys that have expired");
+  return runner_(database, words);
+}
+
 absl::StatusOr<bool> DumpLoader::IsLeftOut(DatabaseId database, const RdbKeyFacts& facts) {
   if (database.value >= into_.databases()) {
     return absl::InvalidArgumentError("a key of database " + std::to_string(database.value) +
                                       ", but this server has " + std::to_string(into_.databases()) +
                                       ": see the directives databases and cluster-databases");
   }
+  if (facts.never_evicted && data_.options.eviction.order != EvictionPolicy::Order::kNone) {
+    return absl::UnimplementedError(
+        "a key that BLESS protects from eviction, which this build supports only with "
+        "maxmemory-policy noeviction");
+  }
   const bool over = facts.expiry.exists() && facts.expiry.unix_ms <= data_.now.wall.ms();
   ++(over ? expired_keys_ : keys_);
-  return over && !keeps_expired();
+  if (!over || keeps_expired()) return false;
+  skipped_expired_ = true;
+  return true;
 }
 
 void DumpLoader::NoteLoaded(const RdbKeyFacts& facts, Entry* entry) {
@@ -98,12 +112,11 @@ absl::Status DumpLoader::OnElements(DatabaseId database, std::string_view key, V
                                     const RdbKeyFacts& facts) {
   absl::Status added = OnPart(database, key, type, elements, facts);
   Entry* const entry = std::exchange(unfinished_, {}).value_or(nullptr);
-  if (entry == nullptr || type != ValueType::kHash) return added;
+  if (entry == nullptr || !MayHaveExpiringFields(type)) return added;
   auto& fields = static_cast<FieldTable&>(*CollectionOf(*entry));
-  const Expiry now = keeps_expired() ? Expiry{} : Expiry{data_.now.wall.ms()};
-  while (fields.expires() && fields.soonest().expiry.IsOverAt(now)) {
-    fields.Erase(fields.soonest().name.view());
-  }
+  const size_t before = fields.size();
+  if (!keeps_expired()) fields.EraseOverAt({data_.now.wall.ms()});
+  skipped_expired_ = skipped_expired_ || fields.size() != before;
   into_.Reschedule(database, *entry);
   if (fields.size() == 0) {
     into_.Erase(database, into_.KeyOf(key), entry);

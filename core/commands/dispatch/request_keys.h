@@ -14,7 +14,8 @@
 
 namespace gossamer {
 
-// Returns the keys of all commands that the session has queued.
+// Returns the keys of the EXEC that is being dispatched: those of its conditions, and of all
+// commands that the session has queued.
 std::vector<Key> QueuedKeys(const DataState& data, const Session& session);
 
 // Says whether a cluster replica may answer the request with REDIRECT: it has no keys, for which

@@ -125,6 +125,7 @@ void HostCommands::RunInfo(Call& call) {
     facts.most_input = std::max<uint64_t>(facts.most_input, session->input_bytes);
     facts.most_output = std::max<uint64_t>(facts.most_output, session->output_bytes);
   }
+  facts.priority_clients = parts_.clients->priority_clients();
   facts.client_bytes = parts_.clients->CountBytes();
   for (const Session* session : exports()) {
     if (session->exports_slots) facts.export_bytes += session->memory_bytes();
@@ -367,8 +368,12 @@ void HostCommands::RunSave(Call& call) {
   if (call.command.name == "bgrewriteaof") return RewriteAppendOnlyFile(call);
   const bool background = call.command.name == "bgsave";
   if (call.words.size() == 2 && IsWord(call.words[1], "cancel")) return CancelSave(call);
-  const bool may_wait = call.words.size() == 2 && IsWord(call.words[1], "schedule");
-  if (call.words.size() > 1 && !may_wait) return call.reply.Error(kSyntaxError);
+  for (const std::string_view word : call.words.subspan(1)) {
+    if (IsWord(word, "cancel"))
+      return call.reply.Error("ERR Cancel cannot be combined with other options");
+    if (!IsWord(word, "schedule")) return call.reply.Error(kSyntaxError);
+  }
+  const bool may_wait = call.words.size() > 1;
   if (parts_.saver->running()) {
     return call.reply.Error("ERR Background save already in progress");
   }
