@@ -52,6 +52,8 @@ bool MayVoteLate(const State& s, NodeKey candidate, const Header& request) {
   // Only by its slots can it be told that a request is outdated.
   if (!s.rules.epochs_apart || !s.rules.leases || epoch <= log.floor || request.slots->count() == 0)
     return false;
+  // The winner's claim would not beat that of its own primary.
+  if (epoch <= request.config_epoch) return false;
   const ShardId& shard = s.peers.facts(candidate).shard_id;
   return std::none_of(log.given.lower_bound(epoch), log.given.end(), [&](const auto& vote) {
     return vote.first == epoch || vote.second == shard;

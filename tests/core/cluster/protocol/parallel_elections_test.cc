@@ -62,6 +62,14 @@ TEST(ParallelElectionsTest, OneLateVotePerEpochAndNoneBelowASiblingsEpoch) {
   EXPECT_FALSE(x.AskForVote(x.c.AddReplica("u", x.b), 7));
 }
 
+TEST(ParallelElectionsTest, NoLateVoteInTheEpochOfTheCandidatesPrimary) {
+  Shards x(Shards::kVoter);
+  x.c.SetEpochs(x.a, 7);
+  x.c.s().current_epoch = {9};
+  EXPECT_FALSE(x.AskForVote(x.r, 7));
+  EXPECT_TRUE(x.AskForVote(x.r, 8));
+}
+
 TEST(ParallelElectionsTest, NoLateVoteInEpochsThatTheLogDoesNotCover) {
   Shards x(Shards::kVoter);
   x.c.s().current_epoch = {9};
