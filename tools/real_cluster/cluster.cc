@@ -175,8 +175,9 @@ std::vector<std::pair<size_t, std::string>> RealCluster::Crashed() {
     RealNode& node = nodes_[i];
     if (node.down() || !node.process->Ended()) continue;
     std::string how = node.process->EndText();
-    // What a program says before it has a log file.
-    const std::string output = TailOfFile(node.OutputPath(), kOutputShown);
+    // A program writes to its output only until it has a log file.
+    std::string output = TailOfFile(node.OutputPath(), kOutputShown);
+    if (output.empty()) output = TailOfFile(node.LogPath(), kOutputShown);
     if (!output.empty()) how += ": " + output;
     crashed.emplace_back(i, std::move(how));
     Forget(i);

@@ -46,12 +46,13 @@ void CheckLinks(Diagnosis& d, LinkState state, const char* summary) {
   };
   const bool exposed = any([&](const ObservedNode& n) { return !ShardHasCandidate(d, n); });
   std::string cause = exposed ? "No other replica can take over with the current data." : "";
-  const auto always_electable = [&](const auto& n) {
-    return cluster.Config(n, "cluster-replica-validity-factor") == "0";
+  const auto electable_when_empty = [&](const auto& n) {
+    return cluster.Config(n, "cluster-replica-validity-factor") == "0" &&
+           cluster.Config(n, "cluster-replica-no-failover") != "if-empty";
   };
   const bool asynchronous = any([](const auto& n) { return n.Info("sync_enabled") != "1"; });
   if (asynchronous && any(std::not_fn(HasNoFailover)) &&
-      (state != LinkState::kNeverUp || any(always_electable))) {
+      (state != LinkState::kNeverUp || any(electable_when_empty))) {
     absl::StrAppend(&cause, exposed ? " " : "",
                     "While cluster-replica-validity-factor allows, {it|they} can be elected and "
                     "then overwrite the primary's data.");

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <optional>
+#include <set>
 #include <string>
 #include <utility>
 
@@ -52,18 +53,45 @@ void WarnEarlyFault(const Scenario& scenario, DiagnosticSink* sink) {
             "inject faults at " + FormatDuration(steady) + " or later");
 }
 
-// Warns of cluster-message-gossip-perc under rules that do not know it.
-void WarnIgnoredPercent(const TreeNode& root, const Scenario& scenario, DiagnosticSink* sink) {
-  const std::optional<Rules> rules = FindRules(scenario.rules);
-  if (!rules || rules->gossip_percent_option) return;
-  const TreeNode* cluster = root.Find("cluster");
-  const TreeNode* config = cluster == nullptr ? nullptr : cluster->Find("config");
-  if (config == nullptr) return;
-  for (const TreeNode& key : config->keys) {
-    if (key.text != "cluster-message-gossip-perc") continue;
+// A cluster option, or one of its values, that the servers of older rule sets do not have.
+struct NewerOption {
+  std::string_view name;
+  std::string_view value;  // empty for any
+  bool Rules::* known;
+  const char* effect;
+  const char* help;
+};
+
+constexpr NewerOption kNewerOptions[] = {
+    {"cluster-message-gossip-perc", "", &Rules::gossip_percent_option, " has no effect",
+     "they gossip 10 %; valkey-9.1 and later rules take the option"},
+    {"cluster-replica-priority", "", &Rules::extension_priority, " has no effect",
+     "it needs valkey-9.2, whose nodes.conf with a priority stops the start of older servers"},
+    {"cluster-replica-no-failover", "if-empty", &Rules::extension_priority,
+     " if-empty is refused by real servers", "it needs valkey-9.2"}};
+
+// Warns of such options anywhere below `node`, if `rules` lack them.
+void WarnOfNewerOptions(const TreeNode& node, const Rules& rules, DiagnosticSink* sink) {
+  for (size_t i = 0; i < node.keys.size(); ++i) {
+    const TreeNode& key = node.keys[i];
+    const auto* option = std::ranges::find(kNewerOptions, key.text, &NewerOption::name);
+    if (option == std::end(kNewerOptions) || rules.*option->known) continue;
+    if (!option->value.empty() && node.items[i].trimmed() != option->value) continue;
     sink->Add(Severity::kWarning, key.place, key.length,
-              key.text + " has no effect under the rules of " + scenario.rules,
-              "they gossip 10 %; valkey-9.1 and later rules take the option");
+              key.text + option->effect + " under the rules of " + std::string(rules.name),
+              option->help);
+  }
+  for (const TreeNode& item : node.items) WarnOfNewerOptions(item, rules, sink);
+}
+
+void WarnOfNewerOptions(const TreeNode& root, const Scenario& scenario, DiagnosticSink* sink) {
+  std::set<std::string> names = {scenario.rules};
+  for (const NodeOverride& over : scenario.overrides)
+    names.insert(over.rules.value_or(scenario.rules));
+  for (const TimelineItem& item : scenario.timeline)
+    names.insert(item.rules.value_or(scenario.rules));
+  for (const std::string& name : names) {
+    if (const std::optional<Rules> rules = FindRules(name)) WarnOfNewerOptions(root, *rules, sink);
   }
 }
 
@@ -95,7 +123,7 @@ void LoadTree(const TreeNode& tree, const TextReader& read, DiagnosticSink* sink
   LoadExpect(root, &context);
   if (!scenario->group) WarnEarlyFault(*scenario, sink);
   if (context.duration_known && !sink->has_errors()) WarnShortRun(*scenario, sink);
-  WarnIgnoredPercent(tree, *scenario, sink);
+  WarnOfNewerOptions(tree, *scenario, sink);
 }
 
 }  // namespace gossamer::sim

@@ -58,6 +58,8 @@ std::optional<TypedVersion> ReadTypedVersion(std::string_view text) {
     for (const std::string_view filler : kFillers) TakePrefix(filler, &text);
   }
   if (text.empty()) return version.product.empty() ? std::nullopt : std::optional(version);
+  // Builds of the development branches report this number.
+  if (text == "unstable") text = "255.255.255";
   const std::string_view number = text;
   const std::optional<int> major = TakeVersionPart(&text);
   if (!major) return std::nullopt;
@@ -114,6 +116,11 @@ UnitError UnknownRules(std::string_view text, const std::optional<TypedVersion>&
                        "; " + SeriesText("valkey")};
 }
 
+UnitError AmbiguousProduct(std::string_view text, const TypedVersion& version) {
+  return {Quoted(text) + " is ambiguous: Redis or Valkey?",
+          "write redis-" + version.number + " or valkey-" + version.number};
+}
+
 // REQUIRES: `product` is "redis" or "valkey".
 TypedVersion OldestOf(std::string_view product) {
   return VersionOf(*std::ranges::find(kReleaseSeries, product, [](const ReleaseSeries& series) {
@@ -123,7 +130,10 @@ TypedVersion OldestOf(std::string_view product) {
 
 // Chooses the rules of a version that belongs to no known series.
 Parsed<RulesChoice> NearestChoice(std::string_view text, const TypedVersion& version) {
-  if (version.product.empty()) return UnknownRules(text, version);
+  if (version.product.empty()) {
+    return version.major > OldestOf("valkey").major ? AmbiguousProduct(text, version)
+                                                    : UnknownRules(text, version);
+  }
   const int minor = version.minor.value_or(0);
   const TypedVersion oldest = OldestOf(version.product);
   if (std::pair(version.major, minor) < std::pair(oldest.major, oldest.minor.value_or(0)))
@@ -168,8 +178,7 @@ Parsed<RulesChoice> ParseRules(std::string_view text) {
   const ReleaseSeries* series = FindSeries(bare ? "redis" : version->product, *version);
   const ReleaseSeries* other = bare ? FindSeries("valkey", *version) : nullptr;
   if (series != nullptr && other != nullptr && series->rules != other->rules) {
-    return UnitError{Quoted(text) + " is ambiguous: Redis or Valkey?",
-                     "write redis-" + version->number + " or valkey-" + version->number};
+    return AmbiguousProduct(text, *version);
   }
   if (series == nullptr) series = other;
   if (series == nullptr) return NearestChoice(text, *version);
@@ -202,6 +211,7 @@ std::string ReleasePattern() {
            patch + "|(" + majors.substr(1) + ")([.][Xx])?)([- ].*)?";
     out += "|" + AnyCase(product) + fill + "([" + std::to_string(OldestOf(product).major) +
            "-9]|[1-9][0-9]{1,8})" + patch + patch + "([- ].*)?";
+    out += "|" + AnyCase(product) + fill + AnyCase("unstable");
   }
   return "(" + out + ")";
 }

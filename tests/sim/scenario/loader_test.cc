@@ -470,6 +470,27 @@ TEST(LoaderTest, WarnsOfAnOptionThatTheRulesIgnore) {
   EXPECT_NE(warnings[0].message.find("under the rules of valkey-9.0"), std::string::npos);
 }
 
+TEST(LoaderTest, WarnsOfOptionsThatOnlyValkey92Has) {
+  const std::string own = "cluster: {nodes: [{target: {node: 3}, config: {";
+  for (const std::string option :
+       {"cluster-replica-priority: 5", "cluster-replica-no-failover: if-empty"}) {
+    const std::string text = own + option + "}}]}\n";
+    EXPECT_TRUE(WarningsOf("rules: valkey-9.2\n" + text).empty());
+    EXPECT_EQ(WarningsOf("rules: redis-8.12\n" + text).size(), 1u);
+    const std::vector<Diagnostic> rollback = WarningsOf(
+        text +
+        "timeline: [{at: 20s, for: 1s, fault: shutdown, target: {node: 0}, rules: valkey-9.1}]\n");
+    EXPECT_EQ(
+        std::ranges::count_if(rollback,
+                              [](const Diagnostic& warning) {
+                                return warning.message.ends_with("under the rules of valkey-9.1");
+                              }),
+        1);
+  }
+  EXPECT_TRUE(
+      WarningsOf("rules: valkey-9.1\n" + own + "cluster-replica-no-failover: yes}}]}\n").empty());
+}
+
 TEST(LoaderTest, WarnsOfSlotsWithoutAnOwner) {
   const auto warnings = [](const std::string& slots) {
     return WarningsOf("cluster: {start: {cluster_nodes: \"" + std::string(40, 'a') +

@@ -72,6 +72,8 @@ TEST_F(NewCliTest, ErrorsNameTheOptionAndNoGeneratedLine) {
       {"--replicas 20000", "--replicas: "},
       {"--node-timeout 100.5", "--node-timeout: "},
       {"--node-timeout 9d", "--node-timeout: "},
+      {"--server-version 10.0.0", "--server-version: '10.0.0' is ambiguous"},
+      {"--server-version unstable", "--server-version: 'unstable' is ambiguous"},
       {"--server-version 8.0", "--server-version: '8.0' is ambiguous"}};
   for (const auto& [options, message] : mistakes) {
     const Result result = Run("new " + options);
