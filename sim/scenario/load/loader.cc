@@ -89,7 +89,7 @@ void WarnOfNewerOptions(const TreeNode& root, const Scenario& scenario, Diagnost
   for (const NodeOverride& over : scenario.overrides)
     names.insert(over.rules.value_or(scenario.rules));
   for (const TimelineItem& item : scenario.timeline)
-    names.insert(item.rules.value_or(scenario.rules));
+    names.insert(item.pod.rules.value_or(scenario.rules));
   for (const std::string& name : names) {
     if (const std::optional<Rules> rules = FindRules(name)) WarnOfNewerOptions(root, *rules, sink);
   }
