@@ -286,6 +286,19 @@ class Process(Operations):
         with self.assertRaisesRegex(Reply, f"REDIRECT 127.0.0.1:{replica.port}"):
             writer.read()
 
+    def test_a_failover_does_not_move_the_offset_that_the_replica_must_reach(self):
+        primary, replica = self.pair()
+        replica.pause()
+        primary("SET", "key", 1)
+        primary("CONFIG", "SET", "repl-ping-replica-period", 3600)
+        offset = info(primary, "master_repl_offset")
+        primary("FAILOVER", "TIMEOUT", 200)
+        until(lambda: info(primary, "master_failover_state") == "no-failover", "the timeout")
+        self.assertEqual(info(primary, "master_repl_offset"), offset)
+        replica.resume()
+        primary("FAILOVER")
+        until(lambda: replica.role == "master", "the failover")
+
     def test_every_valkey_command_is_served_or_listed_in_the_manual(self):
         root = pathlib.Path(case.HERE).parents[1]
         manual = (root / "tools/manual/server/differences.md").read_text(encoding="utf-8")

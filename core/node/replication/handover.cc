@@ -82,7 +82,6 @@ void Handover::Run(Call& call) {
   order_ = std::move(order);
   stage_ = Stage::kWaitsForReplica;
   deadline_ = order_.timeout_ms == 0 ? kNever : call.data.now.mono + Millis(order_.timeout_ms);
-  next_question_ = call.data.now.mono;
   log_.Notice({DataEventType::kFailoverRequested, EventVariant(order_.ip.empty())},
               "FAILOVER requested" + (order_.ip.empty() ? "" : " to " + order_.ip + ":") +
                   (order_.ip.empty() ? "" : std::to_string(order_.port)));
@@ -106,14 +105,11 @@ void Handover::Step(DataState* data, PrimaryLink* primary) {
     if (follower.acknowledged != data->log.end()) continue;
     return Ask(follower.address, follower.port, data, primary);
   }
-  if (now >= deadline_) {
-    if (order_.force) return Ask(order_.ip, order_.port, data, primary);
-    return End("aborted because no replica caught up in time", data);
-  }
-  // The question is a part of the stream, so it is not asked all the time.
-  if (now < next_question_) return;
-  next_question_ = now + Seconds(1);
-  data->acknowledgement_wanted = true;
+  // Replicas acknowledge every second. REPLCONF GETACK would not hasten that: it becomes a part of
+  // the stream, and its answer is the offset before it.
+  if (now < deadline_) return;
+  if (order_.force) return Ask(order_.ip, order_.port, data, primary);
+  End("aborted because no replica caught up in time", data);
 }
 
 void Handover::Ask(const std::string& ip, uint16_t port, DataState* data, PrimaryLink* primary) {

@@ -54,7 +54,6 @@ class Handover {
   Stage stage_ = Stage::kNone;
   Order order_;
   Instant deadline_;
-  Instant next_question_;
 };
 
 }  // namespace gossamer::server
