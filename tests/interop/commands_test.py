@@ -372,7 +372,6 @@ R: CLUSTER REPLICATE R
 R: CLUSTER REPLICATE UNKNOWN
 R: CLUSTER REPLICAS R
 R: CLUSTER FAILOVER x
-R: CLUSTER ADDSLOTS 1
 R: CLUSTER SET-CONFIG-EPOCH 9
 R: CLUSTER COUNTKEYSINSLOT 1
 R: FLUSHALL
@@ -399,6 +398,7 @@ P2: CLUSTER SETSLOT 0 STABLE
 """
 
 DIFFERENT_IN_CLUSTER = [
+    ("R: CLUSTER ADDSLOTS 1", "ERR Please use ADDSLOTS/DELSLOTS only with primaries.", "Valkey 9.2"),
     ("R: CLUSTER FAILOVER FORCE x", "ERR syntax error", "Valkey 9.1"),
     ("R: WAIT 1 1", "ERR WAIT cannot be used with replica instances.", "Redis speaks of its release 4.0 as well"),
 ]
