@@ -170,8 +170,10 @@ using D = DataOptions;
 
 absl::Status SetKeyEvents(const Words& words, C* config) {
   const std::optional<uint32_t> kinds = ParseKeyEventKinds(words[0]);
-  if (!kinds)
-    return absl::InvalidArgumentError("letters of A g $ l s h z x e t d m n K E expected");
+  if (!kinds) {
+    return absl::InvalidArgumentError(
+        "Invalid event class character; expected one of A g $ l s h z x e t d p m n K E");
+  }
   config->data.key_events = *kinds;
   return absl::OkStatus();
 }

@@ -84,6 +84,9 @@ class AdminTest(case.Case):
         server = self.start()
         server("EVAL", "server.log(server.LOG_WARNING, ARGV[1])", 0, "one\r\n1:M forged")
         self.assertIn("one  1:M forged", server.log())
+        server("CONFIG", "SET", "log-format", "json")
+        server("EVAL", "server.log(server.LOG_WARNING, ARGV[1])", 0, "one\r\ntwo")
+        self.assertIn(r'"message":"one\r\ntwo"', server.log())
 
     def test_rejected_commands_show_no_password(self):
         server = self.start(slowlog_log_slower_than=0)

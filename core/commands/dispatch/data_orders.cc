@@ -158,6 +158,7 @@ bool HasOnlyForeignKeys(const DataState& data) {
 void TakeOver(std::string history, DataState* data) {
   data->expiring_on_replica.clear();
   data->primary.error.clear();
+  data->primary.last_full_sync_ms = -1;
   if (data->complete && data->Has(Bug::kPromotionKeepsId)) return data->log.ForgetDatabase();
   // An inactive log does not count writes, so its offset cannot say where the former ID ends.
   if (data->complete && !data->log.active())

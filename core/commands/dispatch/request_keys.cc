@@ -48,7 +48,8 @@ bool CrossesDatabases(const Command& command, RequestWords words, DatabaseId dat
 
 std::vector<Key> QueuedKeys(const DataState& data, const Session& session) {
   if (!session.transaction.open()) return {};
-  std::vector<Key> keys = data.keys_of_call;
+  // The conditions of a transaction that has failed are not evaluated.
+  std::vector<Key> keys = session.transaction.failed() ? std::vector<Key>() : data.keys_of_call;
   ForEachQueued(data, session, [&](const Command& command, RequestWords words) {
     ForEachKeyOf(data, command, words, [&keys](const Key& key) { keys.push_back(key); });
   });

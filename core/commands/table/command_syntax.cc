@@ -254,10 +254,9 @@ std::string_view TypeOfValue(std::string_view name) {
   constexpr std::pair<std::string_view, std::string_view> kTypes[] = {
       {"key", "destination key key1 key2 newkey source"},
       {"integer",
-       "bit count db decrement end index index1 index2 length limit milliseconds numfields numids "
-       "numkeys "
-       "numlocal numreplicas port protover rank seconds slot start stop unix-time-milliseconds "
-       "unix-time-seconds"},
+       "bit count db decrement end frequency index index1 index2 length limit milliseconds "
+       "numfields numids numkeys numlocal numreplicas port protover rank seconds slot start stop"},
+      {"unix-time", "unix-time-milliseconds unix-time-seconds"},
       {"double", "height increment latitude longitude radius score timeout weight width"},
       {"pattern", "pattern"}};
   for (const auto& [type, names] : kTypes) {

@@ -195,7 +195,7 @@ void Restore(Call& call) {
   Expiry expiry;
   const int64_t from = options.absolute ? 0 : call.now_ms();
   if (*ttl != 0 && __builtin_add_overflow(*ttl, from, &expiry.unix_ms)) {
-    return call.reply.Error("ERR Invalid TTL value, must be >= 0");
+    return call.reply.Error("ERR invalid expire time in 'restore' command");
   }
   Changed(call);
   call.reply.Simple("OK");

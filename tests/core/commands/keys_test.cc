@@ -121,7 +121,7 @@ TEST(Keys, ARestoredKeyNeedsAPossibleExpiry) {
   std::string bytes;
   AppendDumpPayload(*rig.data.keys.Find({0}, rig.data.keys.KeyOf("a")), &bytes);
   EXPECT_EQ(rig.Run({"RESTORE", "b", "9223372036854775807", bytes}),
-            "ERR Invalid TTL value, must be >= 0");
+            "ERR invalid expire time in 'restore' command");
   EXPECT_EQ(rig("EXISTS b"), "0");
 }
 

@@ -395,6 +395,13 @@ TEST(ClusterSetSlot, ATransactionSendsItToReplicasWithoutWaiting) {
   EXPECT_EQ(node.Logged(), "");
 }
 
+TEST(ClusterExec, AFailedTransactionIsAbortedWhereverItsConditionsAre) {
+  MigrationNode node(1);
+  node("MULTI");
+  EXPECT_EQ(node("SET a 1"), "MOVED 15495 a:1");
+  EXPECT_THAT(node("EXEC IFEQ a 1"), testing::StartsWith("EXECABORT"));
+}
+
 TEST(ClusterScan, ItsCursorIsNotTrackedAsAKey) {
   MigrationNode node(0);
   node("CLIENT TRACKING ON");

@@ -59,6 +59,13 @@ TEST(PrimaryStreamTest, StopsBeforeWhatItCannotApply) {
   }
 }
 
+TEST(PrimaryStreamTest, APromotionForgetsHowLongTheLastFullSyncTook) {
+  CommandRig replica;
+  replica.data.primary.last_full_sync_ms = 7;
+  TakeOver(std::string(40, 'b'), &replica.data);
+  EXPECT_EQ(replica.data.primary.last_full_sync_ms, -1);
+}
+
 TEST(PrimaryStreamTest, ASynchronousReplicaAcknowledgesNothingUntilItsLogHasTheTerm) {
   CommandRig replica;
   replica.data.commit.followed_term = 2;

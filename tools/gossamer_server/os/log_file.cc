@@ -93,8 +93,9 @@ bool LogFile::Reopen() {
 
 void LogFile::Write(LogLevel level, std::string_view text) {
   if (level < level_) return;
-  std::string message = WithRunbookPath(text);
-  // A line break in a client's text would let it forge a record.
+  const std::string whole = WithRunbookPath(text);
+  // A line break in a client's text would let it forge a record. JSON escapes it instead.
+  std::string message = whole;
   std::ranges::replace_if(message, [](char c) { return c == '\n' || c == '\r'; }, ' ');
   const auto rank = static_cast<size_t>(level);
   const std::string pid = std::to_string(::getpid());
@@ -113,7 +114,7 @@ void LogFile::Write(LogLevel level, std::string_view text) {
     case LogFormat::kJson:
       line = "{\"pid\":" + pid + ",\"role\":" + LogField(role) +
              ",\"timestamp\":" + LogField(stamp) + ",\"level\":" + LogField(name) +
-             ",\"message\":" + LogField(message) + "}";
+             ",\"message\":" + LogField(whole) + "}";
       break;
   }
   line += '\n';
