@@ -107,7 +107,7 @@ TEST(CommandTable, WhatIsNotServedStandsInTheManual) {
     std::ranges::replace(name, '|', ' ');
     EXPECT_NE(manual.find("`" + name + "`"), std::string::npos) << name;
   }
-  EXPECT_NE(rig("LOLWUT").find("Valkey ver. 9.1"), std::string::npos);
+  EXPECT_NE(rig("LOLWUT").find("Valkey ver. 9.2"), std::string::npos);
 }
 
 std::string KeysOf(std::string_view line) {
@@ -174,6 +174,15 @@ int FewestArguments(const ArgumentSyntax& syntax) {
     count = syntax.type == "oneof" ? std::min(count, FewestArguments(part))
                                    : count + FewestArguments(part);
   return count + (syntax.token.empty() ? 0 : 1);
+}
+
+TEST(CommandSyntaxTest, HasTheTypesAndBlocksOfValkey) {
+  const CommandRig r;
+  const std::vector<ArgumentSyntax> arguments = ArgumentsOf(*r.data.commands.Find("hexpireat"));
+  ASSERT_EQ(arguments.size(), 4u);
+  EXPECT_EQ(arguments[1].type, "unix-time");
+  EXPECT_EQ(arguments[3].token, "FIELDS");
+  EXPECT_EQ(arguments[3].parts.size(), 2u);
 }
 
 TEST(CommandSyntaxTest, AgreesWithTheArityOfEveryCommand) {
