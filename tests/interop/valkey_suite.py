@@ -144,7 +144,7 @@ def reword(path):
     text = path.read_bytes()
     for theirs, ours in (LOG_WORDS | FORK_COMMANDS).items():
         text = text.replace(theirs.encode(), ours.encode())
-    if path.stem == "dual-channel-replication":
+    if path.stem in ("dual-channel-replication", "full-sync-time"):
         # These tests count on a full sync after a promotion, where a replica of ours goes back to its primary's stream if it can.
         text = re.sub(rb"(\$replica\d?) replicaof no one", rb"\g<0>; \1 debug change-repl-id", text)
     path.write_bytes(text)
