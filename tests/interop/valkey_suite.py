@@ -28,10 +28,10 @@ COLUMNS = ("pass", "unlisted", *KINDS)
 UNIT_TIMEOUT_S = 1800
 # With more, bus ports would be among those that the kernel gives to outgoing connections.
 PORTS = 1500
-# These steer Valkey's fork or its background work, or wait for them. Outside of a test, their error would end the unit.
+# These steer Valkey's fork, timers or background work, or wait for them. Outside of a test, their error would end the unit.
 FORK_COMMANDS = {"debug pause-after-fork": "echo", "debug delay-rdb-client-free-seconds": "echo",
                  "wait_process_paused [srv -1 pid]": "list", 'wait_for_log_messages 0 {"*Done loading RDB*"} $replica_loglines': "list",
-                 "r debug sweep-tracking-table": "after 1000"}
+                 "r debug sweep-tracking-table": "after 1000", "debug cluster-failover-delay": "echo"}
 # Tests that look for a line of Valkey's log look for our line about the same event.
 LOG_WORDS = {
     "AOF background was scheduled": "its first rewrite is scheduled",
@@ -54,6 +54,7 @@ LOG_WORDS = {
     "Replica generated a reply to command": "Disconnecting a replica that sent the command",
     "', disconnecting it: ": "': ",
     "Start of election delayed for 0 milliseconds": "starts in 0 ms",
+    "Start of election delayed for*": "Election for the failed primary*starts in*",
     "Start of election": "Election for the failed primary",
     "This is the best ranked replica and can initiate the election immediately": "), as the best ranked replica",
     "Timeout connecting to the PRIMARY": "Connection with primary lost: no data",
