@@ -28,10 +28,10 @@ COLUMNS = ("pass", "unlisted", *KINDS)
 UNIT_TIMEOUT_S = 1800
 # With more, bus ports would be among those that the kernel gives to outgoing connections.
 PORTS = 1500
-# These steer Valkey's fork or its background work, or wait for them. Outside of a test, their error would end the unit.
+# These steer Valkey's fork, timers or background work, or wait for them. Outside of a test, their error would end the unit.
 FORK_COMMANDS = {"debug pause-after-fork": "echo", "debug delay-rdb-client-free-seconds": "echo",
                  "wait_process_paused [srv -1 pid]": "list", 'wait_for_log_messages 0 {"*Done loading RDB*"} $replica_loglines': "list",
-                 "r debug sweep-tracking-table": "after 1000"}
+                 "r debug sweep-tracking-table": "after 1000", "debug cluster-failover-delay": "echo"}
 # Tests that look for a line of Valkey's log look for our line about the same event.
 LOG_WORDS = {
     "AOF background was scheduled": "its first rewrite is scheduled",
@@ -54,6 +54,7 @@ LOG_WORDS = {
     "Replica generated a reply to command": "Disconnecting a replica that sent the command",
     "', disconnecting it: ": "': ",
     "Start of election delayed for 0 milliseconds": "starts in 0 ms",
+    "Start of election delayed for*": "Election for the failed primary*starts in*",
     "Start of election": "Election for the failed primary",
     "This is the best ranked replica and can initiate the election immediately": "), as the best ranked replica",
     "Timeout connecting to the PRIMARY": "Connection with primary lost: no data",
@@ -72,6 +73,7 @@ LOG_WORDS = {
     "time out exceeded, failing over.": "was asked to take over",
     "Failover target rejected psync request": "FAILOVER refused by the replica",
     "crashed by signal": "SIG* received",
+    "Currently unable to failover*Replication offset is 0": "it has none of its primary's data",
     # The end of a server.
     "Errors trying to shut down": "Shutdown refused",
     "Lagging replica": "Replicas that are missing recent writes",
@@ -99,6 +101,11 @@ LOG_WORDS = {
     "The AOF manifest file contains too long line": "a line of .* bytes",
     "Unknown AOF file type": "no type",
     "Unknown type or opcode when loading DB. Unrecoverable error, aborting now.": "cannot load*unknown type",
+    "inline command*not a replicable write": "among the keys; expected a command that writes",
+    "Invalid or unsupported RDB stream envelope": "cannot load",
+    "Corrupt streaming-compressed RDB input": "cannot load",
+    "rdbGenericLoadStringObject failed allocating": "RESTORE rejected a corrupt value",
+    "rdbLoadLzfStringObject failed allocating": "RESTORE rejected a corrupt value",
     "Zipmap integrity check failed": "RESTORE rejected a corrupt value",
     "Zset ziplist integrity check failed": "RESTORE rejected a corrupt value",
     "*integrity check failed*": "*RESTORE rejected a corrupt value*",
@@ -138,7 +145,7 @@ def reword(path):
     text = path.read_bytes()
     for theirs, ours in (LOG_WORDS | FORK_COMMANDS).items():
         text = text.replace(theirs.encode(), ours.encode())
-    if path.stem == "dual-channel-replication":
+    if path.stem in ("dual-channel-replication", "full-sync-time"):
         # These tests count on a full sync after a promotion, where a replica of ours goes back to its primary's stream if it can.
         text = re.sub(rb"(\$replica\d?) replicaof no one", rb"\g<0>; \1 debug change-repl-id", text)
     path.write_bytes(text)
