@@ -12,7 +12,7 @@
 version: 1
 name: circle_of_siblings
 about: Replicas of a new shard follow their primary, not each other.
-seed: 84
+seed: 36
 cluster:
   shards: 3
   replicas_per_shard: 3

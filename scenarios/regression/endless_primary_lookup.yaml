@@ -11,7 +11,7 @@
 version: 1
 name: endless_primary_lookup
 about: Replicas form no cycle in which a lookup of their primary never ends.
-seed: 37
+seed: 72
 cluster:
   shards: 1
   replicas_per_shard: 11

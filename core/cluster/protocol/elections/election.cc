@@ -182,8 +182,10 @@ bool MayForceVotes(const Turn& t) {
   if (s.rules.forced_votes == ForcedVotes::kAlways || s.rules.bugs.Has(Bug::kRetryForcesVotes))
     return true;
   const int64_t age_ms = t.ms - s.peers.moment(s.my_primary(), Moment::kFail);
+  // A process that is gone accepts no writes, whatever the voters have heard of it.
+  const bool harmless = age_ms <= kNewFailMs || s.peers.Refuses(s.my_primary());
   return age_ms <= 2 * s.timeout_ms() &&
-         (s.rules.forced_votes == ForcedVotes::kWhileFailLasts || age_ms <= kNewFailMs);
+         (s.rules.forced_votes == ForcedVotes::kWhileFailLasts || harmless);
 }
 
 // REQUIRES: an election is planned.

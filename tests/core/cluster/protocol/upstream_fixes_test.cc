@@ -74,6 +74,17 @@ TEST_P(Valkey92Test, OnlyANewFailForcesVotes) {
   EXPECT_FALSE(LastRequestForces());
 }
 
+TEST_P(Valkey92Test, VotesAgainstAPrimaryThatIsGoneAreForcedForLonger) {
+  FailMyPrimary();
+  c.node().OnLinkDown(c.now(), c.out_link(a), LinkError::kRefused, &c.effects());
+  c.Advance(Seconds(2));
+  Turn t = c.turn();
+  RestartElection(t);
+  c.EndBatch();
+  ASSERT_EQ(c.Events(EventType::kElectionStarted).size(), 2u);
+  EXPECT_TRUE(LastRequestForces());
+}
+
 TEST_P(Valkey92Test, PriorityRanksAfterTheOffsetAndBeforeTheName) {
   const NodeKey later = c.AddReplica("z", a);
   EXPECT_EQ(ReplicaRank(c.s()), 0);
