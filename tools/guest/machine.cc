@@ -237,11 +237,17 @@ void Machine::RunSlice(Thread* thread) {
 }
 
 bool Machine::Run(Thread* thread, int64_t most_calls) {
+  // A server that only asks for events again and again has left them to another thread.
+  constexpr int kMostPollsInARow = 8;
+  int polls = 0;
   for (const int64_t limit = calls_ + most_calls; calls_ < limit;) {
     if (thread->ended() || (failure_ && !takes_backtrace_) || Delay(thread) || !Attempt(thread))
       return true;
     HostProcess::Resume(thread->channel);
+    const int64_t before = calls_;
     Await(thread);
+    polls = !thread->ended() && calls_ == before && WaitsForEvents(*thread) ? polls + 1 : 0;
+    if (polls > kMostPollsInARow && !kernel_.is_application && OthersCanRun(*thread)) break;
   }
   return thread->ended() || failure_.has_value();
 }
