@@ -333,8 +333,10 @@ bool ClusterWatch::Follow(NodeKey named, Event* event) {
       event->epoch = s.election.epoch;
       event->value = s.election.votes;
       return std::exchange(s.election.reason, CantFailover::kExpired) != CantFailover::kExpired;
-    case EventType::kCantFailover:
-      return std::exchange(s.election.reason, CantFailover::kDataAge) != CantFailover::kDataAge;
+    case EventType::kCantFailover: {
+      const auto reason = static_cast<CantFailover>(event->value);
+      return std::exchange(s.election.reason, reason) != reason;
+    }
     case EventType::kManualFailoverStarted:
       s.manual_failover = {.end = (now() + s.options.manual_failover_timeout).us / 1000,
                            .replica = kNoKey,

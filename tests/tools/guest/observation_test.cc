@@ -82,7 +82,7 @@ TEST(LogEventsTest, ReadsNodesEpochsAndReasons) {
   EXPECT_EQ(read("Failover auth denied to <A>: already voted for epoch 4")->event.value,
             static_cast<int64_t>(VoteRefusal::kAlreadyVoted));
   EXPECT_EQ(read("Failover election for epoch 7 cannot reach quorum 2")->event,
-            (Event{.type = EventType::kElectionRestarted, .epoch = {7}}));
+            (Event{.type = EventType::kElectionRestarted, .epoch = {7}, .value = 1}));
   EXPECT_EQ(read("Ready to accept connections"), std::nullopt);
 }
 
