@@ -355,7 +355,14 @@ bool CopyTracker::HasCause(const LogEntry& promotion) const {
   const bool after_fault = std::ranges::any_of(log_.faults(), [&](const Fault& fault) {
     return fault.from <= until && from <= fault.EffectEnd();
   });
-  return after_fault || primary == kNoNode ||
+  // A primary that still loads its files gives no sample, and its peers may hear nothing either.
+  bool was_loading = false;
+  for (const LogEntry& entry : log_.entries()) {
+    if (entry.node != primary || entry.at > until) continue;
+    if (entry.kind == kStart) was_loading = true;
+    if (entry.kind == kSample && entry.at < from) was_loading = false;
+  }
+  return after_fault || was_loading || primary == kNoNode ||
          guarantees_.WhyMayStarve(log_, kNoNode, kNoNode, from, until) ||
          log_.Count({kFailoverCommand, kForcedFailoverCommand, kShutdownCommand, kStateDeleted},
                     primary, from, until) > 0;

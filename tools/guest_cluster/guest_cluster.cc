@@ -54,6 +54,8 @@ GuestCluster::GuestCluster(const sim::GuestWorld& world, const BinarySet& binari
     streams_.set_buffer_bytes(static_cast<size_t>(workload->socket_buffer_bytes));
   operators_.set_databases(DatabasesOf(*world.scenario));
   streams_.set_tap_source([this] { return output_checks_.NewTap(); });
+  output_checks_.WatchScripts(
+      std::bind_front(&MigrationBugs::OnCommandAfterScript, &migration_bugs_));
   // Clients know only the passwords in a scenario's workload.
   const bool has_users = std::ranges::any_of(directives_, [&world](const Directives& one) {
     return one.contains("user") || (one.contains("requirepass") && !world.scenario->workload);

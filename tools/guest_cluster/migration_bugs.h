@@ -27,9 +27,18 @@ class MigrationBugs {
     if (has("Slot migration {name: ")) first_migrated_at_.emplace(node, at);
     if (has("operation: export") && has("failover-granted -> ") && !has("-> success"))
       first_resumed_at_ = std::min(first_resumed_at_, at);
+    if (has("operation: export") && has("-> snapshotting")) exports_until_[node] = kNever;
+    if (has("operation: export") && has("} finished. ") && exports_until_.contains(node))
+      exports_until_[node] = std::min(exports_until_[node], at);
     if (!text.starts_with(kCreated)) return;
     last_jobs_[node] = text.substr(kCreated.size(), kNameBytes);
     first_migrated_at_.emplace(node, at);
+  }
+
+  // The node has run a transaction, sent at that time, in which a command follows an EVAL.
+  void OnCommandAfterScript(Instant sent_at, uint32_t node) {
+    if (exports_until_.contains(node) && sent_at <= exports_until_.at(node))
+      first_skipped_at_ = std::min(first_skipped_at_, sent_at);
   }
 
   // These return the name of the bug, or an empty string.
@@ -43,6 +52,7 @@ class MigrationBugs {
   std::string_view OfLosses(Instant at, uint32_t node) const {
     if (!HasMigrated(at, node)) return "";
     if (first_resumed_at_ <= at) return "source_resumes_after_handover";
+    if (first_skipped_at_ <= at) return "export_skips_after_script";
     return uses_databases_ ? "export_omits_select" : "";
   }
   // The node has logged that it cannot follow a stream. A primary passes itself as `primary`.
@@ -60,7 +70,9 @@ class MigrationBugs {
     // A command in the wrong database is well-formed.
     const bool fails_on_values =
         has("== CRITICAL ==") && !has("unknown command") && !has("wrong number of arguments");
-    return fails_on_values ? OfCopies(at, node) : "";
+    if (!fails_on_values) return "";
+    const bool lacks_a_write = has("slot-import-target") && first_skipped_at_ <= at;
+    return lacks_a_write ? "export_skips_after_script" : OfCopies(at, node);
   }
 
  private:
@@ -70,7 +82,9 @@ class MigrationBugs {
 
   const bool uses_databases_;
   Instant first_resumed_at_ = kNever;  // a source has given up a migration that its target had won
+  Instant first_skipped_at_ = kNever;  // a source may not have forwarded a write
   // By node.
+  std::map<uint32_t, Instant> exports_until_;
   std::map<uint32_t, Instant> first_migrated_at_;
   std::map<uint32_t, std::string> last_jobs_;  // of an import
 };

@@ -81,7 +81,8 @@ class OutputChecks::Tap final : public sim::ReplyTap {
 
   void OnCommand(std::span<const std::string_view> arguments) override {
     const bool is_fence = arguments.back().starts_with(sim::traffic::kFencePrefix);
-    sent_.push_back({CommandName(arguments), is_fence ? std::string(arguments.back()) : ""});
+    sent_.push_back({CommandName(arguments), is_fence ? std::string(arguments.back()) : "",
+                     owner_.scheduler_.now()});
   }
 
   void OnReply(uint32_t node, const resp::Reply& reply) override {
@@ -100,6 +101,9 @@ class OutputChecks::Tap final : public sim::ReplyTap {
                                        reply.items.size(), " for ", queued.size()));
     }
     for (size_t i = 0; i < queued.size(); ++i) Judge(node, queued[i], reply.items[i]);
+    const auto script = std::ranges::find(queued, "EVAL", &Command::name);
+    if (queued.end() - script > 1 && owner_.script_watch_)
+      owner_.script_watch_(last_.sent_at, node);
   }
 
   void OnProtocolError(uint32_t node, const std::string& error) override {
@@ -121,6 +125,7 @@ class OutputChecks::Tap final : public sim::ReplyTap {
   struct Command {
     std::string name;
     std::string fence;  // the argument of such an ECHO
+    Instant sent_at;
   };
 
   void Judge(uint32_t node, const Command& command, const resp::Reply& reply) {

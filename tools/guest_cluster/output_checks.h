@@ -5,10 +5,12 @@
 #define GOSSAMER_TOOLS_GUEST_CLUSTER_OUTPUT_CHECKS_H_
 
 #include <cstdint>
+#include <functional>
 #include <memory>
 #include <set>
 #include <string>
 #include <string_view>
+#include <utility>
 
 #include "sim/model/common/program_report.h"
 #include "sim/node/resp_client.h"
@@ -27,6 +29,9 @@ class OutputChecks {
       : scheduler_(*scheduler), report_(*report) {}
 
   std::unique_ptr<sim::ReplyTap> NewTap();
+  // `watch` is called for each executed transaction in which a command follows an EVAL.
+  using ScriptWatch = std::function<void(Instant sent_at, uint32_t node)>;
+  void WatchScripts(ScriptWatch watch) { script_watch_ = std::move(watch); }
   // `text` is the line without its prefix. `known_bug` would explain an error in the node's
   // replication stream.
   void OnLog(uint32_t node, bool is_warning, std::string_view text,
@@ -43,6 +48,7 @@ class OutputChecks {
   sim::ProgramReport& report_;
   std::string_view divergence_;  // why the data of two nodes may differ
   std::set<uint32_t> damaged_nodes_;
+  ScriptWatch script_watch_;
 };
 
 }  // namespace gossamer::guest

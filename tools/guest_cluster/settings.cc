@@ -9,6 +9,7 @@
 #include "absl/strings/str_cat.h"
 #include "core/base/strings.h"
 #include "core/base/words.h"
+#include "core/cluster/settings/config_options.h"
 #include "tools/guest/probe.h"
 #include "tools/guest_cluster/start_files.h"
 #include "tools/real_server/directives.h"
@@ -34,6 +35,11 @@ class SettingsQuery {
     Settings settings;
     for (size_t i = 0; const auto& [name, current] : defaults) {
       settings[name] = real::OtherValues(current, refusals[i++].text);
+      // A scenario cannot have the values that only Redis knows for a cluster option.
+      std::erase_if(settings[name], [&name](const std::string& value) {
+        ClusterOptions options;
+        return FindOption(name) != nullptr && !ApplyOption(name, value, &options).ok();
+      });
     }
     if (binary_.HasCountingIoThreads()) settings.erase("io-threads");
     RemoveRefused(defaults, &settings);

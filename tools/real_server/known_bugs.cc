@@ -66,6 +66,8 @@ constexpr KnownBug kKnownBugs[] = {
     {"import_mixes_databases", kCluster, {"9.0.0", "9.0.7, 9.1.3, 9.2.0"}, kNone},
     {"export_omits_select", kCluster, {"9.0.0", "9.0.7, 9.1.3, 9.2.0"}, kNone},
     {"primary_follows_replica", kCluster, {"8.0.0"}, kNone},
+    {"vote_in_priority_poll", kProcess, {"9.2.0"}, kNone},
+    {"export_skips_after_script", kCluster, {"9.0.0"}, kNone},
     {"slotless_primary", kProcess, {"0", "7.2.6, 8.0.0"}, kAll},
 };
 

@@ -7,6 +7,7 @@
 #ifndef GOSSAMER_SIM_CHECK_SAFETY_DURABLE_VOTE_H_
 #define GOSSAMER_SIM_CHECK_SAFETY_DURABLE_VOTE_H_
 
+#include <map>
 #include <string_view>
 
 #include "sim/check/common/checker.h"
@@ -21,6 +22,12 @@ class DurableVote : public Checker {
   }
   void OnVoteSent(Instant at, NodeIndex from, NodeIndex to, const Message& message,
                   const DurableEpochs& durable) override;
+  void OnServerLog(Instant at, NodeIndex node, bool warning, std::string_view line) override;
+
+ private:
+  std::string_view KnownBugOf(Instant at, NodeIndex voter, const DurableEpochs& durable) const;
+
+  std::map<NodeIndex, Instant> granted_at_;  // the last vote in the log of a program
 };
 
 }  // namespace gossamer::sim

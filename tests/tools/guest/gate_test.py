@@ -168,6 +168,11 @@ class Gate(FaultyCase):
         output = self.sim("run", REGRESSIONS / "torn_transaction.yaml", "--binary", REDIS, code=1).stdout
         self.assertIn("known bug torn_transaction", " ".join(output.split()))
 
+    def test_a_transaction_with_a_script_is_named_if_a_migration_loses_its_write(self):
+        scenario = pathlib.Path("tests/fuzz/valkey/export_skips_after_script.yaml").resolve()
+        output = self.sim("run", scenario, "--binary", servers.find_valkey(binary_test.SIM), code=1).stdout
+        self.assertIn("known bug export_skips_after_script", " ".join(output.split()))
+
     def test_a_bug_is_named_only_in_the_versions_that_have_it(self):
         script = self.work / "server"
         for version, is_named in (("9.2.2", True), ("255.255.255", False)):

@@ -118,6 +118,21 @@ TEST(MigrationBugsTest, AStreamErrorIsKnownOnlyWhileTheReplicaLacksTheImport) {
   EXPECT_THAT(bugs.OfLosses({}, 0), IsEmpty());
 }
 
+TEST(MigrationBugsTest, AScriptInATransactionExplainsALossOnlyDuringAnExport) {
+  const auto at = [](int seconds) { return Instant{} + Seconds(seconds); };
+  const std::string job = "Slot migration {name: a, operation: export} ";
+  MigrationBugs bugs(/*uses_databases=*/false);
+  bugs.OnCommandAfterScript(at(1), 0);
+  bugs.OnLog(at(2), 0, job + "state transition: waiting-to-snapshot -> snapshotting");
+  bugs.OnCommandAfterScript(at(3), 1);
+  bugs.OnLog(at(4), 0, job + "finished. State: success");
+  bugs.OnCommandAfterScript(at(5), 0);
+  EXPECT_THAT(bugs.OfLosses(at(6), 0), IsEmpty());
+  bugs.OnCommandAfterScript(at(3), 0);
+  EXPECT_THAT(bugs.OfLosses(at(2), 0), IsEmpty());
+  EXPECT_EQ(bugs.OfLosses(at(6), 0), "export_skips_after_script");
+}
+
 TEST(MigrationBugsTest, SeveralDatabasesExplainOnlyWrongValuesAfterAnImportOfTheNode) {
   MigrationBugs bugs(/*uses_databases=*/true);
   const Instant import_at = Instant{} + Seconds(5);
