@@ -57,6 +57,14 @@ void JudgeShutdown(const ProcessLog& process, CopyVerdict* verdict) {
   }
 }
 
+void ExcuseForNeededCall(const CopyLog& log, CopyVerdict* verdict) {
+  const ApplicationState blame = log.end ? ApplicationState::kFailed : ApplicationState::kStuck;
+  if (!log.process.needed_call || verdict->state != blame) return;
+  verdict->state = ApplicationState::kUndecided;
+  verdict->problem = absl::StrCat("cannot be judged: it may need ", *log.process.needed_call,
+                                  ", which is not simulated; it ", verdict->problem);
+}
+
 }  // namespace
 
 void JudgeProcess(const CopyLog& log, const ServiceTimes& service, CopyVerdict* verdict) {
@@ -65,6 +73,7 @@ void JudgeProcess(const CopyLog& log, const ServiceTimes& service, CopyVerdict* 
     JudgeRestarts(run, verdict);
     if (log.process.http) JudgeHttp(*log.process.http, run, verdict);
   }
+  ExcuseForNeededCall(log, verdict);
   JudgeShutdown(log.process, verdict);
 }
 

@@ -65,6 +65,8 @@ struct ProcessLog {
   // The ends of processes after which the supervisor starts another. They are not in CopyLog::end.
   std::vector<ProgramEnd> restarts;
   bool awaits_restart = false;  // at the end of the run
+  // A call that is not simulated, and that may be why it has ended or has stopped working.
+  std::optional<std::string> needed_call;
   std::optional<HttpLog> http;
   std::optional<Shutdown> shutdown;
   bool has_output = false;

@@ -12,6 +12,7 @@
 #include "sim/measure/outcome.h"
 #include "sim/measure/outcome_text.h"
 #include "sim/model/common/guest_programs.h"
+#include "sim/model/common/program_report.h"
 #include "sim/scenario/expect/default_limits.h"
 #include "sim/scenario/expect/durable_promise.h"
 #include "sim/scenario/expect/run_length.h"
@@ -183,6 +184,12 @@ RunCheck CheckRun(bool complete, const RunReport& report) {
   RunCheck check;
   std::vector<std::string> open;
   if (complete) open = OpenEnds(report);
+  const auto& programs = report.result.programs;
+  const bool needs_call = programs != nullptr && !programs->needed_call.empty();
+  if (needs_call) {
+    open.push_back("a server has failed just after a call that is not simulated: " +
+                   programs->needed_call);
+  }
   if (const uint64_t mismatches = report.result.codec_mismatches; mismatches > 0) {
     check.reasons.push_back(absl::StrCat("the codec changed ", mismatches, " messages"));
   }
@@ -209,7 +216,7 @@ RunCheck CheckRun(bool complete, const RunReport& report) {
     check.verdict = Verdict::kInconclusive;
   }
   check.reasons.insert(check.reasons.end(), open.begin(), open.end());
-  if (!complete) {
+  if (!complete && !needs_call) {
     check.reasons.push_back(
         absl::StrCat("the run ended early: ", ToAbsl(RunEndName(report.result.end))));
   }

@@ -206,11 +206,7 @@ void Machine::RunThreads() {
 void Machine::OnProgramEnded(int wait_status) {
   // As in a container, its child processes end with it.
   Kill();
-  const std::optional<std::string> cause = kernel_.refusals.CauseOfFailure(kernel_.now());
-  if (wait_status == 0 || !cause) return kernel_.environment.OnExit(options_.node, wait_status);
-  kernel_.environment.OnExitAfterRefusal(
-      options_.node, wait_status,
-      absl::StrCat("it fails with the error of ", *cause, ", which is not simulated"));
+  kernel_.environment.OnExit(options_.node, wait_status);
 }
 
 // A loop that makes calls may be waiting for another thread too. One that keeps getting EAGAIN
@@ -273,6 +269,9 @@ std::optional<int64_t> Machine::Execute(Thread* thread) {
   Call call(&kernel_, thread);
   // An I/O thread may poll on behalf of the event loop.
   thread->has_event_loop |= WaitsForEvents(*thread) && call.Int(3) != 0;
+  // A thread that is late may have been about to give up. Only replies show that an application
+  // works.
+  if (!kernel_.is_application && WaitsForEvents(*thread) && !IsLate()) kernel_.refusals.OnWork();
   Result result = InjectError(call);
   if (!result) result = known != nullptr ? known->run(call) : Missing(call);
   if (result == -ENOENT) result = call.missing_file_error;

@@ -45,6 +45,8 @@ class Machine {
   FileSystem& disk() { return kernel_.disk; }
   const FileSystem& disk() const { return kernel_.disk; }
   const ErrorSource& errors() const { return kernel_.errors; }
+  // It still describes a program that has ended.
+  const Refusals& refusals() const { return kernel_.refusals; }
   bool running() const { return !kernel_.processes.empty(); }
   const Options& options() const { return options_; }
   // Returns the clocks that the program has read last.

@@ -131,6 +131,7 @@ void ApplicationCopy::EndMeasurement() {
   phase_ = Phase::kOver;
   machine_.ReportAwaitedSockets();
   if (http_) http_->Stop();
+  if (!log_.end) log_.process.needed_call = CallBehindStandstill(machine_.refusals(), log_, now());
   const std::optional<std::string> service = needs_.LastService();
   // A run that is cut short may only have ended before the program gave up on that service.
   if (!service || now() < Instant{} + world_.scenario->duration) return;
@@ -282,7 +283,7 @@ void ApplicationCopy::OnCall(uint32_t /*machine*/, const CallRecord& call) {
 }
 
 void ApplicationCopy::OnIgnoredCall(uint32_t /*machine*/, std::string_view what) {
-  needs_.OnCall(*world_.log->ignored_calls.insert(EscapeBytes(what)).first, now());
+  world_.log->ignored_calls.insert(EscapeBytes(what));
 }
 
 void ApplicationCopy::OnFileWrite(uint32_t /*machine*/, const std::string& path,
@@ -303,7 +304,7 @@ void ApplicationCopy::OnExit(uint32_t /*machine*/, int wait_status) {
   if (phase_ == Phase::kMeasured)
     return OnEnded(wait_status == 0 ? "" : EndText(wait_status), /*can_restart=*/true);
   if (IsCleanShutdown(wait_status)) return EndShutdown(Result::kClean, EndText(wait_status));
-  const std::optional<std::string> excuse = needs_.Excuse(log_, now());
+  const std::optional<std::string> excuse = Excuse();
   EndShutdown(excuse ? Result::kUnknown : Result::kFailed,
               EndText(wait_status) + (excuse ? ", perhaps because it " + *excuse + "," : ""));
 }
@@ -328,18 +329,27 @@ void ApplicationCopy::OnEnded(const std::string& failure, bool can_restart) {
   using Restart = sim::AppSpec::Restart;
   // Some programs exit with code 0 although they could not start.
   if (!failure.empty() || !wire_.has_connected) {
-    if (const auto excuse = needs_.Excuse(log_, now()))
+    if (const auto excuse = wire_.has_connected ? needs_.Excuse(log_, now()) : Excuse())
       AbortExcused(failure.empty() ? "exits before it has reached the cluster" : failure, *excuse);
   }
+  if (!failure.empty())
+    log_.process.needed_call = CallBehindFailure(machine_.refusals(), log_, now());
   const bool restarts = spec().restart == Restart::kAlways ||
                         (spec().restart == Restart::kOnFailure && !failure.empty());
-  if (!restarts || !can_restart) {
+  // A restart could turn a failure whose cause is unknown into a pass.
+  if (!restarts || !can_restart || log_.process.needed_call) {
     log_.end = {now(), failure};
     return;
   }
   log_.process.restarts.push_back({now(), failure});
   log_.process.awaits_restart = true;
   scheduler().At(now() + spec().restart_delay, [this] { StartProcess(); });
+}
+
+std::optional<std::string> ApplicationCopy::Excuse() const {
+  if (std::optional<std::string> service = needs_.Excuse(log_, now())) return service;
+  const std::optional<std::string> call = CallBehindFailure(machine_.refusals(), log_, now());
+  return call ? std::optional("needs something that is not simulated: " + *call) : std::nullopt;
 }
 
 void ApplicationCopy::AbortExcused(const std::string& what, const std::string& excuse) {

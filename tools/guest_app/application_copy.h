@@ -78,6 +78,8 @@ class ApplicationCopy final : private Environment {
   // `failure` is empty for exit code 0.
   void OnEnded(const std::string& failure, bool can_restart);
   void EndShutdown(sim::app::Shutdown::Result result, const std::string& how);
+  // Returns a clause on the service or the call that may have caused a failure now.
+  std::optional<std::string> Excuse() const;
   // Ends the run, because a difference from the real world may be the cause of `what`.
   void AbortExcused(const std::string& what, const std::string& excuse);
   void Abort(absl::StatusCode code, const std::string& why);

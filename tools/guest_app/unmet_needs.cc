@@ -1,7 +1,8 @@
 #include "tools/guest_app/unmet_needs.h"
 
 #include <algorithm>
-#include <string_view>
+
+#include "core/base/utf8.h"
 
 namespace gossamer::guest {
 namespace {
@@ -12,18 +13,11 @@ constexpr Duration kImmediateReaction = Millis(100);
 // A program has worked without a service if a command succeeds so long after the first refusal.
 constexpr Duration kProofTime = Seconds(1);
 
-// Runtimes try these at every start, or get a success, so they explain no failure.
-bool IsRoutine(std::string_view call) {
-  constexpr std::string_view kPrefixes[] = {
-      "io_uring_setup", "membarrier",          "get_mempolicy",        "mbind",
-      "openat2",        "epoll_pwait2",        "perf_event_open",      "pidfd_open",
-      "splice",         "setsockopt with SO_", "setsockopt with TCP_", "UDP to "};
-  return std::ranges::any_of(kPrefixes, [call](auto prefix) { return call.starts_with(prefix); });
-}
-
 struct WireHistory {
   Instant last_success{kLongAgo};
   std::optional<Instant> last_trouble;
+  // The last success or trouble, apart from connects that the program has given up at once.
+  Instant last_news{kLongAgo};
 };
 
 WireHistory HistoryOf(const sim::app::CopyLog& log, Instant now) {
@@ -41,8 +35,14 @@ WireHistory HistoryOf(const sim::app::CopyLog& log, Instant now) {
       trouble(ended);
     }
   }
+  history.last_news =
+      std::max(history.last_success, history.last_trouble.value_or(Instant{kLongAgo}));
   for (const sim::app::Connection& connection : log.connections) {
-    if (connection.ended_by_peer || !connection.node) trouble(std::min(connection.ended, now));
+    if (!connection.ended_by_peer && connection.node) continue;
+    const Instant ended = std::min(connection.ended, now);
+    trouble(ended);
+    if (connection.ended_by_peer || ended > connection.began + kImmediateReaction)
+      history.last_news = std::max(history.last_news, ended);
   }
   return history;
 }
@@ -50,14 +50,8 @@ WireHistory HistoryOf(const sim::app::CopyLog& log, Instant now) {
 }  // namespace
 
 void UnmetNeeds::OnService(const std::string& explanation, Instant now) {
-  services_.try_emplace(explanation, Refusals{now, now}).first->second.last = now;
+  services_.try_emplace(explanation, Attempts{now, now}).first->second.last = now;
   last_service_ = explanation;
-}
-
-void UnmetNeeds::OnCall(const std::string& what, Instant now) {
-  if (IsRoutine(what)) return;
-  last_call_ = what;
-  last_call_at_ = now;
 }
 
 std::optional<std::string> UnmetNeeds::LastService() const {
@@ -75,9 +69,17 @@ std::optional<std::string> UnmetNeeds::Excuse(const sim::app::CopyLog& log, Inst
     if (is_optional && wire.last_trouble && (cluster_explains || !is_recent)) continue;
     if (excuse == nullptr || explanation == last_service_) excuse = &explanation;
   }
-  if (excuse != nullptr) return *excuse;
-  if (last_call_at_ < now - kReactionTime) return std::nullopt;
-  return "needs something that is not simulated: " + last_call_;
+  return excuse != nullptr ? std::optional(*excuse) : std::nullopt;
+}
+
+std::optional<std::string> CallBehindFailure(const Refusals& refusals, const sim::app::CopyLog& log,
+                                             Instant now) {
+  return refusals.CauseOfFailure(now, HistoryOf(log, now).last_news).transform(EscapeBytes);
+}
+
+std::optional<std::string> CallBehindStandstill(const Refusals& refusals,
+                                                const sim::app::CopyLog& log, Instant now) {
+  return refusals.PrintedSince(HistoryOf(log, now).last_success).transform(EscapeBytes);
 }
 
 }  // namespace gossamer::guest

@@ -10,6 +10,7 @@
 
 #include "core/base/time.h"
 #include "sim/app/application_log.h"
+#include "tools/guest/kernel/refusals.h"
 
 namespace gossamer::guest {
 
@@ -17,28 +18,31 @@ class UnmetNeeds {
  public:
   // `explanation` is a clause whose subject is the application: "connects to ...; the nodes are".
   void OnService(const std::string& explanation, Instant now);
-  // `what` is from Environment::OnIgnoredCall.
-  void OnCall(const std::string& what, Instant now);
 
   // Returns a clause on the service that was refused last, or nothing if none was.
   std::optional<std::string> LastService() const;
 
-  // Returns a clause on what may have caused a failure of the program now, or nothing. That is a
-  // call that has just failed, or a refused service, unless the program has worked without it and
-  // the cluster has given it a reason to fail.
+  // Returns a clause on a refused service that may have caused a failure of the program now, unless
+  // the program has worked without it and the cluster has given it a reason to fail.
   std::optional<std::string> Excuse(const sim::app::CopyLog& log, Instant now) const;
 
  private:
-  struct Refusals {
+  struct Attempts {
     Instant first;
     Instant last;
   };
 
-  std::map<std::string, Refusals> services_;
+  std::map<std::string, Attempts> services_;
   std::string last_service_;
-  std::string last_call_;
-  Instant last_call_at_{kLongAgo};
 };
+
+// Returns the refused call that may have caused a failure of the program now. None does if a
+// command has succeeded since, or if the cluster has given it a later reason to fail.
+std::optional<std::string> CallBehindFailure(const Refusals& refusals, const sim::app::CopyLog& log,
+                                             Instant now);
+// Returns the refused call whose error the program has printed since its last successful command.
+std::optional<std::string> CallBehindStandstill(const Refusals& refusals,
+                                                const sim::app::CopyLog& log, Instant now);
 
 }  // namespace gossamer::guest
 

@@ -460,6 +460,7 @@ bool GuestCluster::TearsWrite(uint32_t node) const { return host(node).tears_nex
 
 void GuestCluster::OnLog(uint32_t node, std::string_view line) {
   Node& n = nodes_[node];
+  NoteRefusal(&n);
   n.crash.OnLine(line);
   if (n.crash.has_crashed() && n.memory_map.empty()) n.memory_map = n.machine.MemoryMap();
   n.watch->OnLog(line);
@@ -511,15 +512,17 @@ void GuestCluster::OnExit(uint32_t node, int wait_status) {
   if (wait_status == 0 || (wait_status == SIGTERM && n.watch->starting())) return;
   std::string text = n.crash.Text(wait_status);
   if (n.watch->starting() && !n.crash.has_crashed()) text += FileDamageOf(&nodes_[node].machine);
-  const std::string refusal = std::exchange(n.refusal, {});
-  const std::string excuse =
-      refusal.empty() ? WhyMayExit(node, text) : "call that is not simulated";
-  if (!refusal.empty()) text += "; " + refusal;
+  NoteRefusal(&n);
+  std::string excuse = WhyMayExit(node, text);
+  const bool needs_call = excuse.empty() && n.refusal;
+  if (needs_call) excuse = "call that is not simulated";
+  if (needs_call) text += "; perhaps because it needs " + EscapeBytes(*n.refusal);
   const bool had_errors = n.machine.errors().last_error_at() >= n.started_at;
   if (!had_errors && !n.has_damaged_files &&
       (n.crash.rejects_configuration() || (!begun_ && !n.crash.has_crashed()))) {
     return EndRun(node, absl::InvalidArgumentError(n.binary->program.Text() + " " + text));
   }
+  if (needs_call) EndForNeededCall(*n.refusal);
   Report({now(),
           {node},
           /*hangs=*/false,
@@ -585,9 +588,7 @@ void GuestCluster::EndRun(uint32_t node, const absl::Status& error) {
   const std::string when = begun_ ? absl::StrCat(" at ", now().us, "us") : " at its start";
   world_.result->error.Update(
       {error.code(), absl::StrCat("node ", node, when, ": ", error.message())});
-  world_.run.queue->Add(
-      std::max(now(), Instant{}), sim::kWorldActor, sim::kWorldActor,
-      {.data = static_cast<uint64_t>(sim::RunEnd::kInterrupted), .kind = sim::kind::kEnd});
+  ScheduleEnd(sim::RunEnd::kInterrupted);
 }
 
 }  // namespace gossamer::guest

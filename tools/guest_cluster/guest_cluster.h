@@ -3,6 +3,7 @@
 #ifndef GOSSAMER_TOOLS_GUEST_CLUSTER_GUEST_CLUSTER_H_
 #define GOSSAMER_TOOLS_GUEST_CLUSTER_GUEST_CLUSTER_H_
 
+#include <algorithm>
 #include <cstdint>
 #include <deque>
 #include <functional>
@@ -14,6 +15,7 @@
 
 #include "core/base/utf8.h"
 #include "sim/clients/operators.h"
+#include "sim/model/common/kinds.h"
 #include "sim/model/host/guests.h"
 #include "tools/guest/host/core_binding.h"
 #include "tools/guest/machine.h"
@@ -88,8 +90,8 @@ class GuestCluster final : public sim::Guests, private Environment, private Topo
     const Binary* binary = nullptr;
     std::unique_ptr<NodeWatch> watch;
     real::CrashLog crash;
-    std::string refusal;     // see OnExitAfterRefusal
-    std::string memory_map;  // from the beginning of a crash
+    std::optional<std::string> refusal;  // see NoteRefusal
+    std::string memory_map;              // from the beginning of a crash
     Instant started_at;
     bool started_on_full_disk = false;
     bool found_corrupt_file = false;
@@ -119,15 +121,25 @@ class GuestCluster final : public sim::Guests, private Environment, private Topo
   void OnLog(uint32_t node, std::string_view line) override;
   void OnExit(uint32_t node, int wait_status) override;
   void OnFailure(uint32_t node, const Failure& failure) override;
-  void OnExitAfterRefusal(uint32_t node, int wait_status, const std::string& why) override {
-    nodes_[node].refusal = why;
-    OnExit(node, wait_status);
-  }
   void OnIgnoredCall(uint32_t node, std::string_view what) override {
     // A crash report tries calls that the program otherwise does not need.
     if (!nodes_[node].crash.has_crashed()) report_.not_simulated.insert(EscapeBytes(what));
   }
   void OnBlocked(uint32_t node) override;
+  // Notes the refused call that would explain a failure. Only one from before a crash report does.
+  void NoteRefusal(Node* n) {
+    if (!n->crash.has_crashed()) n->refusal = n->machine.refusals().CauseOfFailure(now());
+  }
+  // What the cluster does without that node is no fault of the program, so the run ends.
+  void EndForNeededCall(const std::string& call) {
+    if (!report_.needed_call.empty() || finished_) return;
+    report_.needed_call = EscapeBytes(call);
+    ScheduleEnd(sim::RunEnd::kStopAt);
+  }
+  void ScheduleEnd(sim::RunEnd how) {
+    world_.run.queue->Add(std::max(now(), Instant{}), sim::kWorldActor, sim::kWorldActor,
+                          {.data = static_cast<uint64_t>(how), .kind = sim::kind::kEnd});
+  }
 
   const sim::Servers& servers() const { return *world_.servers; }
   Instant now() const { return scheduler_.now(); }

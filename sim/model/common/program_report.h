@@ -29,6 +29,8 @@ struct ProgramReport {
   HistoryVerdict group_settles;
   // The system calls and options that have failed or had no effect, because they are not simulated.
   std::set<std::string> not_simulated;
+  // The first of them that a server has not survived, or empty. The run ends there, undecided.
+  std::string needed_call;
 };
 
 }  // namespace gossamer::sim

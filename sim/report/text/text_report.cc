@@ -272,7 +272,9 @@ std::string ExplainCommand(const RunReport& report, NodeIndex node) {
 std::string ReproduceCommand(const RunReport& report) {
   RunOptions options = OptionsOf(report);
   options.transport = report.transport;
-  if (report.result.end == RunEnd::kStopAt) {
+  // A run that needs a missing call stops there by itself.
+  const bool needs_call = report.result.programs && !report.result.programs->needed_call.empty();
+  if (report.result.end == RunEnd::kStopAt && !needs_call) {
     options.stop_at = report.result.ended_at - Instant{};
   } else if (report.result.end == RunEnd::kMaxEvents) {
     options.max_events = report.result.traffic.events;

@@ -219,15 +219,27 @@ class Failures(Case):
             self.assertRegex(" ".join(failure["backtrace"]), r"Misbehave at faulty_server.cc:1\d")
 
     def test_an_optional_call_is_listed_and_the_run_goes_on(self):
-        server = self.faulty("optional-call")
+        server = self.faulty("call")
         binary = self.report(server)["binary"]
         self.assertEqual((binary["not_simulated"], binary["failures"]), (["io_uring_setup"], []))
         self.assertIn("Not simulated: io_uring_setup", self.sim("run", "s.json", "--binary", server).stdout)
 
-    def test_a_failure_with_the_error_of_a_refused_call_is_exempt(self):
-        (failure,) = self.report(self.faulty("needed-call"))["binary"]["failures"]
-        self.assertEqual(failure["exemption"], "call that is not simulated")
-        self.assertIn("the error of io_uring_setup", failure["text"])
+    def test_a_failure_directly_after_a_refused_call_is_inconclusive(self):
+        for fault in ("call,abort", "call,print,abort", "call,print,exit"):
+            report = self.report(self.faulty(fault), code=3)
+            (failure,) = report["binary"]["failures"]
+            self.assertEqual(failure["exemption"], "call that is not simulated")
+            self.assertIn("needs io_uring_setup", failure["text"])
+
+    def test_a_refused_call_excuses_no_crash_that_comes_later_or_has_begun_before(self):
+        for fault in ("call,print,sleep,abort", "call,print,work,abort", "report-with-call"):
+            (failure,) = self.report(self.faulty(fault), code=1)["binary"]["failures"]
+            self.assertEqual(failure["exemption"], "", fault)
+
+    def test_a_campaign_counts_the_runs_that_need_a_refused_call_and_goes_on(self):
+        output = self.sim("fuzz", "--binary", self.faulty("call,abort"), "--seeds", "1..2", "--nodes", 3, code=3).stdout
+        self.assertRegex(output, r"Inconclusive.*\n  io_uring_setup, in 2 runs")
+        self.assertNotRegex(output, "Nothing broke|incomplete")
 
     def test_a_limit_of_the_kernel_ends_all_seeds_with_one_message(self):
         done = self.sim("run", "s.json", "--binary", self.faulty("stop"), "--seeds", "1..5", code=2)

@@ -375,13 +375,13 @@ print(max(rounds() for _ in range(20)) < 10)
   EXPECT_EQ(result_.log, "True\n");
 }
 
-TEST_F(LinuxTest, AFailureWithTheErrorOfARefusedCallIsNotTheProgramsFault) {
-  Run("result(os.memfd_create, 'a')\nsys.exit('my own fault')");
+TEST_F(LinuxTest, OnlyAFailureSoonAfterARefusedCallIsAttributedToIt) {
+  Run("result(os.memfd_create, 'a')\ntime.sleep(3)\nsys.exit('my own fault')");
   EXPECT_THAT(result_.wait_status, Optional(1 << 8));
+  EXPECT_EQ(result_.needed_call, std::nullopt);
   world_.application_node = {};
   Run("os.memfd_create('a')");
-  EXPECT_EQ(result_.wait_status, std::nullopt);
-  EXPECT_EQ(failure(), "it fails with the error of memfd_create, which is not simulated");
+  EXPECT_EQ(result_.needed_call, "memfd_create");
 }
 
 }  // namespace

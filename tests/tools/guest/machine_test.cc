@@ -121,13 +121,10 @@ TEST(MachineTest, AHangIsReportedWithABacktrace) {
 }
 
 TEST(MachineTest, WhatIsNotSimulatedIsNamedAndIsNoFaultOfTheGuest) {
-  for (const auto& [mode, text] :
-       {std::pair("needed-call", "the error of system call 999, which is not simulated"),
-        std::pair("count-for-thread", "preemption is not simulated")}) {
-    const Failure failure = FailureOf(mode);
-    EXPECT_EQ(failure.kind, Failure::Kind::kUnsupported) << mode;
-    EXPECT_THAT(failure.text, HasSubstr(text));
-  }
+  EXPECT_EQ(RunGuest("needed-call").needed_call, "system call 999");
+  const Failure failure = FailureOf("count-for-thread");
+  EXPECT_EQ(failure.kind, Failure::Kind::kUnsupported);
+  EXPECT_THAT(failure.text, HasSubstr("preemption is not simulated"));
 }
 
 TEST(MachineTest, AnOptionalCallIsListedOnceAndTheProgramGoesOn) {

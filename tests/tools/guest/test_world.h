@@ -31,6 +31,7 @@ class TestWorld final : public Environment, private sim::Servers {
     std::string log;
     std::optional<int> wait_status;
     std::optional<Failure> failure;
+    std::optional<std::string> needed_call;  // see Refusals::CauseOfFailure
     // Ignored calls, and of an application also unknown names and what happens to its connections.
     std::vector<std::string> events;
   };
@@ -122,7 +123,10 @@ class TestWorld final : public Environment, private sim::Servers {
     void OnLog(uint32_t /*node*/, std::string_view line) override {
       node_.log.append(line).append("\n");
     }
-    void OnExit(uint32_t /*node*/, int wait_status) override { node_.wait_status = wait_status; }
+    void OnExit(uint32_t /*node*/, int wait_status) override {
+      node_.wait_status = wait_status;
+      node_.needed_call = world_.application->refusals().CauseOfFailure(scheduler().now());
+    }
     void OnFailure(uint32_t /*node*/, const Failure& failure) override { node_.failure = failure; }
 
     TestWorld& world_;
@@ -142,7 +146,10 @@ class TestWorld final : public Environment, private sim::Servers {
   void OnLog(uint32_t node, std::string_view line) override {
     nodes[node].log.append(line).append("\n");
   }
-  void OnExit(uint32_t node, int wait_status) override { nodes[node].wait_status = wait_status; }
+  void OnExit(uint32_t node, int wait_status) override {
+    nodes[node].wait_status = wait_status;
+    nodes[node].needed_call = machines[node].refusals().CauseOfFailure(queue_.now());
+  }
   void OnFailure(uint32_t node, const Failure& failure) override { nodes[node].failure = failure; }
 
   size_t size() const override { return nodes.size(); }

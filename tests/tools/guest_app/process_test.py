@@ -124,6 +124,47 @@ work(99)"""))
         self.assertEqual(self.application(program(call + "work(3); sys.exit(1)"), code=1)["state"], "failed")
 
 
+class RefusedCalls(Case):
+    # Node 1 is back before a failover, so a client only has to reconnect.
+    def setUp(self):
+        super().setUp()
+        self.blip()
+
+    def blip(self, **app):
+        self.scenario({"at": "1500ms", "for": "500ms", "fault": "kill", "target": {"node": 1}}, duration="10s", app={"grace": "3s", **app})
+
+    def reconnecting(self, before):
+        return program(f"""
+try: work(99)
+except (OSError, AssertionError): pass
+while True:
+    try: {before}; work(99)
+    except (OSError, AssertionError) as error: print(error)
+    time.sleep(0.2)""")
+
+    def test_a_death_at_the_call_is_undecided_even_with_a_supervisor(self):
+        self.blip(restart="on-failure")
+        for death in ("os.memfd_create('a')", "try: os.memfd_create('a')\nexcept OSError: os.abort()"):
+            self.assertEqual(self.application(program("work(1)\n" + death), code=3)["state"], "undecided")
+
+    def test_a_death_after_a_later_success_or_error_of_the_cluster_is_its_own(self):
+        call = "try: os.memfd_create('a')\nexcept OSError as error: print(error)\n"
+        for code in (call + "work(0.2); sys.exit(1)", "work(1); time.sleep(0.6)\n" + call + "work(1)"):
+            self.assertEqual(self.application(program(code), code=1)["state"], "failed")
+
+    def test_a_standstill_is_undecided_only_if_the_error_was_printed_after_the_last_success(self):
+        self.assertEqual(self.application(self.reconnecting("os.memfd_create('a')"), code=3)["state"], "undecided")
+        stuck = program("try: os.memfd_create('a')\nexcept OSError as error: print(error)\ntry: work(99)\nexcept Exception: time.sleep(99)")
+        self.assertEqual(self.application(stuck, code=1)["state"], "never")
+
+    def test_the_options_that_linux_always_has_can_be_read_and_written_back(self):
+        names = "CORK DEFER_ACCEPT KEEPCNT KEEPIDLE KEEPINTVL LINGER2 MAXSEG NODELAY QUICKACK SYNCNT USER_TIMEOUT WINDOW_CLAMP".split()
+        self.application(self.reconnecting(f"""s = socket.socket(); assert s.getsockopt(6, socket.TCP_MAXSEG) == 536; s.connect(node); \
+assert s.getsockopt(6, socket.TCP_MAXSEG) == 1448 and s.getsockopt(6, socket.TCP_CONGESTION, 16).startswith(b"cubic"); \
+assert s.getsockopt(socket.SOL_SOCKET, socket.SO_RCVLOWAT) == 1 and s.getsockopt(0, socket.IP_TTL) == 64; \
+[s.setsockopt(6, name, s.getsockopt(6, name)) for name in (getattr(socket, "TCP_" + name) for name in {names})]"""))
+
+
 class Restarts(Case):
     def test_a_supervisor_brings_it_back(self):
         self.scenario({**KILL, "for": "1s"}, app={"restart": "on-failure", "restart_delay": "3s"},

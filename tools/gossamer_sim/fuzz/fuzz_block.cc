@@ -40,6 +40,7 @@ void FuzzBlock::Add(const FuzzBlock& next) {
   new_observations.insert(next.new_observations.begin(), next.new_observations.end());
   for (const auto& [line, count] : next.changed_lines) changed_lines[line] += count;
   for (const auto& [call, count] : next.not_simulated) not_simulated[call] += count;
+  for (const auto& [call, count] : next.needed_calls) needed_calls[call] += count;
   runs += next.runs;
   virtual_us += next.virtual_us;
   for (size_t i = 0; i < sim::kClasses; ++i) class_runs[i] += next.class_runs[i];

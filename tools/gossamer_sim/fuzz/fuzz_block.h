@@ -76,6 +76,8 @@ struct FuzzBlock {
   std::map<std::string, uint64_t> changed_lines;
   // The runs with each of sim::ProgramReport::not_simulated.
   std::map<std::string, uint64_t> not_simulated;
+  // The runs with each sim::ProgramReport::needed_call.
+  std::map<std::string, uint64_t> needed_calls;
 
   // Adds the block that follows.
   void Add(const FuzzBlock& next);

@@ -296,6 +296,7 @@ void FuzzCampaign::Take(Trial* trial, size_t jobs) {
   }
   if (const auto& programs = report.result.programs) {
     for (const std::string& call : programs->not_simulated) one.not_simulated[call] = 1;
+    if (!programs->needed_call.empty()) one.needed_calls[programs->needed_call] = 1;
   }
   if (const auto& programs = report.result.programs; programs && !programs->changed_lines.empty()) {
     for (const std::string& line : programs->changed_lines) one.changed_lines[line] = 1;

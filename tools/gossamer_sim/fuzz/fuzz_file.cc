@@ -123,6 +123,7 @@ constexpr std::pair<const char*, std::map<std::string, uint64_t> FuzzBlock::*> k
     {"judged_on_base", &FuzzBlock::judged_on_base},
     {"new_observations", &FuzzBlock::new_observations},
     {"not_simulated", &FuzzBlock::not_simulated},
+    {"needed_calls", &FuzzBlock::needed_calls},
     {"changed_lines", &FuzzBlock::changed_lines}};
 
 Json ClassesJson(const FuzzBlock& block) {

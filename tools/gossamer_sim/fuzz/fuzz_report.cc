@@ -94,7 +94,9 @@ void PrintJudgedApplication(const FuzzBlock& found) {
   std::string text = "The application was judged in " + sim::CountText(runs) + " of " +
                      sim::Plural(found.runs, "run") + ".";
   if (runs < found.runs)
-    text += " In the others it sent too few commands, ended early, or the cluster stayed down.";
+    text +=
+        " In the others it sent too few commands, ended early, needed a call that is not "
+        "simulated, or the cluster stayed down.";
   std::printf("\n%s", sim::Wrap(text, 0, 0).c_str());
 }
 
@@ -167,6 +169,8 @@ ExitCode PrintFuzzReport(const FuzzPlan& plan, const FuzzBlock& found, const std
   plan.application.empty() ? PrintIdleCheckers(plan, found) : PrintJudgedApplication(found);
   PrintRunCounts("Not simulated, so these calls have failed or had no effect:",
                  found.not_simulated);
+  PrintRunCounts("Inconclusive, because a server has failed just after one of these calls:",
+                 found.needed_calls);
   PrintRunCounts("Known bugs, which are no findings (see evidence/bugs.md in the manual):",
                  found.known_bugs);
   PrintRunCounts("Violated by the base too (without --against, these are findings):",
@@ -191,13 +195,13 @@ ExitCode PrintFuzzReport(const FuzzPlan& plan, const FuzzBlock& found, const std
     std::printf("\nOf the runs that failed, %llu passed under %s, and %llu failed there too.\n",
                 static_cast<unsigned long long>(differing), against.c_str(),
                 static_cast<unsigned long long>(found.both_failed));
-  } else if (code == ExitCode::kPass && complete) {
+  } else if (code == ExitCode::kPass && complete && found.needed_calls.empty()) {
     const bool clean = found.known_bugs.empty() && found.inherited.empty();
     std::printf("\n%s%s.\n", clean ? "Nothing broke" : "Nothing new broke",
                 MissesChange(found) ? ", but the change was never executed" : "");
   }
   if (!complete) std::printf("\nThe campaign is incomplete.\n");
-  return code;
+  return found.needed_calls.empty() ? code : Worse(code, ExitCode::kInconclusive);
 }
 
 }  // namespace gossamer::tool

@@ -98,7 +98,7 @@ Result ExecuteProgram(Call& call) {
     kernel.refusals.Add(
         "subprocess " + last_part,
         {"'" + last_part + "'", '"' + last_part + '"', last_part + ": ", last_part + " ENOENT"},
-        kernel.now());
+        kernel.now(), /*is_routine=*/true);
     return -ENOENT;
   }
   Executable program = {.path = "",

@@ -46,7 +46,8 @@ Result MakeSocket(Call& call) {
     socket = std::make_shared<RouteSocket>(&call.kernel);
   } else if (family == AF_INET6) {
     // A machine without IPv6 is nothing unusual, so it is not listed.
-    call.kernel.refusals.Add("IPv6", Refusals::TextsOf(EAFNOSUPPORT), call.kernel.now());
+    call.kernel.refusals.Add("IPv6", Refusals::TextsOf(EAFNOSUPPORT), call.kernel.now(),
+                             /*is_routine=*/true);
     return -EAFNOSUPPORT;
   } else {
     return call.Ignored(absl::StrCat("of family ", family, " and type ", type),

@@ -1,11 +1,14 @@
 // The system calls for the options of sockets.
+#include <net/ethernet.h>
 #include <netinet/in.h>
 #include <netinet/tcp.h>
 #include <sys/socket.h>
 #include <sys/syscall.h>
 
 #include <algorithm>
+#include <array>
 #include <climits>
+#include <cstdint>
 #include <optional>
 #include <string>
 
@@ -58,13 +61,34 @@ constexpr InertOption kInertOptions[] = {
     {OptionKey(SOL_SOCKET, SO_BROADCAST), 0},
     {OptionKey(SOL_SOCKET, SO_OOBINLINE), 0},
     {OptionKey(SOL_SOCKET, SO_INCOMING_NAPI_ID), 0},
+    {OptionKey(SOL_SOCKET, SO_PRIORITY), 0},
     {OptionKey(IPPROTO_IP, IP_TOS), 0},
+    {OptionKey(IPPROTO_IP, IP_TTL), 64},
+    {OptionKey(IPPROTO_IP, IP_MTU_DISCOVER), IP_PMTUDISC_WANT},
     {OptionKey(IPPROTO_IP, IP_RECVERR), 0},
     {OptionKey(SOL_SOCKET, SO_RCVBUF), 131'072, "SO_RCVBUF"},
     {OptionKey(SOL_SOCKET, SO_SNDBUF), 16'384, "SO_SNDBUF"},
     {OptionKey(IPPROTO_TCP, TCP_CORK), 0, "TCP_CORK"},
     {OptionKey(IPPROTO_TCP, TCP_QUICKACK), 1, "TCP_QUICKACK"},
+    {OptionKey(IPPROTO_TCP, TCP_LINGER2), 60, "TCP_LINGER2"},
+    {OptionKey(IPPROTO_TCP, TCP_MAXSEG), 536, "TCP_MAXSEG"},
+    {OptionKey(IPPROTO_TCP, TCP_WINDOW_CLAMP), 0, "TCP_WINDOW_CLAMP"},
     {OptionKey(IPPROTO_TCP, TCP_SYNCNT), 6, "TCP_SYNCNT"}};
+
+// An option that keeps the default of Linux. A change is refused, since a program would rely on it.
+struct FixedOption {
+  int key;
+  int value;
+};
+constexpr FixedOption kFixedOptions[] = {{OptionKey(SOL_SOCKET, SO_DEBUG), 0},
+                                         {OptionKey(SOL_SOCKET, SO_DONTROUTE), 0},
+                                         {OptionKey(SOL_SOCKET, SO_MARK), 0},
+                                         {OptionKey(SOL_SOCKET, SO_RCVLOWAT), 1},
+                                         {OptionKey(SOL_SOCKET, SO_SNDLOWAT), 1},
+                                         {OptionKey(SOL_SOCKET, SO_TIMESTAMP), 0},
+                                         {OptionKey(IPPROTO_TCP, TCP_FASTOPEN), 0},
+                                         {OptionKey(IPPROTO_TCP, TCP_FASTOPEN_CONNECT), 0},
+                                         {OptionKey(IPPROTO_TCP, TCP_THIN_LINEAR_TIMEOUTS), 0}};
 
 template <class Option>
 const Option* FindOption(std::span<const Option> options, const Call& call) {
@@ -160,6 +184,14 @@ Result GetTcpOption(Call& call, const TcpSocket& socket) {
       return Give(call, options.accept_deferral_s);
     case OptionKey(IPPROTO_TCP, TCP_INFO):
       return Give(call, socket.Info());
+    case OptionKey(IPPROTO_TCP, TCP_MAXSEG): {
+      const uint32_t segment_bytes = socket.Info().tcpi_snd_mss;
+      return segment_bytes == 0 ? std::nullopt : Give(call, segment_bytes);
+    }
+    case OptionKey(IPPROTO_TCP, TCP_CONGESTION):
+      return Give(call, std::array<char, 16>{"cubic"});
+    case OptionKey(IPPROTO_IP, IP_MTU):
+      return socket.Info().tcpi_snd_mss == 0 ? -ENOTCONN : Give(call, ETHERMTU);
     default:
       return std::nullopt;
   }
@@ -198,6 +230,8 @@ Result GetOption(Call& call, SocketFile& socket) {
   if (tcp == nullptr && call.Int(1) == IPPROTO_TCP) return -EOPNOTSUPP;
   if (const auto* const option = FindOption<InertOption>(kInertOptions, call))
     return Give(call, socket.inert_options.emplace(option->key, option->initial).first->second);
+  if (const auto* const option = FindOption<FixedOption>(kFixedOptions, call))
+    return Give(call, option->value);
   return UnknownOption(call);
 }
 

@@ -120,11 +120,6 @@ class Environment {
   // The program has ended by itself or by Machine::Signal. `wait_status` is as from waitpid.
   virtual void OnExit(uint32_t node, int wait_status) = 0;
   virtual void OnFailure(uint32_t node, const Failure& failure) = 0;
-  // Replaces OnExit if the program has failed because a call was refused; see Refusals. `why` is a
-  // clause that names the call.
-  virtual void OnExitAfterRefusal(uint32_t node, int /*wait_status*/, const std::string& why) {
-    OnFailure(node, {Failure::Kind::kUnsupported, why});
-  }
 
   // Threads have run, and now all are blocked. It may probe the machine.
   virtual void OnBlocked(uint32_t /*node*/) {}

@@ -131,8 +131,12 @@ std::expected<std::string, int> Kernel::Resolve(const Inode* base, const std::st
 }
 
 void Kernel::ReportIgnored(const std::string& what, int error) {
-  if (error != 0) refusals.Add(what, Refusals::TextsOf(error), now());
-  if (ignored_.insert(what).second) environment.OnIgnoredCall(node, what);
+  const bool is_new = ignored_.insert(what).second;
+  // An application may also depend on what a call without effect should have done.
+  if (error != 0 || (is_application && is_new))
+    refusals.Add(what, Refusals::TextsOf(error), now(),
+                 is_application && Refusals::IsRoutine(what));
+  if (is_new) environment.OnIgnoredCall(node, what);
 }
 
 timespec Kernel::FileTime() const {

@@ -10,16 +10,27 @@ namespace gossamer::guest {
 namespace {
 
 constexpr Duration kTimeToReport = Seconds(1);
-// A program may first wait for its threads and child processes.
-constexpr Duration kTimeToFail = Seconds(10);
+// A program that gives up may first stop its threads and child processes.
+constexpr Duration kTimeToFail = Seconds(2);
 
 }  // namespace
 
 std::vector<std::string> Refusals::TextsOf(int error) {
+  if (error == 0) return {};
   return {strerrorname_np(error), strerrordesc_np(error)};
 }
 
-void Refusals::Add(const std::string& what, std::vector<std::string> texts, Instant now) {
+bool Refusals::IsRoutine(std::string_view what) {
+  constexpr std::string_view kPrefixes[] = {
+      "io_uring_setup", "membarrier",          "get_mempolicy",        "mbind",
+      "openat2",        "epoll_pwait2",        "perf_event_open",      "pidfd_open",
+      "splice",         "setsockopt with SO_", "setsockopt with TCP_", "UDP to "};
+  return std::ranges::any_of(kPrefixes, [what](auto prefix) { return what.starts_with(prefix); });
+}
+
+void Refusals::Add(const std::string& what, std::vector<std::string> texts, Instant now,
+                   bool is_routine) {
+  if (!is_routine) suspect_ = {.what = what, .at = now};
   std::erase_if(recent_, [&](const Refusal& earlier) { return earlier.what == what; });
   recent_.push_back({what, std::move(texts), now});
 }
@@ -33,13 +44,18 @@ void Refusals::OnOutput(std::string_view line, Instant now) {
   };
   for (const Refusal& refusal : recent_) {
     if (std::ranges::none_of(refusal.texts, is_in_line)) continue;
-    reported_ = refusal.what;
-    reported_at_ = now;
+    suspect_ = printed_ = {.what = refusal.what, .at = now};
   }
 }
 
-std::optional<std::string> Refusals::CauseOfFailure(Instant now) const {
-  return now <= reported_at_ + kTimeToFail ? std::optional(reported_) : std::nullopt;
+std::optional<std::string> Refusals::CauseOfFailure(Instant now, Instant since) const {
+  if (suspect_.at < std::max(since, now - kTimeToFail)) return std::nullopt;
+  return suspect_.what;
+}
+
+std::optional<std::string> Refusals::PrintedSince(Instant since) const {
+  if (printed_.what.empty() || printed_.at < since) return std::nullopt;
+  return printed_.what;
 }
 
 }  // namespace gossamer::guest
