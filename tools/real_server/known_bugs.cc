@@ -51,7 +51,7 @@ constexpr KnownBug kKnownBugs[] = {
     {"reset_during_pause", kProcess, {"9.0.0"}, kNone},
     {"aof_hole_after_short_write", kCluster, {"0", kUnreleased}, kAll},
     {"older_aof_torn", kCluster, kAll, kAll},
-    {"late_votes", kCluster, kAll, kAll},
+    {"late_votes", kCluster, {"0", "9.2.0"}, kAll},
     {"wait_in_script", kProcess, {"0", "8.0.0"}, kAll},
     {"dual_channel_skips_aof", kCluster, {"9.1.0", kUnreleased}, kNone},
     {"rewrite_skips_import", kCluster, {"9.0.0", kUnreleased}, kNone},
