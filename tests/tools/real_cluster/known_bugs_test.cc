@@ -46,7 +46,7 @@ TEST(KnownBugs, TheProductsHaveTheirOwnVersions) {
 
 TEST(KnownBugs, ANewerVersionKeepsOnlyTheBugsWithoutAFix) {
   constexpr std::string_view kNewer = "9.2.99 9.3.0 10.0.0 255.255.255";
-  EXPECT_EQ(Affected("late_votes", "Valkey", kNewer), kNewer);
+  EXPECT_EQ(Affected("voter_behind", "Valkey", kNewer), kNewer);
   EXPECT_EQ(Affected("rewrite_drops_pending", "Valkey", kNewer), "");
   EXPECT_EQ(Affected("rewrite_skips_import", "Valkey", kNewer), "9.2.99");
 }
