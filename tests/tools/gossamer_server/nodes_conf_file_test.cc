@@ -1,5 +1,7 @@
 #include "tools/gossamer_server/disk/nodes_conf_file.h"
 
+#include <unistd.h>
+
 #include <cstdlib>
 #include <filesystem>
 #include <fstream>
@@ -8,6 +10,7 @@
 #include <string>
 
 #include "gtest/gtest.h"
+#include "tools/gossamer_server/os/atomic_file.h"
 
 namespace gossamer::server {
 namespace {
@@ -60,6 +63,15 @@ TEST_F(NodesConfFileTest, TheLockOutlastsSaves) {
   NodesConfFile other;
   EXPECT_EQ(other.Open(path_).status().message(),
             path_ + " is in use by another server: each cluster node needs its own file");
+}
+
+TEST_F(NodesConfFileTest, TheLockOfValkeyIsRespectedAndTaken) {
+  const int valkey = OpenLocked(path_ + ".lock");
+  EXPECT_EQ(NodesConfFile().Open(path_).status().code(), absl::StatusCode::kFailedPrecondition);
+  ::close(valkey);
+  NodesConfFile file;
+  ASSERT_TRUE(file.Open(path_).ok());
+  EXPECT_EQ(OpenLocked(path_ + ".lock"), -1);
 }
 
 TEST_F(NodesConfFileTest, ADamagedFileIsRefusedWithItsLine) {

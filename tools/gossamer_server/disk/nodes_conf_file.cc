@@ -14,11 +14,16 @@ namespace gossamer::server {
 NodesConfFile::~NodesConfFile() {
   Stop();
   if (descriptor_ >= 0) ::close(descriptor_);
+  if (valkey_lock_ >= 0) ::close(valkey_lock_);
 }
 
 absl::StatusOr<std::optional<NodesConf>> NodesConfFile::Open(const std::string& path) {
   path_ = path;
-  descriptor_ = OpenLocked(path);
+  // Valkey 9.2 locks a file beside nodes.conf instead, and leaves that file behind.
+  const std::string beside = path + ".lock";
+  const bool used_by_valkey = ::access(beside.c_str(), W_OK) == 0;
+  if (used_by_valkey) valkey_lock_ = OpenLocked(beside);
+  if (!used_by_valkey || valkey_lock_ >= 0) descriptor_ = OpenLocked(path);
   if (descriptor_ < 0) {
     if (errno != EWOULDBLOCK) return absl::ErrnoToStatus(errno, "cannot open " + path);
     return absl::FailedPreconditionError(

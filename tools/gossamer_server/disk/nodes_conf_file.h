@@ -50,6 +50,7 @@ class NodesConfFile {
 
   std::string path_;
   int descriptor_ = -1;  // holds the lock
+  int valkey_lock_ = -1;
   Done done_;
   std::thread thread_;
   std::mutex mutex_;
