@@ -79,7 +79,7 @@ TEST(CodecLayoutTest, TypeNumbersAndLengths) {
                             2256,
                             2256 + 13 + 14,
                             2256 + 8 + 4 + 11,
-                            2256 + 8};
+                            2256 + 16};
   for (uint16_t type = 0; type <= 11; ++type) {
     const std::string bytes = SampleBytes(static_cast<MessageType>(type));
     EXPECT_EQ(Big(bytes, 12, 2), type);

@@ -97,8 +97,8 @@ TEST(LossRulesTest, APrimaryThatStillLoadsItsFilesMayBeReplaced) {
   for (const bool has_loaded : {false, true}) {
     Story story("persistence: aof-always");
     story.Restart(kKill, 10'002);
-    story.Restart(kKill, 10'002, /*node=*/1);
-    if (has_loaded) story.log.AddSample(AtMs(11'000), {.node = 0, .is_primary = true});
+    story.Restart(kKill, 10'600, /*node=*/1);
+    if (has_loaded) story.log.AddSample(AtMs(11'200), {.node = 0, .is_primary = true});
     story.log.Add(kPromotionAfterFail, AtMs(59'000), 1);
     EXPECT_EQ(story.MissingOn(1).starts_with("violation"), has_loaded) << story.MissingOn(1);
   }
