@@ -30,7 +30,8 @@ const std::vector<std::string>& CandidateValues() {
       "nosave now", "default", "always", "everysec", "allkeys-lru", "volatile-ttl", "KEA", "Ex",
       "debug", "warning", "json", "logfmt", "iso8601", "milliseconds", "swapdb", "relaxed",
       "absolute", "relative", "allchannels", "optional", "CN", "hostname", "unknown-endpoint",
-      "best-effort", "panic", "TLSv1.2 TLSv1.3", "TLSv1.3", "confirmed"};
+      "best-effort", "panic", "TLSv1.2 TLSv1.3", "TLSv1.3", "confirmed", "strict",
+      "prefer-forkless"};
   // clang-format on
   return kValues;
 }

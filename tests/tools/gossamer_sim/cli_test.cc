@@ -179,7 +179,7 @@ TEST_F(CliTest, UsageErrorsSayWhatIsMeant) {
       {"rnu x.yaml", "unknown command 'rnu'; did you mean 'run'?"},
       {"run x.yaml --sed 3", "unknown option '--sed'; did you mean '--seed'?"},
       {"run x.yaml --transport wier", "did you mean 'wire'?"},
-      {"run x.yaml --rules valkey-8.2", "the closest rule set is valkey-8.1"},
+      {"run x.yaml --rules valkey-7.0", "the closest rule set is redis-7"},
       {"run x.yaml --bugs vote-twice,V-76", "did you mean 'V-762'?"},
       {"run x.yaml --cpu redis7", "did you mean 'redis-7'?"},
       {"run x.yaml --seed 1x", "--seed"},

@@ -99,7 +99,7 @@ constexpr Mistake kMistakes[] = {
     {"version: 3", "3", "version 3 is out of range, expected 1 to 2", ""},
     {"name: ''", "''", "a name is one line of 1 to 100 bytes", ""},
     {"seed: 0.7", "0.7", "is not a whole number", "round it"},
-    {"rules: valkey-8.2", "valkey-8.2", "unknown rules 'valkey-8.2'", "rule set is valkey-8.1"},
+    {"rules: valkey-7.0", "valkey-7.0", "unknown rules 'valkey-7.0'", "rule set is redis-7"},
     {"clustr: {shards: 3}", "clustr", "unknown key 'clustr'", "nearest is 'cluster'"},
     {"network: {loss: 5}", "5", "'5' is ambiguous", "write 5%"},
     {"duration: 120", "120", "duration '120' has no unit", "write 120s"},
