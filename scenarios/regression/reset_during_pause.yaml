@@ -2,7 +2,7 @@
 # A primary and its replica. The replica gets CLUSTER RESET while its writes are paused.
 #
 # Valkey 9.1 flushes its data, tries to propagate that in spite of the pause, and fails an assertion.
-# CLUSTER REPLICATE NO ONE does the same.
+# CLUSTER REPLICATE NO ONE does the same. Redis has had this crash since 8.12, which fixed reset_keeps_aof.
 #
 # On a real kernel with Valkey 9.1.2, an append-only file and no save points,
 # the replica crashed in 2 of 2 runs.

@@ -48,7 +48,7 @@ constexpr KnownBug kKnownBugs[] = {
     {"clock_steps_back", kProcess, kAll, kAll},
     {"failover_at_offset_zero", kCluster, kAll, kAll},
     {"import_fails_during_pause", kProcess, {"9.0.0", "9.0.8, 9.1.4, 9.2.0"}, kNone},
-    {"reset_during_pause", kProcess, {"9.0.0"}, kNone},
+    {"reset_during_pause", kProcess, {"9.0.0"}, {"8.12.0"}},
     {"aof_hole_after_short_write", kCluster, {"0", kUnreleased}, kAll},
     {"older_aof_torn", kCluster, kAll, kAll},
     {"late_votes", kCluster, {"0", "9.2.0"}, kAll},

@@ -32,7 +32,7 @@ inline std::string_view KnownCrashOf(const ProgramFailure& failure) {
   const auto says = [&](const char* part) { return failure.text.find(part) != std::string::npos; };
   if (says("myself->numslots == 0") && says("`cluster addslots") && says("`cluster replicate"))
     return "replica_adds_slots";
-  if (!says("!isPausedActions")) return KnownFileDamageOf(failure);
+  if (!says("isPausedActions(PAUSE_ACTION_REPLICA)")) return KnownFileDamageOf(failure);
   if (HasFrame(failure, "propagateSyncSlotsFinish")) return "import_fails_during_pause";
   const bool resets = says("`cluster reset") || says("`cluster replicate NO ONE");
   return resets ? "reset_during_pause" : "";
