@@ -1,7 +1,7 @@
 version: 1
 name: fuzz_1
-about: 'sync_status: node 2 says that its link is up, but does not have the data of a primary at offset 6908'
-seed: 1
+about: 'sync_status: node 2 says that its link is up, but does not have the data of a primary at offset 7350'
+seed: 2
 rules: {base: gossamer, bugs: promotion-keeps-id}
 cluster:
   shards: 3
