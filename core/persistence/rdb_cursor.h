@@ -60,7 +60,7 @@ class RdbCursor {
   T Little() {
     T value{};
     const std::string_view bytes = Take(sizeof(T));
-    if (!bytes.empty()) std::memcpy(&value, bytes.data(), sizeof(T));
+    if (!bytes.empty()) std::memcpy(&value, &bytes.front(), sizeof(T));
     return value;
   }
 

@@ -141,8 +141,8 @@ absl::Status RdbReader::Feed(std::string_view bytes) {
     bytes = rest_;
   }
   // The checksum is much faster for long pieces than item by item.
-  auto update_crc = [&, from = bytes.data()]() mutable {
-    if (!is_payload_) crc_ = Crc64(crc_, {std::exchange(from, bytes.data()), bytes.data()});
+  auto update_crc = [&, from = bytes.begin()]() mutable {
+    if (!is_payload_) crc_ = Crc64(crc_, {std::exchange(from, bytes.begin()), bytes.begin()});
   };
   while (error_.ok() && !bytes.empty()) {
     if (stage_ == Stage::kDone) {

@@ -33,7 +33,7 @@ class ValueEncoder {
   // Adds a task that calls write(out).
   template <class Write>
   void Once(Write write) {
-    Repeat([write](std::string* out) {
+    Repeat([write = std::move(write)](std::string* out) {
       write(out);
       return false;
     });
@@ -41,7 +41,7 @@ class ValueEncoder {
   // Adds a task that calls write(item, out) for each item. The items outlive the task.
   template <class Items, class Write>
   void ForEach(const Items& items, Write write) {
-    Repeat([&items, write, next = size_t{0}](std::string* out) mutable {
+    Repeat([&items, write = std::move(write), next = size_t{0}](std::string* out) mutable {
       constexpr size_t kAtOnce = 64;
       const size_t end = std::min(next + kAtOnce, items.size());
       for (; next < end; ++next) write(items[next], out);

@@ -5,6 +5,7 @@
 #include <cmath>
 #include <cstdint>
 #include <cstdlib>
+#include <memory>
 #include <system_error>
 
 #include "absl/strings/charconv.h"
@@ -26,7 +27,7 @@ std::string DoubleText(double value) {
   const size_t e = shown.find('e');
   std::string digits(shown.substr(0, e));
   if (digits.size() > 1) digits.erase(1, 1);
-  const int exponent = std::atoi(std::string(shown.substr(e + 1)).c_str());
+  const int exponent = std::stoi(std::string(shown.substr(e + 1)));
   const int count = static_cast<int>(digits.size());
   // The number is `digits` times ten to the power of `shift`.
   const int shift = exponent - count + 1;
@@ -67,12 +68,13 @@ static std::optional<double> ParseHexadecimal(std::string_view text) {
 std::optional<double> ParseRoundedDouble(std::string_view text) {
   if (const std::optional<double> value = ParseDouble(text)) return value;
   text = WithoutPlus(text);
-  const char* const end = text.data() + text.size();
+  const char* const begin = std::to_address(text.begin());
+  const char* const end = std::to_address(text.end());
   double value = 0;
-  const auto read = std::from_chars(text.data(), end, value);
+  const auto read = std::from_chars(begin, end, value);
   if (read.ec != std::errc::result_out_of_range || read.ptr != end) return std::nullopt;
   // Unlike the standard one, Abseil's tells an overflow from an underflow.
-  absl::from_chars(text.data(), end, value);
+  absl::from_chars(begin, end, value);
   return std::copysign(std::abs(value) > 1 ? HUGE_VAL : 0.0, value);
 }
 

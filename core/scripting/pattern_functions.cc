@@ -103,7 +103,10 @@ void AppendReplacement(lua_State* lua, const PatternMatcher& matcher, ScriptBuff
 int FindPattern(lua_State* lua) {
   const PatternArguments in(lua);
   const size_t first = ReadSearchStart(lua, in.text);
-  if (lua_toboolean(lua, 4) != 0 || std::strpbrk(in.pattern.data(), "^$*+?.([%-") == nullptr) {
+  // As in Lua 5.1, special characters count only before the first NUL.
+  const std::string_view before_nul = in.pattern.substr(0, in.pattern.find('\0'));
+  if (lua_toboolean(lua, 4) != 0 ||
+      before_nul.find_first_of("^$*+?.([%-") == std::string_view::npos) {
     // Unlike string_view::find, memmem takes linear time.
     const void* const found = memmem(in.text.data() + first, in.text.size() - first,
                                      in.pattern.data(), in.pattern.size());

@@ -112,7 +112,7 @@ inline std::string_view PatternMatcher::TakeSet(std::string_view* rest) const {
     if (size++ >= from.size()) Fail("malformed pattern (missing ']')");
   }
   rest->remove_prefix(size);
-  return {from.data(), size};
+  return from.substr(0, size);
 }
 
 inline bool PatternMatcher::HasAt(size_t at, std::string_view set) {

@@ -34,7 +34,7 @@ absl::StatusOr<AofManifest> OutdatedAof::ReadManifest() const {
   constexpr size_t kManifestLimitBytes = size_t{16} << 20;
   const auto text = ReadFileHead(&storage_, PathOf(ManifestName()), kManifestLimitBytes);
   AofManifest manifest;
-  const absl::Status parsed = text.ok() ? ParseAofManifest(*text, &manifest) : text.status();
+  absl::Status parsed = text.ok() ? ParseAofManifest(*text, &manifest) : text.status();
   if (!parsed.ok()) return parsed;
   return manifest;
 }

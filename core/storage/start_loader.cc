@@ -172,7 +172,7 @@ absl::StatusOr<bool> StartLoader::EndsLog(const StartFile& file) {
     if (i == at_ + 1 && line.ends_with("\r\n")) {
       line = line.substr(kAfterAnnotation.size(), line.size() - kAfterAnnotation.size() - 2);
       if (std::cmp_greater(ParseInteger(line).value_or(0), file_bytes_)) {
-        const absl::Status dropped = DropLaterFiles(
+        absl::Status dropped = DropLaterFiles(
             "it has " + std::to_string(file_bytes_) + " of its " + std::string(line) +
             " bytes, as after a power loss, so the later files follow a gap");
         if (!dropped.ok()) return dropped;

@@ -1,6 +1,6 @@
 # yaml-language-server: $schema=../../tools/schema/scenario.schema.json
 # ctest-cell: nodes=100,loss=t15_host_10,rules=gossamer
-# Compares the recovery times of Gossamer and Valkey 9.1 by cluster size, node timeout, and the
+# Compares the recovery times of Gossamer and Valkey 9.2 by cluster size, node timeout, and the
 # number and kind of failures. `kill` kills processes and `host` loses their machines, so
 # `t15_host_10` loses the machines of 10 % of the primaries with T = 15 s.
 #
@@ -10,7 +10,7 @@
 # failure is random within one ping interval. The duration allows for two lost elections.
 version: 1
 name: faster_failover
-about: Time until all slots are served again, for Gossamer and Valkey 9.1.
+about: Time until all slots are served again, for Gossamer and Valkey 9.2.
 seeds: 1..30
 matrix:
   nodes:
@@ -57,7 +57,7 @@ matrix:
   rules:
     # Without leases, one_writer has nothing to judge.
     valkey:
-      rules: valkey-9.1
+      rules: valkey-9.2
       expect: [{state: covered, by: end}, {event: fail-set, about: live, never: true}]
     gossamer: {rules: gossamer}
 # With T = 5 s, 2000 Valkey nodes need two minutes to form heartbeat waves, so a fault at 10 s is too early.

@@ -19,6 +19,7 @@
 #include "tools/guest_cluster/group/group.h"
 #include "tools/guest_cluster/line_watch.h"
 #include "tools/guest_cluster/stored_values.h"
+#include "tools/real_server/log_events.h"
 #include "tools/real_server/log_line.h"
 #include "tools/real_server/source_lines.h"
 

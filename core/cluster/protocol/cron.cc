@@ -202,7 +202,8 @@ void RandomPing(Turn& t) {
 // Such nodes are rare, and the table is searched much faster by key than in its order.
 std::vector<NodeKey> StrayHeads(const State& s) {
   std::vector<NodeKey> heads;
-  for (NodeKey node{0}; node.value < s.peers.row_count(); ++node.value) {
+  for (size_t row = 0; row < s.peers.row_count(); ++row) {
+    const NodeKey node{static_cast<uint16_t>(row)};
     if (s.peers.IsVoting(node) || !s.peers.Contains(node)) continue;
     if (s.peers.IsPrimary(node) || s.peers.HasReplicas(node)) heads.push_back(node);
   }

@@ -335,7 +335,7 @@ std::string AclUsers::Digest() const {
   std::string sum(kPasswordDigits / 2, '\0');
   for (const std::string& line : Lines()) {
     const std::string digest = absl::HexStringToBytes(Sha256Text(line));
-    std::ranges::transform(sum, digest, sum.begin(), std::bit_xor<char>());
+    std::ranges::transform(sum, digest, sum.begin(), std::bit_xor<>());
   }
   return absl::BytesToHexString(sum);
 }

@@ -241,7 +241,10 @@ void ReplyDrawn(Call& call, ValueType type, std::string_view option,
   if (reply_value == nullptr && call.words.size() > 3) return call.reply.Error(kSyntaxError);
   const bool with_values = call.words.size() > 3;
   std::optional<int64_t> count;
-  if (call.words.size() > 2 && !(count = ReadDrawCount(call, option))) return;
+  if (call.words.size() > 2) {
+    count = ReadDrawCount(call, option);
+    if (!count) return;
+  }
   const TypedKey<FieldTable> key(call, call.keys[0], type);
   if (!key.ok()) return;
   const Expiry now = ExpiryClock(call);

@@ -121,19 +121,14 @@ bool ReadRangeWords(Call& call, size_t at, RangeWords* range) {
     call.reply.Error(kSyntaxError);
     return false;
   }
-  if (given >= 1 && !(range->start = ParseInteger(call.words[at]))) {
-    call.reply.Error(kNotInteger);
-    return false;
-  }
+  if (given >= 1) range->start = ParseInteger(call.words[at]);
+  if (given >= 1 && !range->start) return Reject(call, kNotInteger);
   if (given == 3) {
     range->in_bits = IsWord(call.words[at + 2], "bit");
     if (!range->in_bits && !IsWord(call.words[at + 2], "byte")) return Reject(call, kSyntaxError);
   }
-  if (given >= 2 && !(range->end = ParseInteger(call.words[at + 1]))) {
-    call.reply.Error(kNotInteger);
-    return false;
-  }
-  return true;
+  if (given >= 2) range->end = ParseInteger(call.words[at + 1]);
+  return given < 2 || range->end || Reject(call, kNotInteger);
 }
 
 // BITCOUNT takes ends that are both before the string for a range only in their order.

@@ -94,7 +94,8 @@ bool TakeIncrementOption(std::span<const std::string_view> words, size_t* at,
                          IncrementOptions* options) {
   const std::string_view word = words[*at];
   const auto take = [&](std::optional<std::string_view>* value) {
-    return ++*at < words.size() && !std::exchange(*value, words[*at]);
+    ++*at;
+    return *at < words.size() && !std::exchange(*value, words[*at]);
   };
   if (IsWord(word, "nx") || IsWord(word, "xx")) {
     return !std::exchange(options->present, IsWord(word, "xx")).has_value();

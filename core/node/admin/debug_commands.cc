@@ -147,7 +147,7 @@ void Protocol(Call& call) {
   ReplyWriter& w = call.reply;
   if (type == "string") return w.Bulk("Hello World");
   if (type == "integer") return w.Integer(12345);
-  if (type == "double") return w.Double(3.141);
+  if (type == "double") return w.Double(3.141);  // NOLINT(modernize-use-std-numbers) as in Valkey
   if (type == "bignum") return w.BigNumber("1234567999999999999999999999999999999");
   if (type == "null") return w.Null();
   if (type == "true" || type == "false") return w.Boolean(type == "true");

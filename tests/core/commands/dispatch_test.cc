@@ -569,7 +569,7 @@ TEST(Cluster, AScanGoesFromNodeToNode) {
   std::string cursor = "0-{06S}-0";
   std::set<std::string> found;
   int replies = 0;
-  for (; cursor.substr(0, 3) != "0-{" || replies == 0; ++replies) {
+  for (; !cursor.starts_with("0-{") || replies == 0; ++replies) {
     const std::string reply = rig("CLUSTERSCAN " + cursor + " COUNT 7");
     for (size_t at = reply.find("\"k"); at != std::string::npos; at = reply.find("\"k", at + 1)) {
       found.insert(reply.substr(at, reply.find('"', at + 1) - at));

@@ -58,7 +58,6 @@ std::string Hex(std::string_view digits) {
 // `SET answer 42 PXAT 9999999999999`, `SET greeting hello` in database 3 and a compressed text.
 std::string Sample() {
   Keyspace keys({false, 4, 1});
-  std::string out;
   RdbWriter writer({true, true});
   writer.Begin();
   writer.Write({0}, *keys.Put({0}, keys.KeyOf("answer"), nullptr, "42", Expiry{9999999999999}));

@@ -35,8 +35,8 @@
 namespace {
 
 void Print(const std::string& what, int64_t result) {
-  std::cout << what << " " << (result < 0 ? strerrorname_np(errno) : std::to_string(result))
-            << std::endl;
+  std::cout << what << " " << (result < 0 ? strerrorname_np(errno) : std::to_string(result)) << '\n'
+            << std::flush;
 }
 
 int64_t Write(int fd, const std::string& text) { return write(fd, text.data(), text.size()); }

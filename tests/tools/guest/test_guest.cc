@@ -52,8 +52,8 @@ int64_t NowMs() {
 }
 
 void Print(const std::string& what, int64_t result) {
-  std::cout << what << " " << (result < 0 ? strerrorname_np(errno) : std::to_string(result))
-            << std::endl;
+  std::cout << what << " " << (result < 0 ? strerrorname_np(errno) : std::to_string(result)) << '\n'
+            << std::flush;
 }
 
 int64_t Write(int fd, const std::string& text) { return write(fd, text.data(), text.size()); }
@@ -70,7 +70,7 @@ int Accept() {
   sockaddr_in peer = {};
   socklen_t length = sizeof peer;
   const int fd = accept(listener, reinterpret_cast<sockaddr*>(&peer), &length);
-  std::cout << "from " << inet_ntoa(peer.sin_addr) << std::endl;
+  std::cout << "from " << inet_ntoa(peer.sin_addr) << '\n' << std::flush;
   return fd;
 }
 
@@ -99,7 +99,8 @@ void Entropy() {
   const bool complete =
       getrandom(values, 8, 0) + read(open("/dev/urandom", O_RDONLY), values + 1, 8) == 16;
   std::cout << complete << " " << values[0] << " " << values[1] << " " << std::random_device()()
-            << " " << &values << " " << new int << " " << getpid() << std::endl;
+            << " " << &values << " " << new int << " " << getpid() << '\n'
+            << std::flush;
 }
 
 void Threads() {
@@ -232,7 +233,7 @@ void Files() {
   Print("bad address", syscall(SYS_write, fd, 8, 8));
   std::filesystem::create_directory("folder");
   for (const auto& entry : std::filesystem::directory_iterator(".")) {
-    std::cout << entry.path().filename().string() << std::endl;
+    std::cout << entry.path().filename().string() << '\n' << std::flush;
   }
   pause();
 }
@@ -253,7 +254,7 @@ void RepeatCalls() {
     note("fsync", fsync(fd));
     note("socket", std::min(socket(AF_INET, SOCK_STREAM, 0), 0));
   }
-  for (const std::string& result : results) std::cout << result << std::endl;
+  for (const std::string& result : results) std::cout << result << '\n' << std::flush;
 }
 
 // ---- The network ----
@@ -280,7 +281,7 @@ void SendAndHalfClose() {
   shutdown(fd, SHUT_WR);
   char buffer[32] = {};
   for (int64_t total = 0, bytes = 0; (bytes = read(fd, buffer + total, 16)) > 0;) total += bytes;
-  std::cout << "received " << buffer << std::endl;
+  std::cout << "received " << buffer << '\n' << std::flush;
 }
 
 template <int kNoDelay>

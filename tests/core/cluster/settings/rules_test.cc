@@ -3,6 +3,7 @@
 
 #include <gtest/gtest.h>
 
+#include <array>
 #include <string>
 #include <vector>
 
@@ -17,7 +18,7 @@ using Switch = bool Rules::*;
 
 // The releases, oldest first, and what each brought: a switch is off before and on from then on.
 // SOURCE: core/cluster/PROTOCOL.md 2.
-const std::vector<std::string_view> kReleases = {
+constexpr std::array<std::string_view, 7> kReleases = {
     "redis-7", "valkey-8.0", "valkey-8.1", "valkey-9.0", "valkey-9.1", "valkey-9.2", "gossamer"};
 const std::vector<std::vector<Switch>> kBrought = {
     {},
@@ -51,7 +52,7 @@ const std::vector<std::vector<Switch>> kBrought = {
      &Rules::fail_needs_voters}};
 
 TEST(RulesTest, NamesAreThoseOfTheBases) {
-  std::vector<std::string_view> names = kReleases;
+  std::vector<std::string_view> names(kReleases.begin(), kReleases.end());
   names.insert(names.begin() + 1, {"redis-8", "redis-8.6", "redis-8.12"});
   EXPECT_EQ(RuleNames(), names);
   for (const std::string_view name : RuleNames()) {
