@@ -67,8 +67,8 @@ class Replacement(case.Case):
 
     def setUp(self):
         super().setUp()
-        self.servers = [self.fleet.redis(program=case.valkey(), appendonly="yes" if i % 2 else "no", save="3600 1", cluster_ping_interval=200)
-                        for i in range(6)]
+        options = {"program": case.valkey(), "save": "3600 1", "cluster_ping_interval": 200}
+        self.servers = [self.fleet.redis(appendonly="yes" if i % 2 else "no", **options) for i in range(6)]
         self.fleet.form(self.servers[:3], self.servers[3:])
         self.shards = list(zip(self.servers[:3], self.servers[3:]))
         for primary, replica in self.shards:
