@@ -159,10 +159,17 @@ while True:
 
     def test_the_options_that_linux_always_has_can_be_read_and_written_back(self):
         names = "CORK DEFER_ACCEPT KEEPCNT KEEPIDLE KEEPINTVL LINGER2 MAXSEG NODELAY QUICKACK SYNCNT USER_TIMEOUT WINDOW_CLAMP".split()
-        self.application(self.reconnecting(f"""s = socket.socket(); assert s.getsockopt(6, socket.TCP_MAXSEG) == 536; s.connect(node); \
-assert s.getsockopt(6, socket.TCP_MAXSEG) == 1448 and s.getsockopt(6, socket.TCP_CONGESTION, 16).startswith(b"cubic"); \
-assert s.getsockopt(socket.SOL_SOCKET, socket.SO_RCVLOWAT) == 1 and s.getsockopt(0, socket.IP_TTL) == 64; \
-[s.setsockopt(6, name, s.getsockopt(6, name)) for name in (getattr(socket, "TCP_" + name) for name in {names})]"""))
+        self.scenario({"at": "2s", "fault": "kill", "target": {"node": 4}}, duration="5s")
+        app = self.application(program(f"""
+s = socket.socket()
+assert s.getsockopt(6, socket.TCP_MAXSEG) == 536
+s.connect(node)
+assert s.getsockopt(6, socket.TCP_MAXSEG) == 1448 and s.getsockopt(6, socket.TCP_CONGESTION, 16).startswith(b"cubic")
+assert s.getsockopt(socket.SOL_SOCKET, socket.SO_RCVLOWAT) == 1 and s.getsockopt(0, socket.IP_TTL) == 64
+for option in (getattr(socket, "TCP_" + name) for name in {names}):
+    s.setsockopt(6, option, s.getsockopt(6, option))
+work(99)"""))
+        self.assertEqual(app["state"], "unaffected")
 
 
 class Restarts(Case):
