@@ -589,7 +589,7 @@ class Files(Operations):
         self.assertEqual([server("DBSIZE"), server("FCALL", "one", 0)], [0, 1])
 
     def test_a_reload_keeps_the_data_from_a_newer_dump_and_leaves_out_what_is_empty(self):
-        server = self.alone(enable_debug_command="yes")
+        server = self.alone(enable_debug_command="yes", rdb_version_check="strict")
         dump = pathlib.Path(server.directory, "dump.rdb")
         server("DEBUG", "SET-ACTIVE-EXPIRE", 0)
         server("HSET", "some", "stays", 1)

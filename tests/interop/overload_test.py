@@ -232,7 +232,8 @@ class ManyClientsTest(Overload):
         self.assertTrue(4_000_000 < table_bytes <= 4 << 20, table_bytes)
         self.assertEqual(memory_stats(server)["tracking.table"], table_bytes)
         server("CONFIG", "SET", "maxmemory-clients", "2mb")
-        self.assertTrue(1_000_000 < int(info(server)["mem_tracking_table"]) <= 1 << 20)
+        until(lambda: int(info(server)["mem_tracking_table"]) <= 1 << 20, "the table to shrink")
+        self.assertGreater(int(info(server)["mem_tracking_table"]), 1_000_000)
         server("FLUSHALL")
         self.assertEqual(info(server)["mem_tracking_table"], "0")
 

@@ -70,7 +70,9 @@ void SaveOwners(Turn& t) {
 CommandReply ChangeSlots(CommandCall& call, SlotChange change,
                          const std::vector<SlotRange>& ranges) {
   State& s = call.t.s;
-  if (s.rules.slot_commands_need_primary && s.i_am_replica()) {
+  // DEVIATION: a replica may still unassign slots, so that an operator can do so on every node.
+  const bool allowed = s.rules.leases && change != SlotChange::kAdd;
+  if (s.rules.slot_commands_need_primary && s.i_am_replica() && !allowed) {
     return OnlyWithPrimaries(call.Is(0, "addslots") || call.Is(0, "delslots")
                                  ? "ADDSLOTS/DELSLOTS"
                                  : "ADDSLOTSRANGE/DELSLOTSRANGE");
