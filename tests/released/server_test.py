@@ -188,7 +188,7 @@ class Released(case.Case):
         always_partial = "|".join((
             r"\w+-max-listpack-\w+", "daemonize", "hide-user-data-from-log", "hz", "key-load-delay", "latency-monitor-threshold",
             "lazyfree-lazy-expire", "lazyfree-lazy-server-del", "no-appendfsync-on-rewrite", "oom-score-adj-values", "rdb-key-save-delay",
-            "rdbchecksum", "rdbcompression", "set-proc-title", "tcp-keepalive"))
+            "cluster-slot-stats-enabled", "rdbchecksum", "rdbcompression", "set-proc-title", "tcp-keepalive"))
         table = re.sub(rf"^(\| `(?:{always_partial})`.*\| obeyed) \*\*in part.*", r"\1 |", table, flags=re.M)
         obeyed = set()
         for names, mutable in re.findall(r"^\| (.+?) \|.*\| (yes|no) \| obeyed \|$", table, re.M):
