@@ -135,13 +135,15 @@ TEST_P(Valkey92Test, AResetClearsMyPrimaryFail) {
 }
 
 // 4020
-TEST_P(Valkey92Test, AReplicaChangesNoSlots) {
+TEST_P(Valkey92Test, AReplicaTakesNoSlots) {
   EXPECT_FALSE(c.Command({"addslots", "16001"}).ok());
-  EXPECT_FALSE(c.Command({"delslots", "1"}).ok());
-  EXPECT_FALSE(c.Command({"delslotsrange", "1", "2"}).ok());
   c.s().data.has_keys = false;
   EXPECT_FALSE(c.Command({"flushslots"}).ok());
   EXPECT_EQ(c.s().slots.assigned(), 16001u);
+  const bool may_unassign = c.s().rules.name == "gossamer";
+  EXPECT_EQ(c.Command({"delslots", "1"}).ok(), may_unassign);
+  EXPECT_EQ(c.Command({"delslotsrange", "2", "3"}).ok(), may_unassign);
+  EXPECT_EQ(c.s().slots.assigned(), may_unassign ? 15998u : 16001u);
 }
 
 // 4092
