@@ -18,7 +18,7 @@ matrix:
     500: {cluster: {shards: 250}}
     1000: {cluster: {shards: 500}}
   rules:
-    valkey: {rules: valkey-9.1}
+    valkey: {rules: valkey-9.2}
     gossamer: {rules: gossamer}
 cpu: gossamer
 network:
