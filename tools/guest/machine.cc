@@ -22,6 +22,14 @@ bool WaitsForEvents(const Thread& thread) {
   return thread.channel->number == SYS_epoll_wait || thread.channel->number == SYS_epoll_pwait;
 }
 
+// Says whether a server's main event loop waits for something that takes its own time, such as the
+// disk or a child. Its other threads may have to wait for it, and a copy would never get an answer.
+bool IsHeldUp(const Kernel& kernel) {
+  const Thread& first = kernel.threads.front();
+  return !kernel.is_application && first.has_event_loop && !first.ended() && first.wait &&
+         !WaitsForEvents(first) && !first.yields() && first.channel->number != SYS_futex;
+}
+
 // Returns for how long a thread that does not block lets others run. An application may also be
 // waiting for the clock, which moves by 5 s in a million calls.
 Duration PauseOf(const Thread& thread, bool is_application) {
@@ -146,6 +154,7 @@ std::vector<size_t> Machine::TakeExecutedInstructions() {
 }
 
 std::optional<Instant> Machine::SleepsUntil() const {
+  if (IsHeldUp(kernel_)) return std::nullopt;
   std::optional<Instant> until;
   for (const Thread& thread : kernel_.threads) {
     if (thread.ended() || !thread.wait || thread.process != &kernel_.processes.front()) continue;
@@ -210,7 +219,8 @@ void Machine::OnProgramEnded(int wait_status) {
 }
 
 // A loop that makes calls may be waiting for another thread too. One that keeps getting EAGAIN
-// polls for input, which an application may do forever, so its slices become short and rare.
+// polls for input, which an application may do forever, so its slices become short and rare. So do
+// those of a server's thread while the first one is held up.
 void Machine::RunSlice(Thread* thread) {
   constexpr int64_t kSliceCalls = 500;
   constexpr int64_t kPollingSliceCalls = 50;
@@ -219,12 +229,14 @@ void Machine::RunSlice(Thread* thread) {
     const int64_t calls = thread->polling_slices > 0 ? kPollingSliceCalls : kSliceCalls;
     thread->empty_polls = 0;
     if (Run(thread, calls)) break;
-    const bool polls = kernel_.is_application && thread->empty_polls >= calls / 10;
+    const bool polls = kernel_.is_application
+                           ? thread->empty_polls >= calls / 10
+                           : thread->process == &kernel_.processes.front() && IsHeldUp(kernel_);
     thread->polling_slices = polls ? thread->polling_slices + 1 : 0;
     thread->calls_since_wait = polls ? 0 : thread->calls_since_wait + calls;
     if (thread->calls_since_wait >= options_.call_limit)
       return ReportHang(thread, "makes system calls but never blocks", /*in_call=*/true);
-    if (!kernel_.is_application && !OthersCanRun(*thread)) continue;
+    if (!kernel_.is_application && !polls && !OthersCanRun(*thread)) continue;
     thread->preempted_until = kernel_.now() + PauseOf(*thread, kernel_.is_application);
     kernel_.environment.scheduler().At(*thread->preempted_until, kernel_.wake);
     return Wake();

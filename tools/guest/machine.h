@@ -67,7 +67,8 @@ class Machine {
   void ReportAwaitedSockets() const;
   // REQUIRES for these four: it runs.
   pid_t host_pid() const { return kernel_.processes.front().host->pid(); }
-  // Returns when the first timer of its event loops expires, or nothing if none waits for events.
+  // Returns when the first timer of its event loops expires, or nothing if none waits for events or
+  // its first thread waits for the disk or a child.
   std::optional<Instant> SleepsUntil() const;
   // Returns when the call of its first thread returns at the latest.
   Instant BlockedUntil() const;

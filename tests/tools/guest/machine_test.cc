@@ -139,6 +139,14 @@ TEST(MachineTest, AnOptionalCallIsListedOnceAndTheProgramGoesOn) {
   EXPECT_THAT(node.wait_status, Optional(0));
 }
 
+TEST(MachineTest, AServerThatWaitsForItsChildNeitherSleepsNorHangs) {
+  TestWorld world(1);
+  world.Start(0, TEST_GUEST, {"call-while-held-up"});
+  world.RunFor(Seconds(1));
+  EXPECT_EQ(world.machines[0].SleepsUntil(), std::nullopt);
+  EXPECT_THAT(RunGuest("call-while-held-up").wait_status, Optional(0));
+}
+
 TEST(MachineTest, AnEventLoopSleepsUntilItsTimerFileExpires) {
   TestWorld world(1);
   world.Start(0, TEST_GUEST, {"await-timer"});

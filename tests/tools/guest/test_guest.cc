@@ -9,6 +9,7 @@
 #include <sys/socket.h>
 #include <sys/syscall.h>
 #include <sys/timerfd.h>
+#include <sys/wait.h>
 #include <unistd.h>
 #include <x86intrin.h>
 
@@ -178,6 +179,20 @@ void CallUntilThreadRuns() {
   while (!done) getuid();
 }
 
+// The I/O threads of Redis do this while its main thread waits for a child.
+void CallWhileHeldUp() {
+  epoll_event event;
+  epoll_wait(epoll_create1(0), &event, 1, 1);
+  if (fork() == 0) _exit(static_cast<int>(sleep(3)));
+  std::atomic<bool> done = false;
+  const std::jthread spinner([&done] {
+    while (!done) getuid();
+  });
+  const std::jthread loop([&event] { epoll_wait(epoll_create1(0), &event, 1, 4000); });
+  wait(nullptr);
+  done = true;
+}
+
 // Neither thread blocks, and both watch the clock, like the I/O threads of Valkey.
 void PollEachOther() {
   constexpr int kJobs = 100;
@@ -339,6 +354,7 @@ int main(int argc, char** argv) {
                                                    {"spin-for-thread", SpinForThread},
                                                    {"count-for-thread", CountUntilThreadRuns},
                                                    {"call-for-thread", CallUntilThreadRuns},
+                                                   {"call-while-held-up", CallWhileHeldUp},
                                                    {"poll-each-other", PollEachOther},
                                                    {"call-forever", CallForever},
                                                    {"optional-calls", OptionalCalls},
