@@ -89,7 +89,7 @@ expect: [{state: served, by: end}]
 
 TEST_F(FuzzCliTest, ASecondOpinionNeedsOtherRulesThatPass) {
   EXPECT_THAT(Run("fuzz --against gossamer").err, HasSubstr("is also the rule set under test"));
-  EXPECT_THAT(Run("fuzz --against valkey-99").err, HasSubstr("--against"));
+  EXPECT_THAT(Run("fuzz --against valkey-6").err, HasSubstr("--against"));
   EXPECT_EQ(Run("fuzz --against valkey-9.1 --sync").code, 2);
   const Result result = Run("shrink --against valkey-9.1 " + File("lost.yaml", R"(
 version: 1
