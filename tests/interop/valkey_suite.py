@@ -102,7 +102,7 @@ LOG_WORDS = {
     "Unknown AOF file type": "no type",
     "Unknown type or opcode when loading DB. Unrecoverable error, aborting now.": "cannot load*unknown type",
     "inline command*not a replicable write": "among the keys; expected a command that writes",
-    "Invalid or unsupported RDB stream envelope": "cannot load",
+    '0 "*Invalid or unsupported RDB stream envelope': '0 "*cannot load',
     "Corrupt streaming-compressed RDB input": "cannot load",
     "rdbGenericLoadStringObject failed allocating": "RESTORE rejected a corrupt value",
     "rdbLoadLzfStringObject failed allocating": "RESTORE rejected a corrupt value",
