@@ -219,8 +219,8 @@ void Machine::OnProgramEnded(int wait_status) {
 }
 
 // A loop that makes calls may be waiting for another thread too. One that keeps getting EAGAIN
-// polls for input, which an application may do forever, so its slices become short and rare. So do
-// those of a server's thread while the first one is held up.
+// polls for input, which an application may do forever, so its slices become short and rare. A
+// server's thread gets such slices while the main event loop waits for the disk or a child.
 void Machine::RunSlice(Thread* thread) {
   constexpr int64_t kSliceCalls = 500;
   constexpr int64_t kPollingSliceCalls = 50;
