@@ -171,7 +171,8 @@ absl::Status UseCiphers(const TlsSettings& s, SSL_CTX* context) {
   if (!s.ciphersuites.empty() && SSL_CTX_set_ciphersuites(context, s.ciphersuites.c_str()) != 1) {
     return TlsRefusal("tls-ciphersuites", s.ciphersuites);
   }
-  if (!s.groups.empty() && SSL_CTX_set1_groups_list(context, s.groups.c_str()) != 1) {
+  std::string groups = s.groups;  // the macro takes a pointer to mutable text
+  if (!groups.empty() && SSL_CTX_set1_groups_list(context, groups.data()) != 1) {
     return TlsRefusal("tls-groups", s.groups);
   }
   if (s.prefer_server_ciphers) SSL_CTX_set_options(context, SSL_OP_CIPHER_SERVER_PREFERENCE);
