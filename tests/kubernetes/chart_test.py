@@ -74,7 +74,7 @@ class Chart(unittest.TestCase):
 
     def test_scripts_are_shell(self):
         scripts = glob.glob(f"{CHART}/*/*.sh")
-        self.assertGreater(len(scripts), 3)
+        self.assertTrue(scripts)
         for script in scripts:
             subprocess.run(["sh", "-n", script], check=True)
 

@@ -298,14 +298,13 @@ class Losses(Case):
             self.replace(*lost)
             self.assert_whole(lost_keys=keys)
 
-    def test_jobs_cope_with_lost_nodes_without_agents(self):
-        """As in a cluster of release 0.4.0."""
+    def test_jobs_cope_with_lost_nodes_while_the_agents_are_down(self):
         self.pods.environment["MIGRATION"] = "atomic"
         pods = self.install(shards=4)
         for pod in pods:
             pod.agent.kill()
         for lost, job in ((pods[2], lambda: self.form(4)),
-                          (pods[5], lambda: self.pods.run("retire.sh", pods[0].node, pods[6].node, pods[7].node))):
+                          (pods[5], lambda: self.pods.run("retire", pods[0].node, pods[6].node, pods[7].node, SKIP_UNKNOWN="yes"))):
             # Without a list of members, its agent only lets the server start.
             lost.lose_volume()
             lost.start(MEMBERS=os.devnull)

@@ -4,8 +4,7 @@
     kubelet_test.py <build directory> [unittest arguments]
 
 It makes the image from the build's own package, starts the single node of ./node, and runs itself there. Times are printed, not judged.
-GOSSAMER_0_4_0 and GOSSAMER_0_5_0 name the server's packages of those releases, for the upgrades from them. Without the first, the old
-chart runs today's server; without the second, its test is skipped.
+GOSSAMER_RELEASED_PACKAGE names the server's package of the latest release. Without it, that release's chart runs today's server.
 """
 
 import base64
@@ -24,7 +23,7 @@ import time
 import unittest
 
 from load import Load
-from pods import HERE, ROOT, Client, Reply, make_certificates, until
+from pods import HERE, ROOT, Client, Reply, make_certificates, released_chart, until
 
 import case
 import control_plane
@@ -107,13 +106,6 @@ class Case(unittest.TestCase):
                               capture_output=True, text=True, check=False)
         self.assertNotEqual(done.returncode, 0, done.stdout)
         return done.stderr
-
-    def released_chart(self, commit):
-        archive = subprocess.run(["git", "-C", ROOT, "archive", f"{commit}:tools/kubernetes/chart"], capture_output=True, check=False)
-        if archive.returncode != 0:
-            self.skipTest("needs the repository's history")
-        subprocess.run(["tar", "-x", "-C", self.folder], input=archive.stdout, check=True)
-        return self.folder
 
     def connect(self, place):
         host, port = place.rsplit(":", 1)
@@ -330,28 +322,19 @@ class Changes(Case):
 
 
 class Releases(Case):
-    def test_an_installation_of_0_5_0_upgrades_in_place(self):
-        if "0.5.0" not in run("ctr", "-n", "k8s.io", "images", "list", "--quiet"):
-            self.skipTest("needs GOSSAMER_0_5_0")
-        self.install("image.tag=0.5.0,dnsCacheSeconds=30", chart=self.released_chart("ea31334"))
+    def test_an_installation_of_the_latest_release_upgrades_in_place(self):
+        self.install("image.tag=released,dnsCacheSeconds=30", chart=released_chart(self, self.folder))
         with self.writing("the upgrade"):
             self.upgrade("image.tag=test")
         self.assertEqual({one["image"] for pod in self.pods().values() for one in pod["spec"]["initContainers"]}, {f"{IMAGE}:test"})
 
-    def test_pods_without_an_agent(self):
-        """The image of Valkey is Gossamer's here, since the scripts take any server."""
-        values = "image.repository=valkey/valkey,rollout.order=ordinal"
-        self.install(values, chart=self.released_chart("f7496e9"))
-        with self.writing("the upgrade and a fourth shard", planned=False, pods=8):
-            self.upgrade("shards=4")
-        self.assertEqual([pod["spec"].get("initContainers") for pod in self.pods().values()], [None] * 8)
-
-    def test_a_damaged_installation_of_0_4_0_upgrades_in_place(self):
-        self.install("image.tag=0.4.0", chart=self.released_chart("f7496e9"))
+    def test_a_damaged_installation_without_agents_gets_them(self):
+        """Chart 0.6.0 could install such pods. The image of Valkey is Gossamer's here, since their scripts take any server."""
+        self.install("image.repository=valkey/valkey,rollout.order=ordinal", chart=released_chart(self, self.folder))
         with self.writing("the upgrade") as writer:
             self.lose("db-1-1", writer, with_volume=True)
             eventually(lambda: self.ask(self.pods()["db-1-1"], "PING"), "the empty pod")
-            self.upgrade("image.tag=test")
+            self.upgrade(f"rollout.image={IMAGE}:test,rollout.order=replicasFirst")
         self.assertEqual({pod["spec"]["initContainers"][0]["name"] for pod in self.pods().values()}, {"agent"})
 
     def test_drain_rollback_and_reinstallation(self):
@@ -420,11 +403,10 @@ def run_on_a_node(build, arguments):
     os.makedirs(place, exist_ok=True)
     fetch_programs(place)
     make_image(build, place)
-    images = {f"{IMAGE}:test": "image", f"{IMAGE}:0.4.0": "image", "docker.io/valkey/valkey:test": "image"}
-    for version in ("0.4.0", "0.5.0"):
-        if package := os.environ.get(f"GOSSAMER_{version.replace('.', '_')}"):
-            images[f"{IMAGE}:{version}"] = f"image-{version}"
-            run(f"{ROOT}/tools/kubernetes/image", "--out", f"{place}/image-{version}", "--tag", "test", package)
+    images = {f"{IMAGE}:test": "image", f"{IMAGE}:released": "image", "docker.io/valkey/valkey:test": "image"}
+    if package := os.environ.get("GOSSAMER_RELEASED_PACKAGE"):
+        images[f"{IMAGE}:released"] = "image-released"
+        run(f"{ROOT}/tools/kubernetes/image", "--out", f"{place}/image-released", "--tag", "test", package)
     signal.signal(signal.SIGTERM, lambda *_: sys.exit(1))
     with tempfile.TemporaryDirectory() as folder:
         state = os.path.join(folder, "node")

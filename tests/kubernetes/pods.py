@@ -12,8 +12,9 @@ import tempfile
 HERE = os.path.dirname(os.path.abspath(__file__))
 ROOT = os.path.dirname(os.path.dirname(HERE))
 SCRIPTS = os.path.join(ROOT, "tools", "kubernetes", "chart", "scripts")
-sys.path.insert(0, os.path.join(ROOT, "tests", "interop"))
+sys.path[:0] = [os.path.join(ROOT, "tests", folder) for folder in ("interop", "released")]
 
+from releases import LATEST  # noqa: E402
 from servers import Client, PATIENCE, Reply, free_ports, until  # noqa: E402,F401
 
 # As all servers log it, but for capitals.
@@ -22,6 +23,16 @@ ELECTION_WON = "election won"
 GETENT = """#!/bin/sh
 sed -n "s/^$2 //p" "$HOSTS"
 """
+
+
+def released_chart(test, directory):
+    """A new folder in `directory` with the chart of the latest release. Without the repository's history, the test is skipped."""
+    archive = subprocess.run(["git", "-C", ROOT, "archive", f"{LATEST}:tools/kubernetes/chart"], capture_output=True, check=False)
+    if archive.returncode != 0:
+        test.skipTest("needs the repository's history")
+    folder = tempfile.mkdtemp(dir=directory)
+    subprocess.run(["tar", "-x", "-C", folder], input=archive.stdout, check=True)
+    return folder
 
 
 def make_certificates(folder):

@@ -10,6 +10,7 @@ import contextlib
 import glob
 import os
 import re
+import shutil
 import subprocess
 import sys
 import tempfile
@@ -18,7 +19,7 @@ import unittest
 import urllib.error
 
 import yaml
-from pods import ROOT, until
+from pods import ROOT, released_chart, until
 
 import network
 from control_plane import ControlPlane, find_programs, run
@@ -133,18 +134,11 @@ class Rendered(unittest.TestCase):
         def images(values):
             spec = render("StatefulSet", "--set-string", values)[0]["spec"]["template"]["spec"]
             return spec["containers"][0]["image"], spec["initContainers"][0]["image"]
-        current = images("image.repository=ours")[0]
-        self.assertEqual(images("image.repository=ours,image.tag=0.3.0"), ("ours:0.3.0", current))
-        self.assertEqual(images("image.repository=valkey/valkey,image.tag=9.1,rollout.image=ours:0.2.0"), ("valkey/valkey:9.1", current))
+        self.assertEqual(images("image.repository=ours,image.tag=old,rollout.image=ours:new"), ("ours:old", "ours:new"))
+        self.assertEqual(images("image.repository=valkey/valkey,image.tag=9.1,rollout.image=ours:new"), ("valkey/valkey:9.1", "ours:new"))
         self.assertEqual(images("image.repository=ours,image.tag=1a2b3c"), ("ours:1a2b3c", "ours:1a2b3c"))
-        self.assertRaisesRegex(AssertionError, "set rollout.image", images, "image.repository=valkey/valkey")
-
-    def test_valkey_alone_runs_the_scripts_that_need_no_agent(self):
-        options = ("--set-string", "image.repository=valkey/valkey,image.tag=9.1,rollout.order=ordinal")
-        text = run("helm", "template", "db", CHART, *options)
-        self.assertNotIn("gossamer-reconcile", text)
-        (scripts,) = (one["data"] for one in render("ConfigMap", *options) if one["metadata"]["name"] == "db-scripts")
-        self.assertLessEqual(set(re.findall(r"(?:/scripts|\$\{0%/\*\})/(\w+\.sh)", text)), set(scripts))
+        for order in ("replicasFirst", "ordinal"):
+            self.assertRaisesRegex(AssertionError, "set rollout.image", images, f"image.repository=valkey/valkey,rollout.order={order}")
 
     def test_only_the_server_and_its_agent_can_read_the_password(self):
         spec = render("StatefulSet", "--set", "metrics.enabled=true,tls.secret=tls")[0]["spec"]["template"]["spec"]
@@ -170,13 +164,18 @@ class Releases(unittest.TestCase):
         # For each run of the job `retire`: the pods that were to leave, and the StatefulSets that existed meanwhile.
         self.retired = []
 
-    def released_chart(self):
-        archive = subprocess.run(["git", "-C", ROOT, "archive", "402731e:tools/kubernetes/chart"], capture_output=True, check=False)
-        if archive.returncode != 0:
-            self.skipTest("needs the repository's history")
-        folder = tempfile.mkdtemp(dir=self.directory.name)
-        subprocess.run(["tar", "-x", "-C", folder], input=archive.stdout, check=True)
+    def released_chart(self, values=None):
+        """`values` replace its defaults, as in a release of an older chart that has been upgraded with --reuse-values."""
+        folder = released_chart(self, self.directory.name)
+        if values:
+            shutil.copyfile(values, os.path.join(folder, "values.yaml"))
         return folder
+
+    def chart_of_version(self, version):
+        """Today's chart with another appVersion."""
+        folder = tempfile.mkdtemp(dir=self.directory.name)
+        self.helm("package", CHART, f"--app-version={version}", "--destination", folder)
+        return glob.glob(f"{folder}/*.tgz")[0]
 
     def objects(self, kind, group="api/v1"):
         items = self.plane.call("GET", f"/{group}/namespaces/{self.space}/{kind}")["items"]
@@ -232,16 +231,24 @@ class Releases(unittest.TestCase):
                 text = run("helm", "template", "trial", CHART, "--set", values)
                 run("kubectl", "create", "--dry-run=server", "--validate=strict", "-f", "-", given=text)
 
-    def test_old_pods_keep_their_scripts(self):
-        self.helm("install", "db", self.released_chart())
+    def test_pods_of_charts_before_0_6_0_are_refused(self):
+        self.helm("install", "db", self.chart_of_version("0.5.0"))
+        until(lambda: len(self.servers()) == 6, "the pods")
+        self.assertIn("upgrade to chart 0.6.0 first", self.upgrade("shards=3", fails=True))
+
+    def test_pods_without_an_agent_keep_their_scripts_until_they_get_one(self):
+        # Only a rollout of the default order leaves the pods to this test, but the installation needs the other one.
+        self.helm("install", "db", self.released_chart(), "--set", "image.repository=valkey/valkey,rollout.order=ordinal")
         until(lambda: len(self.servers()) == 6, "the pods")
         scripts = self.objects("configmaps")["db-scripts"]["data"]
-        self.upgrade("shards=3")
+        self.assertIn("set rollout.image", self.upgrade("shards=3", fails=True))
+        self.upgrade("rollout.image=ours:new,rollout.order=replicasFirst")
         self.assertEqual(self.objects("configmaps")["db-scripts"]["data"], scripts)
         self.assertIn("db-form-2", self.objects("jobs", "apis/batch/v1"))
         run("kubectl", "--namespace", self.space, "delete", "pods", "--all")
         self.upgrade("shards=3")
         self.assertNotIn("db-scripts", self.objects("configmaps"))
+        until(lambda: [pod["spec"]["initContainers"][0]["image"] for pod in self.servers().values()] == ["ours:new"] * 6, "the agents")
 
     def test_agents_keep_their_image_beside_that_of_valkey(self):
         self.helm("install", "db", self.released_chart(), "--set", "image.repository=ours,rollout.order=ordinal")
@@ -249,7 +256,7 @@ class Releases(unittest.TestCase):
             self.upgrade("image.repository=valkey/valkey", "--set-string", f"image.tag={tag}")
             spec = self.objects("statefulsets", "apis/apps/v1")["db-0"]["spec"]["template"]["spec"]
             self.assertEqual(spec["containers"][0]["image"], f"valkey/valkey:{tag}")
-            self.assertRegex(spec["initContainers"][0]["image"], r"^ours:(?!0\.[1-4]\.0)")
+            self.assertRegex(spec["initContainers"][0]["image"], r"^ours:\d")
 
     def test_a_new_port_is_refused(self):
         self.helm("install", "db", CHART)
@@ -352,10 +359,9 @@ class Releases(unittest.TestCase):
     def test_the_image_of_an_earlier_chart_is_not_taken_for_the_tools(self):
         self.helm("install", "db", self.released_chart(), "--set", "image.repository=ours,image.tag=stable")
         for _ in range(2):
-            self.upgrade("shards=3")
+            self.helm("upgrade", "db", self.chart_of_version("99.0.0"), "--reuse-values")
             spec = self.objects("statefulsets", "apis/apps/v1")["db-0"]["spec"]["template"]["spec"]
-            self.assertEqual(spec["containers"][0]["image"], "ours:stable")
-            self.assertRegex(spec["initContainers"][0]["image"], r"^ours:\d")
+            self.assertEqual((spec["containers"][0]["image"], spec["initContainers"][0]["image"]), ("ours:stable", "ours:99.0.0"))
 
     def test_a_job_knows_whether_an_earlier_one_has_succeeded(self):
         def formed(values="shards=3"):
@@ -388,7 +394,7 @@ class Releases(unittest.TestCase):
         self.assertTrue(all(zone != other for zone, other in zip(first, second)), (first, second))
 
     def test_sync_replication_with_the_values_of_an_earlier_chart(self):
-        self.helm("install", "db", self.released_chart())
+        self.helm("install", "db", self.released_chart(RELEASED_VALUES))
         self.upgrade("shards=3")
         self.assertNotIn("sync-", self.objects("configmaps")["db-config"]["data"]["server.conf"])
         self.upgrade("syncReplication.enabled=true")
@@ -440,8 +446,8 @@ class Releases(unittest.TestCase):
         self.assertEqual((self.shards(), self.objects("services")), ({}, {}))
         until(lambda: not self.objects("pods"), "the pods to go")
 
-    def test_values_of_the_released_chart_keep_their_meaning(self):
-        self.helm("install", "db", self.released_chart(), "--set", "shards=4,metrics.enabled=true")
+    def test_values_of_an_earlier_chart_keep_their_meaning(self):
+        self.helm("install", "db", self.released_chart(RELEASED_VALUES), "--set", "shards=4,metrics.enabled=true")
         four, password = self.shards(), self.objects("secrets")["db"]["data"]
         said = self.upgrade("lingerSeconds=1")
         self.assertIn("redis_exporter v1.67.0 reveals its password", said)

@@ -24,6 +24,8 @@ SERVER = TOOL = ""
 PEER = os.environ.get("VALKEY", "/usr/bin/redis-server")
 # Every slot that moves is written down by every node, which takes minutes on a disk.
 MEMORY = "/dev/shm" if os.path.isdir("/dev/shm") else None
+# Unlike an operator, the job that retires nodes may name some that have already left.
+AS_THE_JOB = {"SKIP_UNKNOWN": "yes"}
 
 
 class Case(unittest.TestCase):
@@ -123,7 +125,7 @@ class Case(unittest.TestCase):
         self.assertIn(" move from ", self.form(5))
         self.assertEqual(self.shares(), [3276] + [3277] * 4)
         self.assertNotIn(" move from ", self.form(5))
-        self.pods.run("retire.sh", self.pods.pods[0].node, *(pod.node for pod in self.pods.pods[6:]))
+        self.pods.run("retire", self.pods.pods[0].node, *(pod.node for pod in self.pods.pods[6:]))
         self.assertEqual(self.shares(), [5461, 5461, 5462])
         self.assertIn("cluster_known_nodes:6\r", self.pods.pods[0]("CLUSTER", "INFO"))
         self.assertEqual(load.finish(), [])
@@ -210,7 +212,7 @@ class Scripts(Case):
             pod.until_ready()
         # This key is in slot 0.
         leaving("SET", "k596", "moved")
-        self.assertIn(" leaves", self.pods.run("retire.sh", f"[::1]:{staying.port}", f"[::1]:{leaving.port}"))
+        self.assertIn(" leaves", self.pods.run("retire", f"[::1]:{staying.port}", f"[::1]:{leaving.port}"))
         self.assertRegex(staying("CLUSTER", "NODES"), rf"^\w+ ::1:{staying.port}@\S+ myself,master .* 0-16383\n$")
         self.assertEqual(staying("GET", "k596"), "moved")
 
@@ -268,7 +270,7 @@ class Scripts(Case):
         self.assertEqual(replica("AUTH", "shop", "bread"), "OK")
         self.assertIn("no permissions", replica("ACL", "DRYRUN", "shop", "GET", "other"))
         # The only replica that can take over is the node that is asked.
-        self.assertIn("takes over", self.pods.run("retire.sh", replica.node, primary.node))
+        self.assertIn("takes over", self.pods.run("retire", replica.node, primary.node))
         self.assertEqual(replica("ROLE")[0], "master")
 
     def test_the_exporter_can_only_monitor(self):
@@ -301,12 +303,12 @@ class Scripts(Case):
         leaving.start()
         until(lambda: leaving.answers() and not is_loading(leaving), "the server")
         leaving("CLUSTER", "ADDSLOTS", 1)
-        self.assertIn("does not answer", self.pods.run("retire.sh", seed.node, leaving.node, expected=1, PATIENCE_S="1"))
+        self.assertIn("does not answer", self.pods.run("retire", seed.node, leaving.node, expected=1, PATIENCE_S="1", **AS_THE_JOB))
         seed.start()
         until(lambda: seed.answers() and not is_loading(seed), "the other server")
-        self.assertIn("has slots", self.pods.run("retire.sh", seed.node, leaving.node, expected=1))
+        self.assertIn("has slots", self.pods.run("retire", seed.node, leaving.node, expected=1, **AS_THE_JOB))
         leaving("CLUSTER", "DELSLOTS", 1)
-        self.assertIn("none of these nodes is a member", self.pods.run("retire.sh", seed.node, leaving.node))
+        self.assertIn("none of these nodes is a member", self.pods.run("retire", seed.node, leaving.node, **AS_THE_JOB))
 
 
 class Zones(Case):
@@ -418,11 +420,12 @@ class Moves(Case):
         added = self.pods.pods[3:]
         self.assertIn(" 0-", added[0]("CLUSTER", "NODES"))
         self.assertGreater(added[0]("DBSIZE"), 0)
-        self.pods.run("retire.sh", self.pods.pods[0].node, *(pod.node for pod in added))
+        self.pods.run("retire", self.pods.pods[0].node, *(pod.node for pod in added))
         self.assertEqual(added[0]("CLUSTER", "INFO").count("cluster_known_nodes:1\r"), 1)
         for pod in added:
             pod.stop()
-        self.assertIn("none of these nodes is a member", self.pods.run("retire.sh", self.pods.pods[0].node, *(pod.node for pod in added)))
+        again = self.pods.run("retire", self.pods.pods[0].node, *(pod.node for pod in added), **AS_THE_JOB)
+        self.assertIn("none of these nodes is a member", again)
         self.assertEqual(load.finish(), [])
         self.assertGreater(load.redirections, 0)
 
@@ -497,7 +500,7 @@ class Moves(Case):
             for pod in after.pods:
                 pod.until_ready()
             load.go_on()
-            after.run("retire.sh", first.node, *(f"127.0.0.1:{pod.port}" for pod in before.pods), LINGER_S="2")
+            after.run("retire", first.node, *(f"127.0.0.1:{pod.port}" for pod in before.pods), LINGER_S="2")
             self.assertEqual(first("CLUSTER", "INFO").count("cluster_known_nodes:6\r"), 1)
             self.form(3, after)
             before.close()
@@ -580,7 +583,7 @@ class Sync(Case):
     def test_retire_keeps_the_replicas_that_a_shard_needs(self):
         self.pods.use_tls()
         self.install(**{"min-sync-replicas": 1})
-        self.assertIn("lower that first", self.pods.run("retire.sh", self.pods.pods[0].node, self.pods.pods[3].node, expected=1))
+        self.assertIn("lower that first", self.pods.run("retire", self.pods.pods[0].node, self.pods.pods[3].node, expected=1))
         self.assert_all_in_sync(self.pods.pods)
 
     def test_the_job_releases_a_primary_that_waits_for_a_record(self):

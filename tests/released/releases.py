@@ -4,6 +4,7 @@ import functools
 import pathlib
 
 HERE = pathlib.Path(__file__).resolve().parent
+LATEST = "674ea31"  # 0.6.0
 
 
 def for_each(pattern):

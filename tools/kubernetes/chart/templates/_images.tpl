@@ -13,8 +13,7 @@
 {{- end }}
 
 {{- /*
-The image of the agents and jobs, which needs the gossamer-reconcile of this chart. It is empty if no image of Gossamer is known; the
-pods then run the scripts of without-agent/.
+The image of the agents and jobs, which needs the gossamer-reconcile of this chart.
 
 A wrong choice is noticed: the job checks its own version before it touches a pod, and start.sh names the cause.
 */}}
@@ -28,23 +27,21 @@ A wrong choice is noticed: the job checks its own version before it touches a po
 {{- end }}
 {{- $isOlderChart := and $set (ne (dig "metadata" "labels" "app.kubernetes.io/version" "" $set) .Chart.AppVersion) }}
 {{- $image := .Values.rollout.image }}
-{{- $isOld := false }}
-{{- if $image }}
-{{- $isOld = regexMatch ":0[.][1-5][.]0(@.*)?$" $image }}
-{{- else if include "gossamer.isOtherServer" $server }}
+{{- if not $image }}
+{{- $isOld := $isOlderChart }}
+{{- if include "gossamer.isOtherServer" $server }}
 {{- $image = get $running "agent" | default (get $running "server") }}
-{{- $isOld = and $image $isOlderChart }}
 {{- else }}
-{{- /* An image that the pods have had since an older chart cannot have this chart's tools, whatever its tag is. */}}
 {{- $image = $server }}
 {{- $hasOtherTools := eq (get $running "agent") (include "gossamer.atOwnVersion" (list . $server)) }}
-{{- $isOld = or (and (eq $server (get $running "server")) (or $isOlderChart $hasOtherTools))
-  (regexMatch ":v?0[.][1-5][.]0([-_][^:/@]*)?(@.*)?$" $server) }}
+{{- $isOld = and (eq $server (get $running "server")) (or $isOlderChart $hasOtherTools) }}
 {{- end }}
-{{- /* The name of an earlier release pins only the server. */}}
+{{- if not $image }}
+{{- fail (printf "the agents and jobs need gossamer-reconcile, which %s lacks: set rollout.image to the image of gossamer-server %s"
+  $server .Chart.AppVersion) }}
+{{- end }}
+{{- /* An image that the pods have had since an older chart cannot have this chart's tools, whatever its tag is. */}}
 {{- if $isOld }}{{ $image = include "gossamer.atOwnVersion" (list . $image) }}{{ end }}
-{{- if and (not $image) (eq .Values.rollout.order "replicasFirst") }}
-{{- fail "rollout.order=replicasFirst needs gossamer-reconcile: set rollout.image to the image of gossamer-server" }}
 {{- end }}
 {{- $image }}
 {{- end }}

@@ -56,7 +56,7 @@
 
 {{- /* The ConfigMap with the scripts. They speak to the agent, so a pod must never get those of another protocol. */}}
 {{- define "gossamer.scripts" -}}
-{{ .Release.Name }}-{{ include "gossamer.toolImage" . | empty | ternary "scripts" "start" }}
+{{ .Release.Name }}-start
 {{- end }}
 
 {{- define "gossamer.secret" -}}

@@ -1,12 +1,9 @@
 {{- /* The specification of a job: (dict "root" $ "command" (list ...) "environment" (dict ...) "retries" 10 "rolls" false) */}}
 {{- define "gossamer.job" -}}
-{{- $tools := include "gossamer.toolImage" .root -}}
 backoffLimit: {{ .retries }}
-{{- if $tools }}
 # A job that is invalid or has been superseded must not be started again.
 podFailurePolicy:
   rules: [{action: FailJob, onExitCodes: {containerName: job, operator: In, values: [2, 3]}}]
-{{- end }}
 template:
   metadata:
     labels:
@@ -30,16 +27,13 @@ template:
       {{- include "gossamer.volumes" .root | nindent 6 }}
       {{- if .rolls }}
       {{- include "gossamer.apiVolume" . | nindent 6 }}
-      {{- else if $tools }}
+      {{- else }}
       - name: release
         configMap: {name: {{ .root.Release.Name }}-config, items: [{key: job, path: job}], optional: true}
-      {{- else }}
-      - name: scripts
-        configMap: {name: {{ include "gossamer.scripts" .root }}, defaultMode: 0555}
       {{- end }}
     containers:
       - name: job
-        image: {{ $tools | default (include "gossamer.image" .root) }}
+        image: {{ include "gossamer.toolImage" .root }}
         imagePullPolicy: {{ .root.Values.image.pullPolicy }}
         command:
           {{- toYaml .command | nindent 10 }}
@@ -65,10 +59,8 @@ template:
           {{- include "gossamer.mounts" .root | nindent 10 }}
           {{- if .rolls }}
           - {name: account, mountPath: /account}
-          {{- else if $tools }}
-          - {name: release, mountPath: /release}
           {{- else }}
-          - {name: scripts, mountPath: /scripts}
+          - {name: release, mountPath: /release}
           {{- end }}
 {{- end }}
 

@@ -1,5 +1,13 @@
 {{- /* Stops an upgrade that could not be finished, before Helm has run a hook or applied an object. This renders nothing. */}}
 
+{{- /* This chart would delete the scripts that such pods run. */}}
+{{- range include "gossamer.objects" (list . "v1" "Pod") | fromJsonArray }}
+{{- $version := get .metadata.labels "app.kubernetes.io/version" }}
+{{- if and (hasKey .metadata.labels "gossamer/shard") (not .metadata.deletionTimestamp) (regexMatch "^0[.][1-5][.]" $version) }}
+{{- fail (printf "pod %s is of chart %s; upgrade to chart 0.6.0 first, and let its rollout finish" .metadata.name $version) }}
+{{- end }}
+{{- end }}
+
 {{- /* Kubernetes rejects a changed volumeClaimTemplate, but only after Helm has applied other objects. */}}
 {{- $wanted := .Values.persistence }}
 {{- range $shard := until (int .Values.shards) }}
@@ -45,9 +53,7 @@ already is accepted, so that a change that was made with other tools can be take
 {{- if and $.Values.auth.existingSecret (ne $old $name) (not (get $new "password")) }}
 {{- fail (printf "the Secret %s does not exist or has no key `password`; create it before the servers move to it" $name) }}
 {{- else if and $.Values.auth.enabled $new $password (ne $password (get $new "password")) }}
-{{- if not (include "gossamer.toolImage" $) }}
-{{- fail (printf "the servers use the password of the Secret %s, and have no agent; %s" $old $reinstall) }}
-{{- else if ne $password (get $new "previous-password") }}
+{{- if ne $password (get $new "previous-password") }}
 {{- fail (printf "the servers use the password of the Secret %s; add it to the Secret %s as previous-password" $old $name) }}
 {{- end }}
 {{- end }}

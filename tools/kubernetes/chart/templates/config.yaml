@@ -18,22 +18,21 @@ data:
   # Any other job stops.
   job: {{ include "gossamer.formJob" . }}
 ---
-{{- $scripts := include "gossamer.scripts" . }}
 apiVersion: v1
 kind: ConfigMap
 metadata:
-  name: {{ $scripts }}
+  name: {{ include "gossamer.scripts" . }}
   labels:
     {{- include "gossamer.labels" . | nindent 4 }}
 data:
-  {{- (include "gossamer.toolImage" . | empty | ternary "without-agent/*" "scripts/*" | .Files.Glob).AsConfig | nindent 2 }}
+  {{- (.Files.Glob "scripts/*").AsConfig | nindent 2 }}
 {{- $mounted := list }}
 {{- range include "gossamer.runningServers" . | fromJsonArray }}{{ $mounted = concat $mounted .configMaps }}{{ end }}
-{{- range $name := without (list (print .Release.Name "-scripts") (print .Release.Name "-launch")) $scripts }}
-{{- $old := lookup "v1" "ConfigMap" $.Release.Namespace $name }}
-{{- if and (has $name $mounted) (eq (dig "metadata" "annotations" "meta.helm.sh/release-name" "" $old) $.Release.Name) }}
+{{- $name := print .Release.Name "-scripts" }}
+{{- $old := lookup "v1" "ConfigMap" .Release.Namespace $name }}
+{{- if and (has $name $mounted) (eq (dig "metadata" "annotations" "meta.helm.sh/release-name" "" $old) .Release.Name) }}
 ---
-# Pods of earlier releases run these scripts until they are replaced.
+# Chart 0.6.0 could install pods without an agent. They run these scripts until they are replaced.
 apiVersion: v1
 kind: ConfigMap
 metadata:
@@ -41,7 +40,6 @@ metadata:
   labels:
     {{- include "gossamer.labels" $ | nindent 4 }}
 data: {{ toJson $old.data }}
-{{- end }}
 {{- end }}
 {{- /* The name of each Secret, and the password that it gets if it does not exist. */}}
 {{- $secrets := dict }}

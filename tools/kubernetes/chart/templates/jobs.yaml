@@ -2,11 +2,6 @@
 {{- $migration := .Values.atomicMigration | default false | ternary "atomic" "" }}
 {{- $rolls := eq .Values.rollout.order "replicasFirst" }}
 {{- $apply := concat (list "gossamer-reconcile" "apply") $shards (list (print "--needs-version=" .Chart.AppVersion)) }}
-{{- $retire := list "gossamer-reconcile" "retire" }}
-{{- if not (include "gossamer.toolImage" .) }}
-{{- $apply = prepend $shards "/scripts/form.sh" }}
-{{- $retire = list "/scripts/retire.sh" }}
-{{- end }}
 # Forms the cluster, takes in what is new and restarts what is old. Each release and upgrade has a job of its own, so that one that
 # failed is tried again by `helm upgrade`.
 apiVersion: batch/v1
@@ -24,7 +19,7 @@ spec:
       "MIGRATION" $migration "SYNC" (include "gossamer.sync" .))) | nindent 2 }}
 {{- with include "gossamer.leaving" . | fromJsonArray }}
 {{- $current := lookup "v1" "ConfigMap" $.Release.Namespace (print $.Release.Name "-config") | dig "data" "job" "" }}
-{{- $command := concat $retire (list (include "gossamer.node" (list $ 0 0))) . }}
+{{- $command := concat (list "gossamer-reconcile" "retire" (include "gossamer.node" (list $ 0 0))) . }}
 {{- /*
 Before pods are taken away their slots go to those that stay. The job precedes its revision, and stops when any revision is applied.
 

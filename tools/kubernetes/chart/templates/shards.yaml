@@ -16,7 +16,6 @@
 {{- $users := .Values.auth.usersSecret }}
 {{- $usersVersion := and $users (lookup "v1" "Secret" .Release.Namespace $users | dig "metadata" "resourceVersion" "") }}
 {{- $tools := include "gossamer.toolImage" . }}
-{{- $scripts := include "gossamer.scripts" . }}
 {{- range $shard := until (int .Values.shards) }}
 ---
 apiVersion: apps/v1
@@ -83,8 +82,7 @@ spec:
         - name: config
           configMap: {name: {{ $.Release.Name }}-config}
         - name: scripts
-          configMap: {name: {{ $scripts }}, defaultMode: 0555}
-      {{- if $tools }}
+          configMap: {name: {{ include "gossamer.scripts" $ }}, defaultMode: 0555}
       initContainers:
         # A sidecar, which starts before the server and ends after it.
         - name: agent
@@ -105,7 +103,6 @@ spec:
             - {name: data, mountPath: /data}
             - {name: config, mountPath: /config}
             {{- include "gossamer.mounts" $ | nindent 12 }}
-      {{- end }}
       containers:
         - name: server
           image: {{ include "gossamer.image" $ }}
@@ -113,8 +110,7 @@ spec:
           command: [/scripts/start.sh]
           env:
             {{- include "gossamer.podEnvironment" $ | nindent 12 }}
-            # Without an agent, the script waits that long whatever the files are.
-            - {name: FAILOVER_S, value: {{ or $tools (ne $.Values.persistence.mode "aof") | empty | ternary 0 $failover | quote }}}
+            - {name: FAILOVER_S, value: {{ quote $failover }}}
             {{- if $users }}
             - {name: USERS, value: /users/users.acl}
             {{- end }}
@@ -139,7 +135,6 @@ spec:
           ports:
             - {name: client, containerPort: {{ $.Values.port }}}
             - {name: bus, containerPort: {{ add $.Values.port 10000 }}}
-          {{- if $tools }}
           # The agent asks the server. A broken agent must not end it, so the agent reports only a failure.
           livenessProbe:
             exec: {command: [test, "!", -e, /dev/shm/agent/unresponsive]}
@@ -155,27 +150,6 @@ spec:
             failureThreshold: 2
           lifecycle:
             preStop: {exec: {command: [/scripts/ask.sh, stopping, {{ add $handover $.Values.lingerSeconds 5 | quote }}]}}
-          {{- else }}
-          {{- $self := printf "127.0.0.1:%v" $.Values.port | quote }}
-          startupProbe:
-            exec: {command: [/scripts/alive.sh, {{ $self }}]}
-            periodSeconds: 5
-            timeoutSeconds: 10
-            failureThreshold: {{ add 60 $.Values.nodeTimeoutSeconds }}
-          livenessProbe:
-            exec: {command: [/scripts/alive.sh, {{ $self }}]}
-            periodSeconds: 10
-            timeoutSeconds: 10
-            failureThreshold: 4
-            terminationGracePeriodSeconds: 10
-          readinessProbe:
-            exec: {command: [/scripts/ready.sh, {{ $self }}]}
-            periodSeconds: 5
-            timeoutSeconds: 20
-            failureThreshold: 2
-          lifecycle:
-            preStop: {exec: {command: [/scripts/stop.sh, {{ $self }}]}}
-          {{- end }}
           resources:
             requests: {cpu: {{ $.Values.cpu }}, memory: {{ $.Values.memory }}}
             limits: {memory: {{ $.Values.memory }}{{ with $.Values.cpuLimit }}, cpu: {{ . }}{{ end }}}
