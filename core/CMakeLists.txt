@@ -14,5 +14,4 @@ gossamer_subdirectories(
   commands
   storage
   config
-  node
-  compat)
+  node)

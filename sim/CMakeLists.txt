@@ -16,8 +16,7 @@ gossamer_subdirectories(
   report
   export
   record
-  fuzz
-  compat)
+  fuzz)
 
 gossamer_umbrella(sim
   sim_engine
@@ -36,7 +35,3 @@ gossamer_umbrella(sim
   sim_export
   sim_record
   sim_fuzz)
-
-# Names of libraries in earlier releases.
-gossamer_layer(sim_workload DEPS gossamer::sim_model)
-gossamer_layer(sim_traffic DEPS gossamer::sim_model)

@@ -40,8 +40,6 @@ class FieldWriter {
   static constexpr bool kReads = false;
 
   FieldWriter(std::string* out, uint32_t format) : out_(out), format_(format) {}
-  // The API of 0.1.0, defined in core/compat/fields.h.
-  inline explicit FieldWriter(std::string* out);
 
   uint32_t format() const { return format_; }
 
@@ -196,9 +194,5 @@ class FieldReader {
 };
 
 }  // namespace gossamer
-
-#ifndef GOSSAMER_NO_COMPAT
-#include "core/compat/fields.h"
-#endif
 
 #endif  // GOSSAMER_CORE_BASE_FIELDS_H_

@@ -177,7 +177,10 @@ void DescribeLeaseGuards(Archive& a, Self& leases) {
   a(leases.grants_received, leases.resumption, leases.epoch_request, leases.primary_lease_ms,
     leases.new_to_primary);
   Limit(a, leases.primary_lease_ms, int64_t{0}, int64_t{UINT32_MAX});
-  DescribeTime(a, leases.confirmed_end);
+  if (a.format() < 11) {
+    MonoMs unused = kLongAgo;
+    DescribeTime(a, unused);
+  }
   DescribeTime(a, leases.clients_wait_until);
   DescribeTime(a, leases.epoch_changed);
 }

@@ -39,11 +39,8 @@ class FieldTable : public Collection {
  public:
   // Valkey's defaults for what it packs.
   static constexpr size_t kMaxPacked = 128;
-  static constexpr size_t kMostPacked = kMaxPacked;  // the name in 0.2.0
   static constexpr size_t kMaxPackedOfHash = 512;
-  static constexpr size_t kMostPackedOfHash = kMaxPackedOfHash;  // the name in 0.2.0
   static constexpr size_t kMaxPackedBytes = 64;
-  static constexpr size_t kMostPackedBytes = kMaxPackedBytes;  // the name in 0.2.0
   // No keyspace can allow more packed fields.
   static constexpr size_t kPackedCapacity = 2047;
 

@@ -246,8 +246,6 @@ class Keyspace {
   Entry* RandomExpiring(DatabaseId database, Rng* rng) const {
     return at(database).expiring.Random(hidden_, rng);
   }
-  // The name of Random in 0.2.0.
-  Entry* Sample(DatabaseId database, Rng* rng) const { return Random(database, rng); }
 
   // Sets the hidden slots. Their keys can be looked up by name, but are not listed or sampled.
   void Hide(const SlotSet& slots) {

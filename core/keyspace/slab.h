@@ -27,7 +27,6 @@ constexpr bool IsPartlyUsed(size_t used_cells, size_t cells) {
 class Slab {
  public:
   static constexpr size_t kMaxSmall = 512;
-  static constexpr size_t kMostSmall = kMaxSmall;  // the name in 0.2.0
   // Smaller allocations are cheaper to copy than to share.
   static constexpr size_t kLeastShared = size_t{16} << 10;
 

@@ -21,10 +21,8 @@ class RdbCursor {
  public:
   // No string of any release is longer.
   static constexpr uint64_t kMaxBytes = uint64_t{1} << 40;
-  static constexpr uint64_t kMostBytes = kMaxBytes;  // the name in 0.2.0
   // The maximum compression ratio of a string in an RDB file.
   static constexpr uint64_t kMaxExpansion = 264;
-  static constexpr uint64_t kMostExpansion = kMaxExpansion;  // the name in 0.2.0
 
   explicit RdbCursor(std::string_view bytes) : bytes_(bytes) {}
 

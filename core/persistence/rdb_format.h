@@ -20,9 +20,7 @@ inline constexpr int kFirstRedisOnlyVersion = 12;
 inline constexpr int kFirstValkeyOnlyVersion = 80;
 // The newest versions that this build knows: those of Redis 8.12 and Valkey 9.2.
 inline constexpr int kMaxRedisVersion = 17;
-inline constexpr int kMostRedisVersion = kMaxRedisVersion;  // the name in 0.2.0
 inline constexpr int kMaxValkeyVersion = 81;
-inline constexpr int kMostValkeyVersion = kMaxValkeyVersion;  // the name in 0.2.0
 // The version of files with a kExpiringSetType. Other servers refuse it before they discard data.
 inline constexpr int kExpiringSetVersion = 999;
 

@@ -259,10 +259,6 @@ void AppendDumpPayload(const Entry& entry, std::string* out) {
   AppendPayloadFooter(before, out, OldestVersionFor(entry));
 }
 
-void RdbWriter::Begin(bool for_valkey_9) {
-  BeginAs(for_valkey_9 ? rdb::kFieldExpiryVersion : rdb::kWrittenVersion);
-}
-
 void RdbWriter::BeginAs(int version) {
   out_ += version >= rdb::kFirstValkeyOnlyVersion
               ? absl::StrCat("VALKEY", absl::Dec(version, absl::kZeroPad3))

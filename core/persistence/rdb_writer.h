@@ -65,10 +65,8 @@ class RdbWriter {
   // compressed. Take returns the rest.
   void DrainInto(Drain drain) { drain_ = std::move(drain); }
 
-  // Writes the RDB header. Hash field expiry and slot imports need `for_valkey_9`, a format that
-  // only Valkey 9 reads.
-  void Begin(bool for_valkey_9 = false);
-  // The same with any version from rdb::kWrittenVersion on. It has to allow all that follows.
+  // Writes the RDB header. `version` is rdb::kWrittenVersion or later, and has to allow all that
+  // follows.
   void BeginAs(int version);
   void Aux(std::string_view name, std::string_view value);
   // The code of a library of functions.

@@ -117,12 +117,6 @@ absl::Status ReplicaSession::Feed(std::string_view bytes, std::string* out) {
   return absl::OkStatus();
 }
 
-bool ReplicaSession::Feed(std::string_view bytes, std::string* out, std::string* error) {
-  const absl::Status taken = Feed(bytes, out);
-  if (!taken.ok()) *error = std::string(taken.message());
-  return taken.ok();
-}
-
 absl::Status ReplicaSession::Step(std::string_view* bytes, std::string* out) {
   switch (stage_) {
     case Stage::kPayloadSized:

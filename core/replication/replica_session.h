@@ -120,9 +120,6 @@ class ReplicaSession {
   // be closed. FailedPrecondition: the primary refuses PSYNC. While the sink is behind(), a call
   // without bytes lets it go on.
   absl::Status Feed(std::string_view bytes, std::string* out);
-  // Another form of Feed, for programs that were written for earlier releases. False with one line
-  // in *error instead of an error.
-  bool Feed(std::string_view bytes, std::string* out, std::string* error);
 
   // The stream flows: position() is known.
   bool streaming() const { return stage_ == Stage::kStream; }

@@ -46,11 +46,6 @@ class RequestParser {
   std::vector<std::string> words_;
 };
 
-// Another name of SplitQuotedWords, for programs that were written for earlier releases.
-inline bool SplitInline(std::string_view line, std::vector<std::string>* words) {
-  return SplitQuotedWords(line, words);
-}
-
 }  // namespace gossamer
 
 #endif  // GOSSAMER_CORE_RESP_REQUEST_PARSER_H_

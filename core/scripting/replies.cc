@@ -324,12 +324,6 @@ class ValueWriter {
 
 void PushReply(lua_State* lua, std::string_view reply) { ReplyReader(lua, reply).Push(); }
 
-void WriteValue(lua_State* lua, int script_protocol, ReplyWriter* reply) {
-  std::string unused;
-  ReplyMeter unlimited(ReplyMeter::Mode::kWrite, SIZE_MAX, &unused);
-  ValueWriter(lua, script_protocol, reply, &unlimited).Write();
-}
-
 bool WriteValueWithinLimit(lua_State* lua, int script_protocol, int client_protocol,
                            std::string* reply) {
   using enum ReplyMeter::Mode;

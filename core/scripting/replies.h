@@ -16,12 +16,9 @@ namespace gossamer {
 // message in `err`.
 void PushReply(lua_State* lua, std::string_view reply);
 
-// Pops the top value and writes it as a reply. `script_protocol` is set by redis.setresp; booleans
-// stay booleans only with 3. Metatables are ignored.
-void WriteValue(lua_State* lua, int script_protocol, ReplyWriter* reply);
-
-// The same, appended to `reply` in RESP `client_protocol`. Returns false, and appends nothing, if
-// that would take more than the state's memory limit leaves free.
+// Pops the top value and appends it to `reply` in RESP `client_protocol`. `script_protocol` is set
+// by redis.setresp; booleans stay booleans only with 3. Metatables are ignored. Returns false, and
+// appends nothing, if that would take more than the state's memory limit leaves free.
 bool WriteValueWithinLimit(lua_State* lua, int script_protocol, int client_protocol,
                            std::string* reply);
 

@@ -140,12 +140,6 @@ absl::Status AofFiles::Replace(AofManifest next) {
   return change.status;
 }
 
-std::vector<std::string> AofFiles::ObsoletePaths() const {
-  std::vector<std::string> paths;
-  for (const AofFile& file : manifest_.obsolete) paths.push_back(PathOf(file));
-  return paths;
-}
-
 absl::Status AofFiles::AdoptBase(const std::string& path, const AofFile& base) {
   if (absl::Status made = MakeDirectory(); !made.ok()) return made;
   const absl::Status copied = storage_.Copy(path, PathOf(base));

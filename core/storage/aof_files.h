@@ -52,8 +52,6 @@ class AofFiles {
   absl::Status Replace(AofManifest next);
   Change Plan(AofManifest next) const;
   void Commit(const Change& change);
-  // Returns the obsolete files. The caller must delete them, which can be slow.
-  std::vector<std::string> ObsoletePaths() const;
   // Makes a copy of the file at `path` the base. If that fails, it moves the file.
   absl::Status AdoptBase(const std::string& path, const AofFile& base);
 

@@ -57,6 +57,3 @@ gossamer_layer(sim_clients
     write_history.h
   DEPS gossamer::sim_node gossamer::sim_engine gossamer::sim_scenario gossamer::storage gossamer::commands gossamer::cluster gossamer::base
   PRIVATE_DEPS absl::strings absl::str_format)
-
-# Programs of earlier releases link this library for DataNodes.
-target_link_libraries(gossamer_sim_clients INTERFACE $<INSTALL_INTERFACE:gossamer::sim_model>)

@@ -43,9 +43,6 @@ class Clients {
   // pointers outlive it.
   Clients(const WorkloadSpec& spec, uint64_t seed, std::vector<uint32_t> beside,
           std::shared_ptr<ClientBackend> backend, EventQueue* queue, WriteHistory* history);
-  // For programs of earlier releases; see sim/compat/clients.h.
-  Clients(const WorkloadSpec& spec, uint64_t seed, std::vector<uint32_t> beside,
-          const Servers* servers, EventQueue* queue, DataNodes* data, WriteHistory* history);
 
   // An answer of a node arrives.
   void OnAnswered(uint32_t node, const DataRequest& request, const DataReply& reply);
@@ -213,9 +210,5 @@ class Clients {
 };
 
 }  // namespace gossamer::sim
-
-#ifndef GOSSAMER_NO_COMPAT
-#include "sim/compat/clients.h"
-#endif
 
 #endif  // GOSSAMER_SIM_CLIENTS_CLIENTS_H_

@@ -35,8 +35,6 @@ class Calendar {
     }
     return KeyOf(open_[at_]);
   }
-  // The API of 0.1.0, defined in sim/compat/calendar.h.
-  inline EventKey head();
   // REQUIRES: head() was called since the last Pop, and there is one.
   TimedEvent Pop() { return open_[at_++]; }
   // Returns the event that comes after `events` others, if that is soon after `now`; else null. The
@@ -88,9 +86,5 @@ class Calendar {
 };
 
 }  // namespace gossamer::sim
-
-#ifndef GOSSAMER_NO_COMPAT
-#include "sim/compat/calendar.h"
-#endif
 
 #endif  // GOSSAMER_SIM_ENGINE_CALENDAR_H_

@@ -20,8 +20,6 @@ class ThreadPool : public Lock {
   virtual void Run(absl::FunctionRef<void(size_t)> task) = 0;
 };
 
-using Crew = ThreadPool;  // the name in 0.2.0
-
 }  // namespace gossamer::sim
 
 #endif  // GOSSAMER_SIM_ENGINE_CREW_H_

@@ -32,8 +32,6 @@ struct LaneAssignment {
   std::bitset<256> common_kinds;
 };
 
-using Deal = LaneAssignment;  // the name in 0.2.0
-
 class alignas(kCacheLineBytes) EventQueue {
  public:
   // Arm makes events of this kind; other kinds are the caller's.

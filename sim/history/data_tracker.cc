@@ -254,7 +254,7 @@ void DataTracker::CheckStatus(uint32_t node) {
     check(follows && p.data.complete && p.offset <= p.stream->end,
           "says that its link is up, but does not have the data of a primary at offset", p.offset);
   }
-  for (const Follower& follower : p.data.followers) {
+  for (const ConnectedReplica& follower : p.data.followers) {
     if (!follower.online) continue;
     check(follower.acknowledged <= p.stream->replicated,
           "shows a replica at an offset that none has reached:", follower.acknowledged);

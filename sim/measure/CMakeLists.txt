@@ -34,7 +34,6 @@ gossamer_layer(sim_measure
     cluster_history.h
     event_counter.h
     failover_timeline.h
-    impact.h
     load_sampler.h
     needless_failovers.h
     common/outage_log.h

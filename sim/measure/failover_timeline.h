@@ -201,10 +201,6 @@ class FailoverTimeline : public Observer {
   // text. Valid after OnEnd.
   const std::string& unserved_cause() const { return unserved_cause_; }
 
-  // The API of 0.1.0, defined in sim/compat/failover_timeline.h.
-  inline const std::vector<CountChange>& uncovered_history() const;
-  inline uint32_t uncovered() const;
-
  private:
   using Bits = std::vector<uint64_t>;
 
@@ -293,9 +289,5 @@ class FailoverTimeline : public Observer {
 bool TakesNodesAway(FaultKind kind);
 
 }  // namespace gossamer::sim
-
-#ifndef GOSSAMER_NO_COMPAT
-#include "sim/compat/failover_timeline.h"
-#endif
 
 #endif  // GOSSAMER_SIM_MEASURE_FAILOVER_TIMELINE_H_

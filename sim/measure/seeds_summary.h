@@ -20,7 +20,7 @@
 #include <vector>
 
 #include "core/base/hash.h"
-#include "sim/measure/impact.h"
+#include "sim/measure/outcome.h"
 #include "sim/measure/run_report.h"
 #include "sim/measure/stages.h"
 
@@ -67,6 +67,12 @@ struct SeedsComparison {
   Verdict verdict = Verdict::kPass;
   std::string text;        // both medians, the difference, the seeds
   bool comparable = true;  // false: the entry names figures or seeds that were left out
+};
+
+// A SeedImpact is the outcome of one seed's run.
+struct SeedImpact {
+  uint64_t seed = 0;
+  Outcome impact;
 };
 
 struct SeedsReport {

@@ -136,6 +136,7 @@ gossamer_layer(sim_scenario
     layout/zones.h
     load/load_parts.h
     load/loader.h
+    loader.h
     load/matrix.h
     load/node_list.h
     load/reader.h

@@ -74,7 +74,7 @@ Found Read(std::string_view bytes, size_t piece) {
 std::string Write(const Found& found) {
   Keyspace keys({false, 1, 1});
   RdbWriter writer({true, true});
-  writer.Begin();
+  writer.BeginAs(rdb::kWrittenVersion);
   for (const auto& [place, value] : found.keys) {
     const Key key = keys.KeyOf(place.second);
     Entry* entry = keys.Put({0}, key, keys.Find({0}, key), value.first, Expiry{value.second});

@@ -13,8 +13,7 @@ import tempfile
 import unittest
 
 SOURCE = pathlib.Path(__file__).resolve().parents[2]
-RELEASED = SOURCE / "tests/released"
-CONSUMER = RELEASED / "358e2e1/consumer"
+EXAMPLES = SOURCE / "tests/released/examples"
 QUICKSTART = "share/gossamer/scenarios/quickstart.yaml"
 RUNBOOK = "tools/manual/server/runbook.md"
 SITE_FILES = ("site/index.html", "site/server/runbook.html", "site/search/search_index.js")
@@ -100,7 +99,7 @@ class Case(unittest.TestCase):
 
     def make_parent(self):
         parent = pathlib.Path(shutil.copytree(SOURCE / "tests/package/parent", self.work / "parent"))
-        shutil.copy(CONSUMER / "run_scenario.cc", parent)
+        shutil.copy(EXAMPLES / "run_scenario.cc", parent)
         shutil.copy(SOURCE / "scenarios/quickstart.yaml", parent)
         return parent
 
@@ -119,8 +118,8 @@ class Install(Case):
                       (self.prefix / "lib/systemd/system/gossamer-server.service").read_text())
 
     def test_programs_written_against_a_release(self):
-        programs = self.build_project(CONSUMER, f"-DCMAKE_PREFIX_PATH={self.prefix}")
-        self.assertEqual(self.run_program(programs / "host_a_node"), (CONSUMER / "expected.txt").read_text())
+        programs = self.build_project(EXAMPLES, f"-DCMAKE_PREFIX_PATH={self.prefix}")
+        self.assertEqual(self.run_program(programs / "host_a_node"), (EXAMPLES / "expected.txt").read_text())
         self.assertEqual(self.run_program(programs / "run_scenario", self.prefix / QUICKSTART).strip(), quickstart_digest(SOURCE))
 
 

@@ -22,18 +22,3 @@ if(NOT GOSSAMER_COVERAGE AND NOT GOSSAMER_FUZZ)
       "${Python3_EXECUTABLE}" "${CMAKE_CURRENT_SOURCE_DIR}/upgrade_test.py" $<TARGET_FILE:gossamer-server> $<TARGET_FILE:gossamer-sim>
     LABELS interop slow TIMEOUT 3600)
 endif()
-
-# The C++ API; see API.md.
-gossamer_test(core_compat_test SOURCES core_compat_test.cc DEPS gossamer::cluster_fixture)
-gossamer_test(sim_compat_test SOURCES permitted_losses_test.cc sim_compat_test.cc DEPS gossamer::sim_fuzz gossamer::sim_report)
-foreach(test core_compat_test sim_compat_test)
-  target_include_directories(${test} PRIVATE "${PROJECT_BINARY_DIR}/gen/moved_headers")
-endforeach()
-
-# Instrumented libraries would need an instrumented program.
-if(NOT GOSSAMER_SANITIZE AND NOT GOSSAMER_COVERAGE AND NOT GOSSAMER_FUZZ)
-  gossamer_add_ctest(released_api
-    COMMAND "${CMAKE_COMMAND}" -E env "CXX=${CMAKE_CXX_COMPILER}"
-      "${Python3_EXECUTABLE}" "${CMAKE_CURRENT_SOURCE_DIR}/api_test.py" "${PROJECT_BINARY_DIR}"
-    LABELS tools)
-endif()

@@ -92,15 +92,8 @@ foreach(target IN LISTS generated)
   install(TARGETS ${target} EXPORT gossamer ARCHIVE COMPONENT development)
 endforeach()
 
-set(header_list "${CMAKE_CURRENT_LIST_DIR}/installed_headers.txt")
-set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS "${header_list}")
-file(STRINGS "${header_list}" installed_headers REGEX "^[^#]")
-list(TRANSFORM installed_headers REPLACE " internal$" "")
-foreach(header IN LISTS installed_headers)
-  cmake_path(GET header PARENT_PATH directory)
-  install(FILES "${PROJECT_SOURCE_DIR}/${header}" DESTINATION "${headers}/${directory}" COMPONENT development)
-endforeach()
-install(DIRECTORY "${GOSSAMER_MOVED_HEADERS}/" DESTINATION "${headers}" COMPONENT development)
+install(SCRIPT "${CMAKE_CURRENT_LIST_DIR}/install_headers.cmake"
+  CODE "gossamer_install_headers([[${PROJECT_SOURCE_DIR}]] [[${headers}]])" COMPONENT development)
 
 set_target_properties(gossamer_sim PROPERTIES EXPORT_NAME sim)
 install(TARGETS gossamer_sim EXPORT gossamer)
@@ -108,7 +101,7 @@ install(EXPORT gossamer NAMESPACE gossamer:: FILE gossamer-targets.cmake
   DESTINATION "${config}" COMPONENT development)
 configure_package_config_file("${CMAKE_CURRENT_LIST_DIR}/gossamer-config.cmake.in"
   "${PROJECT_BINARY_DIR}/gen/gossamer-config.cmake" INSTALL_DESTINATION "${config}")
-# A program that was written for an earlier release builds with this one, so any earlier version may be requested.
+# The documented names keep working, so a program may request an earlier version.
 write_basic_package_version_file("${PROJECT_BINARY_DIR}/gen/gossamer-config-version.cmake"
   VERSION "${PROJECT_VERSION}" COMPATIBILITY AnyNewerVersion)
 install(FILES

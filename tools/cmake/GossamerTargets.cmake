@@ -37,7 +37,7 @@ endfunction()
 # gossamer_layer(<name> [SOURCES ...] [HEADERS ...] [DEPS ...] [PRIVATE_DEPS ...])
 # Static library gossamer_<name>, alias gossamer::<name>. Includes are written from the root of the repository. DEPS are
 # what the headers need, PRIVATE_DEPS what only the sources need. Without SOURCES it is header-only. lint_headers compiles
-# each of HEADERS alone; installed_headers.txt decides which headers are installed.
+# each of HEADERS alone.
 function(gossamer_layer name)
   cmake_parse_arguments(PARSE_ARGV 1 arg "" "" "SOURCES;HEADERS;DEPS;PRIVATE_DEPS")
   gossamer_check_arguments(gossamer_layer "${name}" ${arg_UNPARSED_ARGUMENTS})
@@ -56,8 +56,7 @@ function(gossamer_layer name)
   endif()
   add_library(gossamer::${name} ALIAS ${target})
   set_target_properties(${target} PROPERTIES EXPORT_NAME ${name})
-  # The installed headers need only C++20, so that a program that includes them keeps its own standard.
-  target_compile_features(${target} ${scope} cxx_std_20)
+  target_compile_features(${target} ${scope} cxx_std_23)
   target_include_directories(${target} ${scope} "$<BUILD_INTERFACE:${PROJECT_SOURCE_DIR}>")
   if(arg_HEADERS AND GOSSAMER_TESTS)
     # A separate target, because CMake insists on installing the header sets of an exported one.

@@ -102,8 +102,6 @@ if(CMAKE_CXX_COMPILER_ID STREQUAL "Clang" AND GOSSAMER_GXX_PROGRAM AND PROJECT_I
   target_link_options(gossamer_flags INTERFACE "--gcc-install-dir=${gcc}" "LINKER:-rpath,${gcc}")
 endif()
 
-# Our own code does not see the declarations that core/compat and sim/compat keep for users of earlier releases.
-target_compile_definitions(gossamer_flags INTERFACE GOSSAMER_NO_COMPAT)
 
 if(GOSSAMER_WERROR)
   target_compile_options(gossamer_flags INTERFACE -Werror)

@@ -41,7 +41,6 @@ CORE: dict[str, tuple[str, ...]] = {
         "base", "slots", "bus", "cluster", "resp", "scripting", "keyspace", "replication", "persistence", "commands", "storage",
         "config", "sync",
     ),
-    "compat": ("base", "cluster"),
 }
 SIM: dict[str, tuple[str, ...]] = {
     "engine": (),
@@ -60,7 +59,6 @@ SIM: dict[str, tuple[str, ...]] = {
     "export": ("scenario", "model", "check", "report"),
     "record": ("engine", "model"),
     "fuzz": ("scenario", "clients", "model", "check", "measure"),
-    "compat": ("engine", "scenario", "node", "clients", "model", "measure", "report", "fuzz"),
 }
 FOLDERS = {"core": CORE, "sim": SIM}
 
@@ -116,15 +114,7 @@ FOREIGN_ALONE = {"core/scripting": ("lua5.1/",), "core/persistence": ("lz4frame.
 STANDARD_WITH_EXTENSION = ("immintrin.h", "xmmintrin.h", "emmintrin.h", "nmmintrin.h", "arm_neon.h")
 
 # Named by a CMake module or a script rather than by a CMakeLists.txt.
-LISTED_ELSEWHERE = ("tools/cmake/fuzz_replay_main.cc", "tests/released/api_uses.h")
-
-# Programs written against earlier releases. They include headers at the paths of tools/cmake/moved_headers.txt.
-RELEASED = "tests/released/"
-
-# Adapters for such programs. Our own code may not include them, except that a header may do so behind this guard, which hides
-# them from our own targets.
-COMPAT = ("core/compat/", "sim/compat/")
-COMPAT_GUARD = "#ifndef GOSSAMER_NO_COMPAT\n"
+LISTED_ELSEWHERE = ("tools/cmake/fuzz_replay_main.cc",)
 
 # Folder -> folder that it includes -> the first place, as path:line.
 Edges = dict[str, dict[str, str]]
@@ -225,11 +215,6 @@ def check_text(root: str | None, path: str, text: str, findings: common.Findings
         if name.split("/")[0] not in common.TREES or not quoted:
             check_foreign(path, line, quoted, name, findings)
             continue
-        if name.startswith(COMPAT) and not path.startswith((*COMPAT, RELEASED)):
-            same_tree = path.split("/")[0] == name.split("/")[0]
-            if not (same_tree and path.endswith(".h") and text.endswith(COMPAT_GUARD, 0, match.start())):
-                findings.add(path, line, "compat", f"{name} is for programs of earlier releases; use the current API")
-            continue
         problem = may_include(path, name)
         if problem:
             findings.add(path, line, "layer", problem)
@@ -254,7 +239,7 @@ def path_to_node_state(path: str, read: Callable[[str], str]) -> list[str] | Non
     while chains:
         chain = chains.popleft()
         for _, name in INCLUDE.findall(read(chain[-1])):
-            if name in seen or name.split("/")[0] not in common.TREES or name.startswith(COMPAT):
+            if name in seen or name.split("/")[0] not in common.TREES:
                 continue
             if not name.startswith(OUTSIDE_HEADERS):
                 return [*chain, name]
@@ -360,7 +345,7 @@ def check_tree(root: str) -> int:
     check_folders(root, findings)
     for path in common.source_files(root):
         count += 1
-        check_text(None if path.startswith(RELEASED) else root, path, common.read(root, path), findings, edges)
+        check_text(root, path, common.read(root, path), findings, edges)
         if path.startswith(JUDGE) and (chain := path_to_node_state(path, lambda name: common.read(root, name))):
             findings.add(path, 1, "judge", "the judge may not see node state: " + " -> ".join(chain[1:]))
         if path not in LISTED_ELSEWHERE:
@@ -412,10 +397,6 @@ def folder_cases() -> list[tuple[str, bool]]:
 
 def self_test() -> int:
     bad = [
-        ("tools/gossamer_sim/a.cc", '#include "sim/compat/b.h"\n', "compat"),
-        ("core/base/a.h", '#include "core/compat/b.h"\n', "compat"),
-        ("core/base/a.cc", COMPAT_GUARD + '#include "core/compat/b.h"\n', "compat"),
-        ("core/base/a.h", COMPAT_GUARD + '#include "sim/compat/b.h"\n', "compat"),
         ("core/base/a.h", '#include "core/slots/b.h"\n', "layer"),
         ("core/bus/a.h", '#include "core/cluster/b.h"\n', "layer"),
         ("core/cluster/state/a.h", '#include "core/cluster/protocol/b.h"\n', "layer"),
@@ -444,8 +425,6 @@ def self_test() -> int:
         ("core/base/a.cc", '#include "nlohmann/json.hpp"\n', "foreign"),
     ]
     good = [
-        ("core/base/a.h", COMPAT_GUARD + '#include "core/compat/b.h"\n'),
-        ("tests/released/a.cc", '#include "sim/compat/b.h"\n'),
         ("core/cluster/a.cc", '#include "core/bus/b.h"\n#include <vector>\n#include "absl/status/status.h"\n'),
         ("core/cluster/a.cc", '#include "core/cluster/state/b.h"\n#include "core/cluster/command/b.h"\n'),
         ("core/commands/a.cc", '#include "core/cluster/state/b.h"\n'),

@@ -35,8 +35,4 @@ MonoMs GrantEndOfVote(const Turn& t, const Header& vote);
 
 }  // namespace gossamer
 
-#ifndef GOSSAMER_NO_COMPAT
-#include "core/compat/grants.h"
-#endif
-
 #endif  // GOSSAMER_CORE_CLUSTER_PROTOCOL_GRANTS_H_

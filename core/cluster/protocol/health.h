@@ -23,8 +23,4 @@ void CountVoters(State& s);
 
 }  // namespace gossamer
 
-#ifndef GOSSAMER_NO_COMPAT
-#include "core/compat/health.h"
-#endif
-
 #endif  // GOSSAMER_CORE_CLUSTER_PROTOCOL_HEALTH_H_

@@ -57,8 +57,4 @@ void ForgetLeasesOf(State& s, NodeKey node);
 
 }  // namespace gossamer
 
-#ifndef GOSSAMER_NO_COMPAT
-#include "core/compat/lease.h"
-#endif
-
 #endif  // GOSSAMER_CORE_CLUSTER_PROTOCOL_LEASE_H_

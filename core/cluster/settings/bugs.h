@@ -216,28 +216,6 @@ enum class Bug : uint8_t {
   kSilenceOnWallClock,
   kRewriteWaitsForDisk,
   kRetryForcesVotes,
-  // Aliases: the names in 0.1.0. New bugs go above.
-  kR2285 = kFailuresRarelyGossiped,
-  kR7395 = kReplicaKeepsFail,
-  kR8435 = kPausedOffsetUnknown,
-  kR12824 = kLonePrimaryMarksNobody,
-  kR13018 = kOwnClaimDropsSlots,
-  kV461 = kMeetSentOnce,
-  kV634 = kEmptyPrimariesCount,
-  kV762 = kEqualOffsetsShareRank,
-  kV1009 = kLostEpochWaits,
-  kV1018 = kFailedPrimariesUnranked,
-  kV1032 = kVoteBeforeSave,
-  kV1191 = kRenamedNodeStaysAlive,
-  kV1274 = kSecondFailoverStuck,
-  kV1305 = kSecondElectionRefused,
-  kV1777 = kDemotionHalfIgnored,
-  kV2178 = kRefusedCandidateUntold,
-  kV2301 = kSwapLeavesSlots,
-  kV2512 = kGossipRefreshesSuspects,
-  kV2811 = kOldClaimBelieved,
-  kV2989 = kSoftResetKeepsShard,
-  kV4533 = kPrimaryFailOutlivesFailure,
 };
 inline constexpr size_t kBugs = static_cast<size_t>(Bug::kRetryForcesVotes) + 1;
 

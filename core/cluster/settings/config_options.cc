@@ -362,13 +362,6 @@ absl::Status ApplyOption(std::string_view name, std::string_view text, ClusterOp
   return absl::OkStatus();
 }
 
-bool ApplyOption(std::string_view name, std::string_view text, ClusterOptions* options,
-                 std::string* error) {
-  const absl::Status applied = ApplyOption(name, text, options);
-  if (!applied.ok()) *error = std::string(applied.message());
-  return applied.ok();
-}
-
 std::string OptionText(std::string_view name, const ClusterOptions& options) {
   const OptionInfo* info = FindOption(name);
   if (info == nullptr) return "";

@@ -69,11 +69,6 @@ std::string_view NearestOption(std::string_view name);
 // is no such option (the message names the nearest one) or it does not take that value.
 absl::Status ApplyOption(std::string_view name, std::string_view text, ClusterOptions* options);
 
-// Another form of ApplyOption, for programs that were written for earlier releases. Returns false
-// with a line in *error instead of an error.
-bool ApplyOption(std::string_view name, std::string_view text, ClusterOptions* options,
-                 std::string* error);
-
 // The option's value in the notation that ApplyOption reads; empty for an unknown name.
 std::string OptionText(std::string_view name, const ClusterOptions& options);
 

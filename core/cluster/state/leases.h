@@ -98,8 +98,7 @@ struct Leases {
   // Until when this node may be bound by leases that it did not grant itself. Set when it replaces
   // a voter that may still be alive, or starts following a primary.
   MonoMs granted_unasked = kLongAgo;
-  MonoMs confirmed_end = kLongAgo;  // unused; kept for the API of 0.3.0
-  uint32_t grants_received = 0;     // since `grantors` were last cleared
+  uint32_t grants_received = 0;  // since `grantors` were last cleared
   // After a planned failover, clients wait for the first lease until then instead of failing.
   MonoMs clients_wait_until = kLongAgo;
   std::optional<Resumption> resumption;

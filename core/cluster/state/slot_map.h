@@ -66,8 +66,6 @@ class SlotMap {
     not_claiming_ -= slots;
     some_stopped_ = !not_claiming_.empty();
   }
-  // The API of 0.1.0, defined in core/compat/slot_map.h.
-  inline void SetNotClaiming(Slot slot, bool value);
 
   // The open slots, by rising slot, each with the node to which it migrates or from which it is
   // imported.
@@ -102,9 +100,5 @@ class SlotMap {
 };
 
 }  // namespace gossamer
-
-#ifndef GOSSAMER_NO_COMPAT
-#include "core/compat/slot_map.h"
-#endif
 
 #endif  // GOSSAMER_CORE_CLUSTER_STATE_SLOT_MAP_H_

@@ -125,7 +125,6 @@ struct DataOptions {
 struct DataStats {
   // Limit on separately counted error codes, because scripts can make up their own.
   static constexpr size_t kMaxKinds = 128;
-  static constexpr size_t kMostKinds = kMaxKinds;  // the name in 0.2.0
 
   // `reply` excludes the leading `-`.
   void CountError(std::string_view reply, bool invented) {
@@ -201,8 +200,6 @@ struct ConnectedReplica {
   uint64_t uncompressed_bytes = 0;
   int rdb_version = 0;  // the newest that it can load; 0 for a tool that loads nothing
 };
-
-using Follower = ConnectedReplica;  // the name in 0.2.0
 
 // The primary that a replica follows, as ROLE and INFO show it.
 struct FollowedPrimary {

@@ -30,7 +30,6 @@ class ScriptCache {
  public:
   // So many scripts of EVAL are kept.
   static constexpr size_t kMaxEvaluated = 500;
-  static constexpr size_t kMostEvaluated = kMaxEvaluated;  // the name in 0.2.0
 
   // Returns the script with this digest, ignoring case, or null.
   const CachedScript* Find(std::string_view digest) const;

@@ -35,7 +35,6 @@ class Transaction {
   using Words = std::vector<std::string>;
   // Not enforced: only client-query-buffer-limit bounds a transaction. Kept for code that names it.
   static constexpr size_t kMaxCommands = 65536;
-  static constexpr size_t kMostCommands = kMaxCommands;  // the name in 0.2.0
 
   bool open() const { return open_; }
   bool failed() const { return failed_; }
@@ -48,12 +47,10 @@ class Transaction {
   void set_running(std::optional<size_t> commands) { running_ = commands; }
 
   void Begin() { open_ = true; }
-  // Always succeeds. The result and the second parameter are kept for code written against 0.2.0.
-  bool Queue(std::span<const std::string_view> words, bool /*unlimited*/ = false) {
+  void Queue(std::span<const std::string_view> words) {
     queued_.emplace_back(words.begin(), words.end());
     for (const std::string_view word : words) memory_bytes_ += sizeof(void*) + word.size();
     overhead_bytes_ += sizeof(Words) + words.size() * (sizeof(std::string) - sizeof(void*));
-    return true;
   }
   // Notes that a command could not be queued. It does nothing while no transaction is open.
   void Fail() { failed_ = open_; }

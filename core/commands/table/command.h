@@ -136,7 +136,6 @@ constexpr KeySpec UnknownKeyAfter(std::string_view keyword, KeyUse use) {
 
 struct Command {
   static constexpr size_t kMaxKeySpecs = 3;
-  static constexpr size_t kMostKeySpecs = kMaxKeySpecs;  // the name in 0.2.0
 
   std::string_view name;  // in lower case; that of a subcommand as "client|kill"
   int16_t arity = 0;      // argument count, including the names; negative: a minimum

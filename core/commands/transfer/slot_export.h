@@ -54,8 +54,6 @@ class SlotExport {
   bool needs_connection() const { return !migration_->over() && !migration_->cancelled && !lost_; }
   // The position from which the log has to be kept.
   int64_t needed() const { return copier_ ? copier_->needed() : INT64_MAX; }
-  // How many bytes of unsent() are keys, which client-output-buffer-limit does not bound.
-  size_t unsent_key_bytes() const { return key_bytes_; }
   // The keys and changes that it keeps for the target, whether or not they may be sent yet.
   size_t memory_bytes() const { return out_.size() + (copier_ ? copier_->memory_bytes() : 0); }
 

@@ -17,7 +17,6 @@ inline constexpr std::string_view kRedisVersion = "7.2.4";
 inline constexpr ServerNames kServerNames = {"gossamer", "9.2.0", kRedisVersion};
 // All scripts together, and all functions together, may use so much memory.
 inline constexpr size_t kMaxScriptBytes = size_t{1} << 30;
-inline constexpr size_t kMostScriptBytes = kMaxScriptBytes;  // the name in 0.2.0
 
 inline constexpr std::string_view kBadClientName =
     "ERR Client names cannot contain spaces, newlines or special characters.";

@@ -55,7 +55,6 @@ class PendingSaves {
     held_.push_back(send);
     return true;
   }
-  bool holds_messages() const { return !held_.empty(); }
 
  private:
   std::optional<Persist> wanted_;

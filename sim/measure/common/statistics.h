@@ -50,7 +50,6 @@ MedianInterval BootstrapMedian(std::span<const int64_t> values, size_t draws, Rn
 
 // Up to so many differences that are not 0 the signed-rank test counts every choice of signs.
 inline constexpr size_t kMaxExactPairs = 50;
-inline constexpr size_t kMostExactPairs = kMaxExactPairs;  // the name in 0.2.0
 
 struct SignedRank {
   size_t pairs = 0;     // whose difference is not 0; the others are left out

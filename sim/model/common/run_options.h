@@ -24,7 +24,6 @@
 namespace gossamer::sim {
 
 class ThreadPool;
-using Crew = ThreadPool;  // the name in 0.2.0
 class Application;
 class GuestPrograms;
 class NetworkTap;

@@ -100,10 +100,6 @@ void DataNodes::Stop(uint32_t node, bool orderly) { machines().Stop(node, orderl
 
 void DataNodes::LosePower(uint32_t node) { machines().LosePower(node); }
 
-void DataNodes::DeleteSyncConf(uint32_t node) {
-  machines().DeleteFile(node, server::SyncConfPath(impl_->ConfigOf(node)));
-}
-
 FileSet DataNodes::FilesOf(uint32_t node) const {
   const SimulatedStorage& storage = impl_->machines.files(node);
   const std::string directory = StoredPath(impl_->ConfigOf(node), "");
@@ -257,14 +253,6 @@ void DataNodes::MoveKeys(const std::vector<int64_t>& slots, uint32_t from, uint3
 }
 
 // ---- What is left ----
-
-void DataNodes::GiveUpDataOf(uint32_t primary) {
-  for (uint32_t version = 1; version < impl_->writes.size(); ++version) {
-    const WriteHistory::Write& write = impl_->writes.at(version);
-    if (write.depth != 0 && GroupOf(write.node) == GroupOf(primary)) impl_->writes.Excuse(version);
-  }
-  impl_->losses.push_back({primary, GroupOf(primary), {kLongAgo}});
-}
 
 std::string DataNodes::SyncObstacle(uint32_t node) const {
   const NodeProcess* const process = impl_->machines.process(node);

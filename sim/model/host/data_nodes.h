@@ -51,8 +51,6 @@ class DataNodes {
   void Stop(uint32_t node, bool orderly);
   // The machine went down, after its process.
   void LosePower(uint32_t node);
-  // REQUIRES: no process runs.
-  void DeleteSyncConf(uint32_t node);
   // Returns all files but nodes.conf.
   FileSet FilesOf(uint32_t node) const;
   // The process goes on after it was paused.
@@ -120,8 +118,6 @@ class DataNodes {
 
   // ---- Surviving data ----
 
-  // An operator overrules `primary` in favour of a replica that has nothing of its data.
-  void GiveUpDataOf(uint32_t primary);
   // Returns the version that a running node has of a key, or 0.
   uint32_t VersionOf(uint32_t node, uint32_t key) const;
   // Returns the versions of all keys that the node has: in its memory while its process runs, and
@@ -144,9 +140,5 @@ class DataNodes {
 };
 
 }  // namespace gossamer::sim
-
-#ifndef GOSSAMER_NO_COMPAT
-#include "sim/compat/permitted_losses.h"
-#endif
 
 #endif  // GOSSAMER_SIM_MODEL_HOST_DATA_NODES_H_

@@ -51,7 +51,6 @@ class Disk {
     Ticket last;  // the last of the tickets that it fulfils
     bool fsync = false;
     SavedSelf self;
-    DurableEpochs epochs = self.epochs;  // a copy, for the API of 0.1.0
   };
 
   explicit Disk(Duration fsync = {}) : fsync_(fsync) {}
@@ -115,14 +114,6 @@ class Disk {
   void SetCorrupt() { corrupt_ = true; }
   bool corrupt() const { return corrupt_; }
 
-  // The API of 0.1.0, defined in sim/compat/disk.h.
-  template <class = void>
-  void Format(const DurableEpochs& epochs);
-  template <class = void>
-  std::optional<Write> Ask(Ticket ticket, bool fsync, const DurableEpochs& now);
-  template <class = void>
-  std::optional<Write> Finish(bool ok, const DurableEpochs& now);
-
  private:
   Write Begin(Ticket ticket, bool fsync, const SavedSelf& now);
   void DrawErrors();
@@ -147,9 +138,5 @@ class Disk {
 };
 
 }  // namespace gossamer::sim
-
-#ifndef GOSSAMER_NO_COMPAT
-#include "sim/compat/disk.h"
-#endif
 
 #endif  // GOSSAMER_SIM_MODEL_HOST_DISK_H_

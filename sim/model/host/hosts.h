@@ -70,7 +70,6 @@ class Hosts : public NetworkSink {
   Host& host(uint32_t node) { return hosts_[node]; }
   const Host& host(uint32_t node) const { return hosts_[node]; }
   Now NowOf(uint32_t node) const { return hosts_[node].ClocksAt(now()); }
-  Duration WallOffset(uint32_t node) const { return hosts_[node].WallOffsetAt(now()); }
   bool running(uint32_t node) const { return hosts_[node].node != nullptr; }
   bool live(uint32_t node) const { return shared_->registry.live(node); }
   const QueueDelay& queue_delay() const { return loop_.queue_delay(); }

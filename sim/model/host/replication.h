@@ -128,12 +128,8 @@ class ReplicationModel {
   uint32_t source(uint32_t node) const { return rows_[node].source; }
   // Says whether the node receives the stream of its source.
   bool linked(uint32_t node) const { return rows_[node].link == Link::kUp; }
-  // Says whether the node needs a dump of its source before it has anything of use.
-  bool needs_dump(uint32_t node) const { return rows_[node].full_sync; }
   // Says whether its data are another shard's, as it has not synced since it came.
   bool has_foreign_data(uint32_t node) const { return rows_[node].foreign; }
-  // Lets the next sync begin with a dump.
-  void RequireDump(uint32_t node) { rows_[node].full_sync = true; }
 
   // Returns what was lost since the last call.
   std::vector<LostWrites> TakeLost() { return std::exchange(lost_, {}); }

@@ -18,7 +18,6 @@ namespace gossamer::sim {
 inline constexpr Duration kFirstTimeout = Millis(200);
 // At most so many losses of one packet are drawn.
 inline constexpr int kMaxLosses = 15;
-inline constexpr int kMostLosses = kMaxLosses;  // the name in 0.2.0
 
 struct LinkFault {
   enum class Kind : uint8_t { kBlock, kDelay, kLoss, kBandwidth, kDuplicate, kCorrupt, kSlice };

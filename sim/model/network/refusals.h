@@ -47,10 +47,6 @@ class Refusals {
 
   size_t memory_bytes() const;
 
-  // The API of 0.1.0, defined in sim/compat/refusals.h.
-  inline bool Add(uint32_t node, Instant noticed, Refusal refusal);
-  inline void Take(uint32_t node, Instant noticed, std::vector<Refusal>* taken);
-
  private:
   // A batch is used again once its instant is past.
   struct Waiting {
@@ -63,9 +59,5 @@ class Refusals {
 };
 
 }  // namespace gossamer::sim
-
-#ifndef GOSSAMER_NO_COMPAT
-#include "sim/compat/refusals.h"
-#endif
 
 #endif  // GOSSAMER_SIM_MODEL_NETWORK_REFUSALS_H_

@@ -274,8 +274,7 @@ void ConfigureHosts(const Scenario& scenario, const RunOptions& options,
                                 ClusterOptions* to) {
     for (const auto& [name, text] : config) {
       if (options.programs != nullptr && FindOption(name) == nullptr) continue;
-      std::string error;
-      const bool ok = ApplyOption(name, text, to, &error);
+      const bool ok = ApplyOption(name, text, to).ok();
       GOSSAMER_CHECK(ok);  // the loader has checked every option
     }
   };

@@ -137,8 +137,8 @@ std::vector<std::string> HostAccess::Configure(NodeIndex node,
   ClusterOptions changed = hosts_->host(node.value).options;
   for (const auto& [name, text] : options) {
     if (hosts_->guests() != nullptr && FindOption(name) == nullptr) continue;
-    std::string error;
-    if (!ApplyOption(name, text, &changed, &error)) refusals.push_back(std::move(error));
+    const absl::Status applied = ApplyOption(name, text, &changed);
+    if (!applied.ok()) refusals.emplace_back(applied.message());
   }
   hosts_->Configure(node.value, changed);
   if (Guests* guests = hosts_->guests()) guests->Configure(node.value, options);

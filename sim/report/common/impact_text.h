@@ -8,7 +8,7 @@
 #include <span>
 #include <string>
 
-#include "sim/measure/impact.h"
+#include "sim/measure/outcome.h"
 
 namespace gossamer::sim {
 

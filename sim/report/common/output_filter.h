@@ -59,7 +59,6 @@ class OutputFilter {
   }
   bool ShowsBarePackets() const { return HasPacket(kMessageTypes); }
 
-  bool some_nodes() const { return some_nodes_; }
   // Says whether types of that kind were named.
   bool some_events() const { return events_ != 0; }
   bool some_packets() const { return packets_ != 0; }

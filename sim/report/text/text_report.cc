@@ -9,7 +9,7 @@
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_format.h"
 #include "core/base/strings.h"
-#include "sim/measure/impact.h"
+#include "sim/measure/outcome.h"
 #include "sim/model/common/program_report.h"
 #include "sim/report/common/application_text.h"
 #include "sim/report/common/client_report.h"

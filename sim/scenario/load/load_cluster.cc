@@ -111,9 +111,8 @@ void LoadOption(const TreeNode& key, const TreeNode& value, bool running, Diagno
   std::string text;
   if (!Translate(value, *info, sink, &text)) return;
   ClusterOptions scratch;
-  std::string error;
-  if (!ApplyOption(key.text, text, &scratch, &error)) {
-    ErrorAt(sink, value, std::move(error));
+  if (const absl::Status applied = ApplyOption(key.text, text, &scratch); !applied.ok()) {
+    ErrorAt(sink, value, std::string(applied.message()));
     return;
   }
   (*config)[key.text] = std::move(text);

@@ -31,7 +31,7 @@ enum class SettingsOf : uint8_t {
 
 // What will run a scenario.
 struct LoadOptions {
-  // NOLINTNEXTLINE(google-explicit-constructor): callers of earlier releases pass only this
+  // NOLINTNEXTLINE(google-explicit-constructor): most callers pass only the settings
   LoadOptions(SettingsOf the_settings = SettingsOf::kModel, bool application = false)
       : settings(the_settings), has_application(application) {}
 

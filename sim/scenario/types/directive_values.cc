@@ -16,13 +16,4 @@ absl::Status SetScenarioDirective(const std::string& name, const std::string& va
   return server::ApplyDirective(line, config);
 }
 
-bool IsDefaultValue(const std::string& name, const std::string& value) {
-  server::ServerConfig config;
-  std::string usual;
-  std::string given;
-  return server::DirectiveText(name, config, &usual) &&
-         server::SetDirective(name, value, &config).ok() &&
-         server::DirectiveText(name, config, &given) && given == usual;
-}
-
 }  // namespace gossamer::sim

@@ -16,9 +16,6 @@ namespace gossamer::sim {
 absl::Status SetScenarioDirective(const std::string& name, const std::string& value,
                                   server::ServerConfig* config);
 
-// Says whether the server knows the directive, and the value leaves it at its default.
-bool IsDefaultValue(const std::string& name, const std::string& value);
-
 }  // namespace gossamer::sim
 
 #endif  // GOSSAMER_SIM_SCENARIO_TYPES_DIRECTIVE_VALUES_H_

@@ -8,9 +8,8 @@ namespace gossamer::sim {
 ClusterOptions OptionsOf(const std::map<std::string, std::string>& config) {
   ClusterOptions options;
   for (const auto& [name, text] : config) {
-    std::string error;
     // Only a binary knows the others.
-    GOSSAMER_CHECK(FindOption(name) == nullptr || ApplyOption(name, text, &options, &error));
+    GOSSAMER_CHECK(FindOption(name) == nullptr || ApplyOption(name, text, &options).ok());
   }
   return options;
 }

@@ -20,8 +20,7 @@ server::ServerConfig ConfigOf(const Directives& directives) {
   server::ServerConfig config;
   for (const auto& [name, value] : directives) {
     // Scenarios give the times of cluster options with units.
-    std::string error;
-    if (!ApplyOption(name, value, &config.cluster, &error))
+    if (!ApplyOption(name, value, &config.cluster).ok())
       SetScenarioDirective(name, value, &config).IgnoreError();
   }
   return config;

@@ -86,7 +86,7 @@ TEST(PrimaryStreamTest, ACandidateTakesOnlyASnapshotWithTheReportedPosition) {
     replica("SET own 1");
     replica.data.commit.copied_position = {3, 50};
     RdbWriter writer({});
-    writer.Begin(false);
+    writer.BeginAs(rdb::kWrittenVersion);
     writer.Aux(kShardField, LogTermText({id, term, id}));
     writer.End();
     PrimaryStream link(&replica.data, &replica, "");

@@ -59,7 +59,7 @@ std::string Hex(std::string_view digits) {
 std::string Sample() {
   Keyspace keys({false, 4, 1});
   RdbWriter writer({true, true});
-  writer.Begin();
+  writer.BeginAs(rdb::kWrittenVersion);
   writer.Write({0}, *keys.Put({0}, keys.KeyOf("answer"), nullptr, "42", Expiry{9999999999999}));
   writer.Write({3}, *keys.Put({3}, keys.KeyOf("greeting"), nullptr, "hello", {}));
   writer.Write({3}, *keys.Put({3}, keys.KeyOf("long"), nullptr, std::string(3000, 'x'), {}));
@@ -227,7 +227,7 @@ TEST(Rdb, CollectionsAreReadInPiecesOfAnySize) {
   keys.PutCollection({0}, keys.KeyOf("l"), nullptr, ValueType::kList, std::move(list), {});
   keys.PutCollection({0}, keys.KeyOf("z"), nullptr, ValueType::kSortedSet, std::move(sorted), {});
   RdbWriter writer({true, true});
-  writer.Begin();
+  writer.BeginAs(rdb::kWrittenVersion);
   for (const char* name : {"h", "l", "z"}) writer.Write({0}, *keys.Find({0}, keys.KeyOf(name)));
   writer.End();
   const std::string dump = writer.Take();
@@ -309,7 +309,7 @@ TEST(Rdb, ElementsOutliveThePieceInWhichTheyCame) {
     for (const std::string& text : texts) expected += " " + text;
     Keyspace keys({false, 1, 1});
     RdbWriter writer({true, true});
-    writer.Begin();
+    writer.BeginAs(rdb::kWrittenVersion);
     writer.Write({0}, PutList(texts, &keys));
     writer.End();
     const std::string dump = writer.Take();

@@ -120,16 +120,5 @@ TEST(ReplicaSession, WhatMakesNoSenseEndsIt) {
   }
 }
 
-TEST(ReplicaSession, FeedHasTheFormOfEarlierReleasesToo) {
-  ReplicaSession session({});
-  std::string out;
-  std::string error;
-  EXPECT_TRUE(session.Feed("+PONG\r\n", &out, &error));
-  EXPECT_NE(out, "");
-  EXPECT_EQ(error, "");
-  EXPECT_FALSE(session.Feed("+OK\r\n+OK\r\n+OK\r\n-NOMASTERLINK\r\n", &out, &error));
-  EXPECT_EQ(error, "the primary refused PSYNC: -NOMASTERLINK");
-}
-
 }  // namespace
 }  // namespace gossamer

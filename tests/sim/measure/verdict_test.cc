@@ -5,7 +5,7 @@
 #include <string>
 #include <string_view>
 
-#include "sim/measure/impact.h"
+#include "sim/measure/outcome.h"
 #include "tests/sim/measure/run_text.h"
 
 namespace gossamer::sim {
@@ -151,7 +151,7 @@ timeline:
   ASSERT_EQ(run.incidents.size(), 2u);
   EXPECT_TRUE(run.incidents[1].lost_shards.empty());
   EXPECT_TRUE(run.incidents[1].SlotsCovered());
-  EXPECT_TRUE(ImpactOf(run).lost_shards.empty());
+  EXPECT_TRUE(OutcomeOf(run).lost_shards.empty());
 }
 
 TEST(Verdict, ARunThatEndsTooSoonTellsNothing) {

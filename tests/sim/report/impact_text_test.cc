@@ -4,13 +4,13 @@
 
 #include <vector>
 
-#include "sim/measure/impact.h"
+#include "sim/measure/outcome.h"
 
 namespace gossamer::sim {
 namespace {
 
-Impact TwoOfThirty() {
-  Impact o;
+Outcome TwoOfThirty() {
+  Outcome o;
   o.primaries = 30;
   o.primaries_down = 2;
   o.slots_out = 1092;
@@ -21,7 +21,7 @@ Impact TwoOfThirty() {
 }
 
 TEST(ImpactTest, SaysWhatAnOutageCosts) {
-  Impact o = TwoOfThirty();
+  Outcome o = TwoOfThirty();
   EXPECT_EQ(
       ImpactText(o),
       "2 of 30 primaries go down. 6.7 % of the slots have no server for 7.2 s (median; the last "
@@ -41,8 +41,8 @@ TEST(ImpactTest, SaysWhatAnOutageCosts) {
 }
 
 TEST(ImpactTest, SaysWhatClientsSee) {
-  Impact o;
-  ClientImpact& c = o.clients.emplace();
+  Outcome o;
+  ClientOutcome& c = o.clients.emplace();
   c.requests = 60'000;
   c.slowest = Millis(101);
   const std::string calm = "No primary goes down. Every slot is served all the time. ";
@@ -65,13 +65,13 @@ TEST(ImpactTest, SaysWhatClientsSee) {
 }
 
 TEST(ImpactTest, SaysThatNothingHappened) {
-  Impact o;
+  Outcome o;
   o.primaries = 3;
   EXPECT_EQ(ImpactText(o), "No primary goes down. Every slot is served all the time.");
 }
 
 TEST(ImpactTest, LostShardsCannotBeOverlooked) {
-  Impact o = TwoOfThirty();
+  Outcome o = TwoOfThirty();
   o.slots_out_at_end = 546;
   o.refused = Seconds(725);
   o.refused_at_end = true;
@@ -90,7 +90,7 @@ TEST(ImpactTest, LostShardsCannotBeOverlooked) {
 }
 
 TEST(ImpactTest, RollingRestartsSayHowLongTheyTakeAndWritesPause) {
-  Impact o;
+  Outcome o;
   o.primaries = 20;
   o.to_restart = o.restarted = 60;
   o.restart_length = Seconds(252);

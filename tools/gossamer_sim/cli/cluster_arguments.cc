@@ -148,8 +148,8 @@ std::string ReadOptionValue(const std::string& name, std::string value) {
     value = std::to_string(duration.value().us / unit_us);
   }
   ClusterOptions options;
-  std::string error;
-  if (!ApplyOption(name, value, &options, &error)) throw UsageError("--config: " + error);
+  const absl::Status applied = ApplyOption(name, value, &options);
+  if (!applied.ok()) throw UsageError("--config: " + std::string(applied.message()));
   return OptionText(name, options);
 }
 

@@ -21,9 +21,8 @@ TEST(ConfigOptionsTest, EveryDefaultReadsBackToItself) {
   const ClusterOptions defaults;
   for (const OptionInfo& info : OptionInfos()) {
     ClusterOptions options;
-    std::string error;
     const std::string text = OptionText(info.name, defaults);
-    EXPECT_TRUE(ApplyOption(info.name, text, &options, &error)) << error;
+    EXPECT_EQ(ApplyOption(info.name, text, &options), absl::OkStatus());
     EXPECT_EQ(OptionText(info.name, options), text) << info.name;
   }
 }
@@ -64,18 +63,16 @@ TEST(ConfigOptionsTest, TakesValkeysNotation) {
       {"tls-cluster", "yes", "yes"}};
   for (const Good& row : kRows) {
     ClusterOptions options;
-    std::string error;
-    ASSERT_TRUE(ApplyOption(row.name, row.text, &options, &error)) << error;
+    ASSERT_EQ(ApplyOption(row.name, row.text, &options), absl::OkStatus());
     EXPECT_EQ(OptionText(row.name, options), row.back) << row.name;
   }
 }
 
 TEST(ConfigOptionsTest, ReachesTheField) {
   ClusterOptions options;
-  std::string error;
-  ASSERT_TRUE(ApplyOption("cluster-node-timeout", "5000", &options, &error));
-  ASSERT_TRUE(ApplyOption("cluster-blacklist-ttl", "7", &options, &error));
-  ASSERT_TRUE(ApplyOption("cluster-preferred-endpoint-type", "hostname", &options, &error));
+  ASSERT_EQ(ApplyOption("cluster-node-timeout", "5000", &options), absl::OkStatus());
+  ASSERT_EQ(ApplyOption("cluster-blacklist-ttl", "7", &options), absl::OkStatus());
+  ASSERT_EQ(ApplyOption("cluster-preferred-endpoint-type", "hostname", &options), absl::OkStatus());
   EXPECT_EQ(options.node_timeout, Seconds(5));
   EXPECT_EQ(options.blacklist_ttl, Seconds(7));
   EXPECT_EQ(options.preferred_endpoint_type, EndpointType::kHostname);
@@ -84,8 +81,7 @@ TEST(ConfigOptionsTest, ReachesTheField) {
 TEST(ConfigOptionsTest, PortZeroKeepsTheHostsPort) {
   ClusterOptions options;
   options.port = 7001;
-  std::string error;
-  ASSERT_TRUE(ApplyOption("cluster-announce-port", "0", &options, &error));
+  ASSERT_EQ(ApplyOption("cluster-announce-port", "0", &options), absl::OkStatus());
   EXPECT_EQ(options.port, 7001);
 }
 
@@ -118,8 +114,7 @@ TEST(ConfigOptionsTest, RefusesAndLeavesTheOptionsAlone) {
       {"max-nodes", "65535", "out of range"}};
   for (const Bad& row : kRows) {
     ClusterOptions options;
-    std::string error;
-    EXPECT_FALSE(ApplyOption(row.name, row.text, &options, &error)) << row.name;
+    const std::string error(ApplyOption(row.name, row.text, &options).message());
     EXPECT_NE(error.find(row.error), std::string::npos) << error;
     EXPECT_EQ(options.node_timeout, Seconds(15));
   }
@@ -127,10 +122,10 @@ TEST(ConfigOptionsTest, RefusesAndLeavesTheOptionsAlone) {
 
 TEST(ConfigOptionsTest, LongTextsAreRefused) {
   ClusterOptions options;
-  std::string error;
-  EXPECT_TRUE(ApplyOption("cluster-announce-hostname", std::string(255, 'a'), &options, &error));
-  EXPECT_FALSE(ApplyOption("cluster-announce-hostname", std::string(256, 'a'), &options, &error));
-  EXPECT_FALSE(ApplyOption("cluster-announce-ip", std::string(46, '1'), &options, &error));
+  EXPECT_EQ(ApplyOption("cluster-announce-hostname", std::string(255, 'a'), &options),
+            absl::OkStatus());
+  EXPECT_FALSE(ApplyOption("cluster-announce-hostname", std::string(256, 'a'), &options).ok());
+  EXPECT_FALSE(ApplyOption("cluster-announce-ip", std::string(46, '1'), &options).ok());
 }
 
 }  // namespace
