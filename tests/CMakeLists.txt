@@ -30,30 +30,31 @@ gossamer_subdirectories(
   sim/engine
   sim/node
   sim/clients
-  sim/app
-  sim/history
+  sim/check/app
+  sim/check/nodes
   sim/model
   sim/audit
-  sim/check
+  sim/check/protocol
   sim/text
   sim/scenario
+  sim/inventory
   sim/measure
   sim/report
   sim/export
   sim/record
   sim/fuzz
+  sim/sweep
   tools
   tools/dev
   tools/gossamer_sim
   tools/gossamer_server
   tools/fidelity
-  tools/guest
-  tools/guest_app
-  tools/guest_cluster
+  tools/guest/linux
+  tools/guest/app
+  tools/guest/cluster
   tools/input_log
   tools/many_machines
-  tools/net
-  tools/sweep
+  tools/os
   tools/real_cluster
   tools/wireshark
   golden

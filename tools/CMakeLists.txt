@@ -5,12 +5,8 @@ gossamer_subdirectories(
   fidelity
   guest
   input_log
-  net
-  real_server
+  os
   real_cluster
-  guest_app
-  guest_cluster
-  sweep
   # Programs
   gossamer_sim
   gossamer_server

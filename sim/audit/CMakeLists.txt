@@ -10,46 +10,18 @@ gossamer_layer(sim_audit
     client_option.h
     cluster_facts.cc
     cluster_facts.h
-    common/enumeration.cc
-    common/enumeration.h
-    common/node_traits.h
-    common/options.h
     durability.cc
     durability.h
     events.cc
     events.h
     harm.cc
     harm.h
-    health/copies.cc
-    health/diagnosis.cc
-    health/diagnosis.h
-    health/members.cc
-    health/problem.h
-    health/promotion.cc
-    health/promotion.h
-    health/replicas.cc
-    health/reported_state.cc
-    health/resources.cc
-    health/settings.cc
-    health/slot_owners.cc
-    health/sync_shards.cc
-    health/views.cc
     layout_edits.cc
     layout_edits.h
     loss_harm.cc
     loss_harm.h
     node_timeout.cc
     node_timeout.h
-    observe/copies.cc
-    observe/copies.h
-    observe/managed_service.cc
-    observe/managed_service.h
-    observe/node_files.cc
-    observe/node_files.h
-    observe/observed_cluster.cc
-    observe/observed_cluster.h
-    observe/read_traits.cc
-    observe/read_traits.h
     placement.cc
     placement.h
     plan_remedies.cc
@@ -58,24 +30,14 @@ gossamer_layer(sim_audit
     rearrange.h
     rehearsal.cc
     rehearsal.h
-    remedy/claims.cc
-    remedy/claims.h
-    remedy/cli_command.cc
-    remedy/cli_command.h
-    remedy/preconditions.cc
-    remedy/preconditions.h
-    remedy/procedures.cc
-    remedy/procedures.h
-    remedy/remedy.cc
-    remedy/remedy.h
-    remedy/slot_drain.cc
-    remedy/slot_drain.h
     settings_advice.cc
     settings_advice.h
     trials.cc
     trials.h
     variant.cc
     variant.h
-  DEPS gossamer::sim_measure gossamer::sim_scenario absl::statusor
+  DEPS gossamer::sim_health gossamer::sim_measure gossamer::sim_scenario absl::statusor
   PRIVATE_DEPS gossamer::sim_text absl::strings)
 gossamer_cold(gossamer_sim_audit)
+
+gossamer_subdirectories(report)

@@ -6,9 +6,9 @@
 #include <utility>
 
 #include "sim/audit/assessment.h"
-#include "sim/audit/observe/node_files.h"
 #include "sim/audit/plan_remedies.h"
 #include "sim/audit/settings_advice.h"
+#include "sim/check/health/observe/node_files.h"
 
 namespace gossamer::sim::audit {
 namespace {

@@ -9,8 +9,8 @@
 #include <string>
 #include <vector>
 
-#include "sim/audit/health/problem.h"
-#include "sim/audit/observe/observed_cluster.h"
+#include "sim/check/health/observe/observed_cluster.h"
+#include "sim/check/health/problem.h"
 #include "sim/scenario/types/scenario.h"
 
 namespace gossamer::sim::audit {

@@ -12,10 +12,10 @@
 #include <vector>
 
 #include "sim/audit/cases.h"
-#include "sim/audit/common/options.h"
 #include "sim/audit/harm.h"
 #include "sim/audit/trials.h"
 #include "sim/audit/variant.h"
+#include "sim/check/health/common/options.h"
 
 namespace gossamer::sim::audit {
 

@@ -14,7 +14,7 @@
 #include <vector>
 
 #include "sim/audit/cluster_facts.h"
-#include "sim/audit/common/node_traits.h"
+#include "sim/check/health/common/node_traits.h"
 #include "sim/scenario/types/scenario.h"
 
 namespace gossamer::sim::audit {

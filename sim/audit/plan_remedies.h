@@ -10,8 +10,8 @@
 #include <vector>
 
 #include "sim/audit/rearrange.h"
-#include "sim/audit/remedy/remedy.h"
 #include "sim/audit/variant.h"
+#include "sim/check/health/remedy/remedy.h"
 
 namespace gossamer::sim::audit {
 

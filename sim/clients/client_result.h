@@ -72,7 +72,7 @@ struct ClientAtEnd {
   bool has_vacant_address = false;  // its slot map names a primary's address that no node has
 };
 
-// The invariants that are checked on the history of the mixed clients (sim/history).
+// The invariants that are checked on the history of the mixed clients (sim/check/nodes).
 enum class HistoryRule : uint8_t {
   kLinearizable,
   kExclusiveWrites,

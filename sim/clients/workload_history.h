@@ -1,5 +1,5 @@
 // The WorkloadHistory is everything that the clients of a run have sent and received. The clients
-// write it, and sim/judge and sim/history check it. Thread safety: none.
+// write it, and sim/check/data and sim/check/nodes check it. Thread safety: none.
 #ifndef GOSSAMER_SIM_CLIENTS_WORKLOAD_HISTORY_H_
 #define GOSSAMER_SIM_CLIENTS_WORKLOAD_HISTORY_H_
 

@@ -12,7 +12,7 @@
 #include <vector>
 
 #include "core/cluster/state/event.h"
-#include "sim/check/common/cluster_probe.h"
+#include "sim/check/protocol/common/cluster_probe.h"
 #include "sim/model/common/observer.h"
 
 namespace gossamer::sim {

@@ -5,9 +5,9 @@
 #include <utility>
 
 #include "core/base/rng.h"
-#include "sim/check/common/disturbance.h"
-#include "sim/check/liveness/progress.h"
-#include "sim/check/liveness/sync_progress.h"
+#include "sim/check/protocol/common/disturbance.h"
+#include "sim/check/protocol/liveness/progress.h"
+#include "sim/check/protocol/liveness/sync_progress.h"
 #include "sim/fuzz/classes.h"
 #include "sim/fuzz/draw_application.h"
 #include "sim/fuzz/draw_cluster.h"

@@ -12,8 +12,8 @@
 #include <vector>
 
 #include "core/cluster/state/event.h"
-#include "sim/check/common/cluster_probe.h"
-#include "sim/check/common/reach.h"
+#include "sim/check/protocol/common/cluster_probe.h"
+#include "sim/check/protocol/common/reach.h"
 #include "sim/model/common/observer.h"
 #include "sim/scenario/expect/expectations.h"
 

@@ -5,7 +5,7 @@
 
 #include "core/bus/types.h"
 #include "core/cluster/state/event.h"
-#include "sim/check/common/unserved_cause.h"
+#include "sim/check/protocol/common/unserved_cause.h"
 #include "sim/scenario/schema/fault_table.h"
 
 namespace gossamer::sim {

@@ -36,8 +36,8 @@
 #include "absl/container/flat_hash_map.h"
 #include "core/base/time.h"
 #include "core/slots/slot_set.h"
-#include "sim/check/common/cluster_probe.h"
-#include "sim/check/common/reach.h"
+#include "sim/check/protocol/common/cluster_probe.h"
+#include "sim/check/protocol/common/reach.h"
 #include "sim/measure/slot_service.h"
 #include "sim/model/common/observer.h"
 

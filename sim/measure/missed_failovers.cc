@@ -8,9 +8,9 @@
 #include "core/base/strings.h"
 #include "core/cluster/state/state.h"
 #include "core/cluster/text/event_text.h"
-#include "sim/check/common/failover_obstacle.h"
-#include "sim/check/common/node_conditions.h"
-#include "sim/check/common/unserved_cause.h"
+#include "sim/check/protocol/common/failover_obstacle.h"
+#include "sim/check/protocol/common/node_conditions.h"
+#include "sim/check/protocol/common/unserved_cause.h"
 #include "sim/scenario/schema/fault_table.h"
 #include "sim/scenario/schema/schema_table.h"
 

@@ -14,8 +14,8 @@
 #include <string>
 #include <vector>
 
-#include "sim/check/common/cluster_probe.h"
-#include "sim/check/common/reach.h"
+#include "sim/check/protocol/common/cluster_probe.h"
+#include "sim/check/protocol/common/reach.h"
 #include "sim/model/common/observer.h"
 
 namespace gossamer::sim {

@@ -11,8 +11,8 @@
 #include <vector>
 
 #include "core/base/time.h"
-#include "sim/check/common/cluster_probe.h"
-#include "sim/check/common/reach.h"
+#include "sim/check/protocol/common/cluster_probe.h"
+#include "sim/check/protocol/common/reach.h"
 #include "sim/model/common/observer.h"
 
 namespace gossamer::sim {

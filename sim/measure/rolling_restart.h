@@ -14,7 +14,7 @@
 
 #include "core/base/time.h"
 #include "core/cluster/state/event.h"
-#include "sim/check/common/cluster_probe.h"
+#include "sim/check/protocol/common/cluster_probe.h"
 #include "sim/measure/slot_service.h"
 
 namespace gossamer::sim {

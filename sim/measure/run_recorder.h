@@ -14,7 +14,7 @@
 #include <optional>
 #include <vector>
 
-#include "sim/check/checkers.h"
+#include "sim/check/protocol/checkers.h"
 #include "sim/measure/cluster_history.h"
 #include "sim/measure/event_counter.h"
 #include "sim/measure/failover_timeline.h"

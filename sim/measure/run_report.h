@@ -29,8 +29,8 @@
 #include <string>
 #include <vector>
 
-#include "sim/app/application_report.h"
-#include "sim/check/common/checker.h"
+#include "sim/check/app/application_report.h"
+#include "sim/check/protocol/common/checker.h"
 #include "sim/measure/cluster_history.h"
 #include "sim/measure/failover_timeline.h"
 #include "sim/measure/load_sampler.h"

@@ -6,7 +6,7 @@
 #include <set>
 #include <utility>
 
-#include "sim/check/common/node_conditions.h"
+#include "sim/check/protocol/common/node_conditions.h"
 
 namespace gossamer::sim {
 namespace {

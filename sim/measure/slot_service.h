@@ -12,7 +12,8 @@
 // (World::Refusals) at two full seconds in a row.
 //
 // It does not matter which node that is: a new primary, one that came back, or another shard's.
-// Live nodes run, are not paused, and reach most live voting primaries (sim/check/common/reach.h).
+// Live nodes run, are not paused, and reach most live voting primaries
+// (sim/check/protocol/common/reach.h).
 //
 // A slot that has a server is refused, and so not served either, while that server answers
 // CLUSTERDOWN because it requires full coverage or because the cluster is starting for the first
@@ -40,8 +41,8 @@
 #include "core/base/time.h"
 #include "core/cluster/state/event.h"
 #include "core/slots/slot_set.h"
-#include "sim/check/common/cluster_probe.h"
-#include "sim/check/common/reach.h"
+#include "sim/check/protocol/common/cluster_probe.h"
+#include "sim/check/protocol/common/reach.h"
 #include "sim/measure/common/outage_log.h"
 #include "sim/measure/common/slot_counts.h"
 

@@ -10,7 +10,7 @@
 #include <vector>
 
 #include "core/base/time.h"
-#include "sim/check/common/cluster_probe.h"
+#include "sim/check/protocol/common/cluster_probe.h"
 #include "sim/model/common/observer.h"
 
 namespace gossamer::sim {

@@ -10,7 +10,7 @@
 #include <memory>
 #include <vector>
 
-#include "sim/check/common/cluster_probe.h"
+#include "sim/check/protocol/common/cluster_probe.h"
 #include "sim/measure/common/sample_series.h"
 #include "sim/measure/failover_timeline.h"
 #include "sim/model/common/observer.h"

@@ -12,7 +12,7 @@
 
 #include "core/base/time.h"
 #include "core/slots/slot_set.h"
-#include "sim/judge/hazard_log.h"
+#include "sim/check/data/hazard_log.h"
 #include "sim/model/common/observer.h"
 
 namespace gossamer::sim {

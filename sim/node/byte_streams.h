@@ -39,8 +39,8 @@ class ByteStreams;
 class ReplyTap;
 struct Stream;
 
-// Only guests (tools/guest) have more than one port; a simulated node takes any for its client
-// port.
+// Only guests (tools/guest/linux) have more than one port; a simulated node takes any for its
+// client port.
 struct Ports {
   uint16_t own = 0;
   uint16_t peer = 0;

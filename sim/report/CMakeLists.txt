@@ -20,28 +20,11 @@ gossamer_embed(html_style_source sim/report/html/html_style.h
   kHtmlStyle=page/summary.css
   kHtmlStyle=page/replay.css
   kHtmlStyle=page/details.css)
-gossamer_embed(audit_style_source sim/report/audit/audit_style.h kAuditStyle=page/audit.css)
 
 gossamer_layer(sim_report
   SOURCES
     "${html_script_source}"
     "${html_style_source}"
-    "${audit_style_source}"
-    audit/advice_text.cc
-    audit/advice_text.h
-    audit/audit_html.cc
-    audit/audit_json.cc
-    audit/audit_report.h
-    audit/audit_style.h
-    audit/audit_text.cc
-    audit/durability_text.cc
-    audit/durability_text.h
-    audit/finding_text.cc
-    audit/finding_text.h
-    audit/notes_text.cc
-    audit/notes_text.h
-    audit/summary_text.cc
-    audit/summary_text.h
     common/application_text.cc
     common/application_text.h
     common/process_text.cc
@@ -133,7 +116,6 @@ gossamer_layer(sim_report
     html/html_style.h
     html/svg.h
   DEPS
-    gossamer::sim_audit
     gossamer::sim_measure
     gossamer::sim_model
     gossamer::sim_scenario

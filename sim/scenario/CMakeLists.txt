@@ -32,17 +32,10 @@ gossamer_layer(sim_scenario
     schema/words.cc
     layout/address_mask.cc
     layout/address_mask.h
-    layout/cluster_address.cc
     layout/host_map.cc
-    layout/kubernetes_hosts.cc
-    layout/kubernetes_list.cc
     layout/layout.cc
-    layout/node_labels.cc
     layout/node_lines.cc
     layout/node_names.cc
-    layout/pod_state.cc
-    layout/pod_state.h
-    layout/shard_spread.cc
     layout/terminal_text.cc
     layout/terminal_text.h
     layout/zones.cc
@@ -71,37 +64,7 @@ gossamer_layer(sim_scenario
     load/study.cc
     load/syntax_error.cc
     load/tree.cc
-    saved/cluster_check.cc
-    saved/cluster_check.h
-    saved/cluster_nodes.cc
-    saved/cluster_nodes.h
-    saved/cluster_shards.cc
-    saved/cluster_shards.h
-    saved/cluster_slots.cc
-    saved/cluster_slots.h
-    saved/info_replies.cc
-    saved/info_replies.h
-    saved/listing_text.cc
-    saved/listing_text.h
-    saved/node_ids.cc
-    saved/node_ids.h
-    saved/paste.cc
-    saved/paste.h
-    saved/prompt.cc
-    saved/prompt.h
-    saved/reply_values.cc
-    saved/reply_values.h
-    saved/saved_output.cc
-    saved/saved_output.h
-    generate/cluster_description.cc
-    generate/cluster_placement.cc
-    generate/cluster_settings.cc
     generate/json_schema.cc
-    generate/new_scenario.cc
-    generate/node_contents.cc
-    generate/node_report.cc
-    generate/node_values.cc
-    generate/node_values.h
     generate/reference.cc
     generate/scenario_text.cc
     types/triggers.h
@@ -124,15 +87,10 @@ gossamer_layer(sim_scenario
     schema/fault_table.h
     schema/schema_table.h
     schema/schema_workload.h
-    layout/cluster_address.h
     layout/host_map.h
-    layout/kubernetes_hosts.h
-    layout/kubernetes_list.h
     layout/layout.h
-    layout/node_labels.h
     layout/node_lines.h
     layout/node_names.h
-    layout/shard_spread.h
     layout/zones.h
     load/load_parts.h
     load/loader.h
@@ -144,13 +102,7 @@ gossamer_layer(sim_scenario
     load/study.h
     load/syntax_error.h
     load/tree.h
-    generate/cluster_description.h
-    generate/cluster_placement.h
-    generate/cluster_settings.h
     generate/json_schema.h
-    generate/new_scenario.h
-    generate/node_contents.h
-    generate/node_report.h
     generate/reference.h
     generate/scenario_text.h
   DEPS gossamer::base gossamer::cluster gossamer::resp gossamer::sim_text nlohmann_json::nlohmann_json

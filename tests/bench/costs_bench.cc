@@ -31,8 +31,8 @@
 #include "sim/model/cpu/cpu_costs.h"
 #include "tests/bench/close_rig.h"
 #include "tests/bench/costs_rig.h"
-#include "tools/real_server/process.h"
-#include "tools/real_server/program.h"
+#include "tools/guest/server/process.h"
+#include "tools/guest/server/program.h"
 
 namespace gossamer::bench {
 namespace {

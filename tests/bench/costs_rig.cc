@@ -22,7 +22,7 @@
 #include "core/cluster/text/nodes_conf.h"
 #include "core/slots/key_slot.h"
 #include "tests/bench/loopback.h"
-#include "tools/gossamer_server/os/server_clock.h"
+#include "tools/os/server_clock.h"
 
 namespace gossamer::bench {
 namespace {

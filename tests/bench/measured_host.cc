@@ -22,8 +22,8 @@
 #include "core/cluster/cluster_node.h"
 #include "tools/gossamer_server/bus/bus_host.h"
 #include "tools/gossamer_server/bus/data_side.h"
-#include "tools/net/loopback_client.h"
-#include "tools/real_server/process.h"
+#include "tools/guest/server/process.h"
+#include "tools/os/net/loopback_client.h"
 
 namespace gossamer::bench {
 namespace {

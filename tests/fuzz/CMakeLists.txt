@@ -24,7 +24,7 @@ gossamer_fuzz(cluster_input
 
 gossamer_fuzz(results
   SOURCES results_fuzz.cc
-  DEPS gossamer::base gossamer_sweep)
+  DEPS gossamer::base gossamer::sim_sweep)
 
 set(cluster_tests "${PROJECT_SOURCE_DIR}/tests/core/cluster")
 gossamer_fuzz(peer

@@ -5,7 +5,7 @@
 #include <string_view>
 
 #include "core/base/check.h"
-#include "sim/app/connection_recorder.h"
+#include "sim/check/app/connection_recorder.h"
 
 namespace gossamer::sim::app {
 namespace {

@@ -12,12 +12,12 @@
 #include "core/base/check.h"
 #include "core/resp/reply_parser.h"
 #include "sim/audit/audit.h"
-#include "sim/scenario/generate/cluster_description.h"
-#include "sim/scenario/generate/node_contents.h"
-#include "sim/scenario/layout/cluster_address.h"
+#include "sim/inventory/describe/cluster_address.h"
+#include "sim/inventory/describe/cluster_description.h"
+#include "sim/inventory/describe/node_contents.h"
+#include "sim/inventory/saved/saved_output.h"
 #include "sim/scenario/layout/layout.h"
 #include "sim/scenario/load/loader.h"
-#include "sim/scenario/saved/saved_output.h"
 
 namespace gossamer::sim {
 namespace {

@@ -6,8 +6,8 @@
 #include <vector>
 
 #include "core/base/check.h"
-#include "tools/guest/host/shell_words.h"
-#include "tools/guest/kernel/name_server.h"
+#include "tools/guest/linux/host/shell_words.h"
+#include "tools/guest/linux/kernel/name_server.h"
 
 namespace gossamer::guest {
 namespace {

@@ -12,14 +12,14 @@
 #include "core/cluster/cluster_node.h"
 #include "sim/clients/map_replies.h"
 #include "sim/clients/traffic/history.h"
-#include "tools/guest_cluster/group/sentinel_files.h"
-#include "tools/guest_cluster/mirror.h"
-#include "tools/guest_cluster/self_description.h"
-#include "tools/real_server/changed_lines.h"
-#include "tools/real_server/config_file.h"
-#include "tools/real_server/crash_log.h"
-#include "tools/real_server/directives.h"
-#include "tools/real_server/log_events.h"
+#include "tools/guest/cluster/group/sentinel_files.h"
+#include "tools/guest/cluster/mirror.h"
+#include "tools/guest/cluster/self_description.h"
+#include "tools/guest/server/changed_lines.h"
+#include "tools/guest/server/config_file.h"
+#include "tools/guest/server/crash_log.h"
+#include "tools/guest/server/directives.h"
+#include "tools/guest/server/log_events.h"
 
 namespace {
 

@@ -5,7 +5,7 @@
 #include <string_view>
 
 #include "core/base/check.h"
-#include "sim/app/http_response_parser.h"
+#include "sim/check/app/http_response_parser.h"
 
 namespace gossamer::sim::app {
 namespace {

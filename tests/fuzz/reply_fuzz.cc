@@ -8,7 +8,7 @@
 
 #include "core/base/check.h"
 #include "core/resp/reply_parser.h"
-#include "tools/real_server/log_line.h"
+#include "tools/guest/server/log_line.h"
 
 namespace gossamer::real {
 namespace {

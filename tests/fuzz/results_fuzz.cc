@@ -6,11 +6,11 @@
 
 #include "core/base/check.h"
 #include "core/base/strings.h"
-#include "tools/sweep/compare.h"
-#include "tools/sweep/compare_page.h"
-#include "tools/sweep/plot.h"
-#include "tools/sweep/plot_svg.h"
-#include "tools/sweep/results.h"
+#include "sim/sweep/compare.h"
+#include "sim/sweep/compare_page.h"
+#include "sim/sweep/plot.h"
+#include "sim/sweep/plot_svg.h"
+#include "sim/sweep/results.h"
 
 namespace gossamer::tool {
 namespace {

@@ -20,8 +20,8 @@
 #include "tools/gossamer_reconcile/probe.h"
 #include "tools/gossamer_reconcile/system.h"
 #include "tools/gossamer_reconcile/volume_files.h"
-#include "tools/gossamer_server/os/atomic_file.h"
-#include "tools/gossamer_server/os/server_clock.h"
+#include "tools/os/atomic_file.h"
+#include "tools/os/server_clock.h"
 
 namespace gossamer::reconcile {
 namespace {

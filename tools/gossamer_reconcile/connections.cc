@@ -11,8 +11,8 @@
 #include "core/reconcile/passwords.h"
 #include "core/reconcile/step_run.h"
 #include "tools/gossamer_reconcile/system.h"
-#include "tools/gossamer_server/os/server_clock.h"
-#include "tools/net/connection.h"
+#include "tools/os/net/connection.h"
+#include "tools/os/server_clock.h"
 
 namespace gossamer::reconcile {
 namespace {

@@ -13,7 +13,7 @@
 #include <vector>
 
 #include "core/reconcile/reconcile.h"
-#include "tools/net/tls_context.h"
+#include "tools/os/net/tls_context.h"
 
 namespace gossamer::reconcile {
 

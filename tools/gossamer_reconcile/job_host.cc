@@ -13,7 +13,7 @@
 #include "tools/gossamer_reconcile/connections.h"
 #include "tools/gossamer_reconcile/pod_api.h"
 #include "tools/gossamer_reconcile/system.h"
-#include "tools/gossamer_server/os/server_clock.h"
+#include "tools/os/server_clock.h"
 
 namespace gossamer::reconcile {
 namespace {

@@ -15,7 +15,7 @@
 #include "tools/gossamer_reconcile/agent.h"
 #include "tools/gossamer_reconcile/job_host.h"
 #include "tools/gossamer_reconcile/system.h"
-#include "tools/gossamer_server/os/atomic_file.h"
+#include "tools/os/atomic_file.h"
 
 namespace gossamer::reconcile {
 namespace {

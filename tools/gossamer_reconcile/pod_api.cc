@@ -5,7 +5,7 @@
 #include <vector>
 
 #include "tools/gossamer_reconcile/system.h"
-#include "tools/gossamer_server/os/server_clock.h"
+#include "tools/os/server_clock.h"
 
 namespace gossamer::reconcile {
 namespace {

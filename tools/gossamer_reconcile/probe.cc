@@ -13,8 +13,8 @@
 #include <vector>
 
 #include "absl/status/statusor.h"
-#include "tools/gossamer_server/os/atomic_file.h"
-#include "tools/gossamer_server/os/server_clock.h"
+#include "tools/os/atomic_file.h"
+#include "tools/os/server_clock.h"
 
 namespace gossamer::reconcile {
 namespace {

@@ -14,8 +14,8 @@
 #include <filesystem>
 #include <system_error>
 
-#include "tools/gossamer_server/os/atomic_file.h"
-#include "tools/gossamer_server/os/server_clock.h"
+#include "tools/os/atomic_file.h"
+#include "tools/os/server_clock.h"
 
 namespace gossamer::reconcile {
 namespace {

@@ -13,7 +13,7 @@
 
 #include "core/storage/snapshot_header.h"
 #include "tools/gossamer_reconcile/system.h"
-#include "tools/gossamer_server/os/atomic_file.h"
+#include "tools/os/atomic_file.h"
 
 namespace gossamer::reconcile {
 namespace {

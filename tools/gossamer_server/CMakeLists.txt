@@ -8,14 +8,6 @@ target_include_directories(gossamer_asio SYSTEM INTERFACE "${GOSSAMER_ASIO_INCLU
 target_compile_definitions(gossamer_asio INTERFACE ASIO_STANDALONE ASIO_NO_DEPRECATED)
 target_link_libraries(gossamer_asio INTERFACE Threads::Threads)
 
-# The file and clock helpers that gossamer-reconcile shares with the server.
-add_library(gossamer_server_os STATIC
-  os/atomic_file.cc os/atomic_file.h
-  os/server_clock.h)
-target_include_directories(gossamer_server_os PUBLIC "${PROJECT_SOURCE_DIR}")
-target_link_libraries(gossamer_server_os PUBLIC gossamer::base absl::status PRIVATE gossamer_flags)
-gossamer_reuse_pch(gossamer_server_os)
-
 add_library(gossamer_server_tool STATIC
   bus/bus_calls.h
   bus/bus_host.cc bus/bus_host.h
@@ -64,7 +56,7 @@ add_library(gossamer_server_tool STATIC
   system_info.cc system_info.h)
 target_include_directories(gossamer_server_tool PUBLIC "${PROJECT_SOURCE_DIR}")
 target_link_libraries(gossamer_server_tool
-  PUBLIC gossamer::node gossamer_asio gossamer_input_log gossamer_server_os
+  PUBLIC gossamer::node gossamer_asio gossamer_input_log gossamer_os
   PRIVATE gossamer_flags absl::statusor absl::failure_signal_handler absl::stacktrace absl::symbolize OpenSSL::SSL)
 gossamer_reuse_pch(gossamer_server_tool)
 

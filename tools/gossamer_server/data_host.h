@@ -33,9 +33,9 @@
 #include "tools/gossamer_server/os/event_loop.h"
 #include "tools/gossamer_server/os/heap.h"
 #include "tools/gossamer_server/os/log_file.h"
-#include "tools/gossamer_server/os/server_clock.h"
 #include "tools/gossamer_server/os/supervision.h"
 #include "tools/gossamer_server/system_info.h"
+#include "tools/os/server_clock.h"
 
 namespace gossamer::server {
 

@@ -53,7 +53,9 @@ add_library(gossamer_sim_arguments STATIC
   cli/real_arguments.cc cli/real_arguments.h
   cli/study_arguments.cc cli/study_arguments.h)
 target_link_libraries(gossamer_sim_arguments
-  PUBLIC gossamer_sim_tool gossamer_sweep gossamer_real_cluster gossamer_guest_app gossamer_guest_cluster PRIVATE gossamer_flags CLI11::CLI11)
+  PUBLIC gossamer_sim_tool gossamer::sim_audit_report gossamer::sim_export gossamer::sim_fuzz gossamer::sim_record gossamer::sim_sweep
+    gossamer_real_cluster gossamer_guest_app gossamer_guest_cluster
+  PRIVATE gossamer_flags CLI11::CLI11)
 gossamer_reuse_pch(gossamer_sim_arguments)
 gossamer_cold(gossamer_sim_arguments ONCE)
 
@@ -140,8 +142,8 @@ gossamer_program(gossamer-sim
     commands/shrink_command.cc
     commands/sweep_command.cc
     main.cc
-  DEPS gossamer_sim_arguments gossamer_sim_tool gossamer_sweep gossamer_fidelity gossamer_real_cluster gossamer_input_log
-    gossamer_net absl::time nlohmann_json::nlohmann_json)
+  DEPS gossamer_sim_arguments gossamer_sim_tool gossamer::sim_sweep gossamer_fidelity gossamer_real_cluster gossamer_input_log
+    gossamer_net gossamer_os absl::time nlohmann_json::nlohmann_json)
 gossamer_cold(gossamer-sim ONCE)
 gossamer_self_contained(gossamer-sim)
 

@@ -46,19 +46,23 @@ SIM: dict[str, tuple[str, ...]] = {
     "engine": (),
     "text": (),
     "scenario": ("text",),
+    "inventory": ("text", "scenario"),
     "node": ("engine", "scenario"),
     "clients": ("engine", "scenario", "node"),
-    "judge": ("scenario", "clients"),
-    "history": ("engine", "scenario", "node", "clients", "judge"),
-    "app": ("text", "node", "clients", "judge", "history"),
-    "model": ("engine", "scenario", "node", "clients", "app", "judge", "history"),
-    "check": ("engine", "scenario", "judge", "model"),
-    "measure": ("engine", "text", "scenario", "clients", "app", "judge", "model", "check"),
-    "audit": ("text", "scenario", "clients", "model", "measure"),
-    "report": ("text", "scenario", "clients", "app", "model", "measure", "audit"),
+    "check/data": ("scenario", "clients"),
+    "check/nodes": ("engine", "scenario", "node", "clients", "check/data"),
+    "check/app": ("text", "node", "clients", "check/data", "check/nodes"),
+    "model": ("engine", "scenario", "node", "clients", "check/app", "check/data", "check/nodes"),
+    "check/protocol": ("engine", "scenario", "check/data", "model"),
+    "check/health": ("text", "scenario", "inventory"),
+    "measure": ("engine", "text", "scenario", "clients", "model", "check"),
+    "report": ("text", "scenario", "clients", "check/app", "model", "measure"),
     "export": ("scenario", "model", "check", "report"),
     "record": ("engine", "model"),
+    "audit": ("text", "scenario", "inventory", "clients", "model", "check/health", "measure"),
+    "audit/report": ("text", "scenario", "check/health", "report", "audit"),
     "fuzz": ("scenario", "clients", "model", "check", "measure"),
+    "sweep": ("text", "scenario", "model", "measure", "report"),
 }
 FOLDERS = {"core": CORE, "sim": SIM}
 
@@ -69,30 +73,30 @@ SUBFOLDERS: dict[str, tuple[str, ...]] = {
     "core/commands": ("util", "table", "acl", "state", "dispatch", "transfer types server"),
     "core/node": ("environment", "member persistence memory clients", "replication migration", "sync", "admin"),
     "core/sync": ("state", "roles"),
-    "sim/scenario": ("types", "expect", "schema", "layout", "load", "generate", "saved"),
+    "sim/scenario": ("types", "expect", "schema", "layout", "load", "generate"),
+    "sim/inventory": ("describe", "saved"),
     "sim/clients": ("traffic",),
-    "sim/app": ("wire", "data"),
-    "sim/audit": ("common", "observe", "remedy", "health"),
+    "sim/check/app": ("wire", "data"),
+    "sim/check/health": ("common", "observe", "remedy"),
     "sim/model": ("common", "network cpu", "host", "lanes start", "timeline", "outside"),
-    "sim/check": ("common", "safety liveness quality"),
+    "sim/check/protocol": ("common", "safety liveness quality"),
     "sim/measure": ("common",),
-    "sim/report": ("common", "json", "text", "formats html", "audit"),
+    "sim/report": ("common", "json", "text", "formats html"),
     "tools/gossamer_server": ("os", "net", "disk", "bus clients"),
-    "tools/guest": ("shim", "host", "kernel", "calls"),
+    "tools/guest/linux": ("shim", "host", "kernel", "calls"),
     "tools/gossamer_sim": ("run", "cli", "input output fuzz replay", "commands"),
 }
 
 # Folders of tools/ that may include only themselves and paths that begin like these, so that their programs link little else.
 TOOLS: dict[str, tuple[str, ...]] = {
-    "tools/net": ("core/base/", "core/resp/", "core/cluster/text/"),
-    "tools/gossamer_reconcile": (
-        "core/", "tools/net/", "tools/gossamer_server/os/atomic_file.h", "tools/gossamer_server/os/server_clock.h",
-    ),
+    "tools/os": ("core/",),
+    "tools/os/net": ("core/base/", "core/resp/", "core/cluster/text/"),
+    "tools/gossamer_reconcile": ("core/", "tools/os/"),
 }
 
 # The judge of data sees only what an outsider sees. It may include these headers, which have no node state, and no others, not even
 # indirectly.
-JUDGE = "sim/judge/"
+JUDGE = "sim/check/data/"
 OUTSIDE_HEADERS = (
     JUDGE, "core/base/", "core/slots/", "core/resp/reply_parser.h", "core/cluster/settings/", "sim/engine/delay_histogram.h",
     "sim/scenario/types/", "sim/scenario/expect/", "sim/clients/client_result.h", "sim/clients/traffic/history.h",
@@ -376,11 +380,11 @@ def folder_cases() -> list[tuple[str, bool]]:
         ("sim/model", "sim/model/timeline", True),
         ("sim/model/timeline", "sim/model", False),
         ("sim/model/host", "sim/scenario/types", True),
-        ("sim/model/host", "sim/check/common", False),
+        ("sim/model/host", "sim/check/protocol/common", False),
         ("tools/gossamer_sim", "tools/gossamer_sim/commands", True),
         ("tools/gossamer_sim/commands", "tools/gossamer_sim/cli", True),
         ("tools/gossamer_sim/run", "tools/gossamer_sim/cli", False),
-        ("tools/gossamer_sim/run", "tools/sweep", True),
+        ("tools/gossamer_sim/run", "sim/sweep", True),
         ("tools/gossamer_sim/novel", "core/base", False),
     ]
     cases = [
@@ -407,13 +411,13 @@ def self_test() -> int:
         ("core/resp/a.cc", '#include "core/bus/b.h"\n', "layer"),
         ("core/novel/a.cc", '#include "core/base/b.h"\n', "layer"),
         ("sim/model/a.cc", '#include "tools/gossamer_sim/b.h"\n', "layer"),
-        ("sim/model/a.cc", '#include "sim/check/b.h"\n', "layer"),
+        ("sim/model/a.cc", '#include "sim/check/protocol/b.h"\n', "layer"),
         ("sim/engine/a.cc", '#include "sim/model/b.h"\n', "layer"),
         ("sim/measure/a.cc", '#include "sim/report/b.h"\n', "layer"),
         ("sim/novel/a.cc", '#include "core/base/b.h"\n', "layer"),
         ("tools/gossamer_sim/a.cc", '#include "tests/support/b.h"\n', "layer"),
-        ("tools/net/a.cc", '#include "sim/text/b.h"\n', "layer"),
-        ("tools/net/a.cc", '#include "tools/gossamer_server/os/b.h"\n', "layer"),
+        ("tools/os/net/a.cc", '#include "sim/text/b.h"\n', "layer"),
+        ("tools/os/net/a.cc", '#include "tools/gossamer_server/os/b.h"\n', "layer"),
         ("tools/gossamer_reconcile/a.cc", '#include "tools/gossamer_server/net/b.h"\n', "layer"),
         ("core/base/a.h", '#include "b.h"\n', "include-path"),
         ("sim/model/a.cc", '#include "core/base/b.cc"\n', "include-source"),
@@ -433,15 +437,15 @@ def self_test() -> int:
         ("core/cluster/a.cc", '// #include "sim/engine/b.h"\n/*\n#include "sim/engine/b.h"\n*/\n'),
         ("sim/scenario/a.cc", "#include <yaml-cpp/yaml.h>\n#include <nlohmann/json.hpp>\n"),
         ("tests/core/base/a.cc", '#include "core/base/b.h"\n#include <gtest/gtest.h>\n#include "tests/support/c.h"\n'),
-        ("tools/net/a.cc", '#include "tools/net/b.h"\n#include "core/resp/b.h"\n'),
+        ("tools/os/net/a.cc", '#include "tools/os/net/b.h"\n#include "core/resp/b.h"\n'),
         ("tools/gossamer_sim/a.cc", "#include <CLI/CLI.hpp>\n#include <unistd.h>\n"),
     ]
     cases = [(f"{path}: {text!r} must break {rule}", rule in rules_for(path, text)) for path, text, rule in bad]
     cases += [(f"{path}: {text!r} must pass", not rules_for(path, text)) for path, text in good]
     for header, allowed in [("core/base/time.h", True), ("core/cluster/cluster_node.h", False), ("sim/clients/clients.h", False)]:
-        texts = {"sim/judge/a.cc": '#include "sim/clients/traffic/history.h"',
+        texts = {"sim/check/data/a.cc": '#include "sim/clients/traffic/history.h"',
                  "sim/clients/traffic/history.h": f'#include "{header}"', header: ""}
-        cases.append((f"the judge reaches {header}", (path_to_node_state("sim/judge/a.cc", texts.__getitem__) is None) == allowed))
+        cases.append((f"the judge reaches {header}", (path_to_node_state("sim/check/data/a.cc", texts.__getitem__) is None) == allowed))
     ring = {"sim/model": {"sim/check": "sim/model/a.h:1"}, "sim/check": {"sim/model": "sim/check/a.h:1"}}
     cases.append(("a cycle is found", find_cycle(ring) is not None))
     cases.append(("a chain is no cycle", find_cycle({"sim/model": {"sim/engine": "sim/model/a.h:1"}}) is None))

@@ -7,10 +7,10 @@
 #include "sim/model/start/start.h"
 #include "sim/scenario/load/loader.h"
 #include "sim/scenario/types/node_settings.h"
-#include "tools/real_server/clocks.h"
-#include "tools/real_server/directives.h"
-#include "tools/real_server/log_file.h"
-#include "tools/real_server/node_files.h"
+#include "tools/guest/server/clocks.h"
+#include "tools/guest/server/directives.h"
+#include "tools/guest/server/log_file.h"
+#include "tools/guest/server/node_files.h"
 
 namespace gossamer::real {
 namespace {

@@ -5,7 +5,7 @@
 #include <set>
 #include <utility>
 
-#include "sim/check/common/cluster_probe.h"
+#include "sim/check/protocol/common/cluster_probe.h"
 
 namespace gossamer::real {
 namespace {

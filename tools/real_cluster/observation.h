@@ -20,8 +20,8 @@
 #include "core/base/time.h"
 #include "sim/measure/failover_timeline.h"
 #include "sim/scenario/expect/expectations.h"
+#include "tools/guest/server/log_line.h"
 #include "tools/real_cluster/journal.h"
-#include "tools/real_server/log_line.h"
 
 namespace gossamer::real {
 

@@ -8,7 +8,7 @@
 #include <cerrno>
 #include <utility>
 
-#include "tools/net/sockets.h"
+#include "tools/os/net/sockets.h"
 
 namespace gossamer::real {
 

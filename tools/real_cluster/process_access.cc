@@ -3,7 +3,7 @@
 #include <csignal>
 
 #include "absl/status/status.h"
-#include "tools/real_server/clocks.h"
+#include "tools/guest/server/clocks.h"
 
 namespace gossamer::real {
 namespace {

@@ -11,7 +11,7 @@
 #include "core/slots/slot_set.h"
 #include "sim/clients/key_values.h"
 #include "sim/clients/request_pool.h"
-#include "tools/real_server/clocks.h"
+#include "tools/guest/server/clocks.h"
 
 namespace gossamer::real {
 namespace {

@@ -12,8 +12,8 @@
 #include "core/slots/key_slot.h"
 #include "sim/clients/key_values.h"
 #include "sim/clients/request_pool.h"
-#include "tools/net/loopback_client.h"
-#include "tools/real_server/clocks.h"
+#include "tools/guest/server/clocks.h"
+#include "tools/os/net/loopback_client.h"
 
 namespace gossamer::real {
 namespace {

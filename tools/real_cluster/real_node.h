@@ -11,9 +11,9 @@
 #include <vector>
 
 #include "sim/model/world.h"
-#include "tools/net/loopback_client.h"
-#include "tools/real_server/process.h"
-#include "tools/real_server/program.h"
+#include "tools/guest/server/process.h"
+#include "tools/guest/server/program.h"
+#include "tools/os/net/loopback_client.h"
 
 namespace gossamer::real {
 

@@ -10,12 +10,12 @@
 #include "sim/scenario/expect/default_limits.h"
 #include "sim/scenario/load/loader.h"
 #include "sim/scenario/schema/schema_table.h"
+#include "tools/guest/server/clocks.h"
+#include "tools/guest/server/log_file.h"
 #include "tools/real_cluster/cluster.h"
 #include "tools/real_cluster/observation.h"
 #include "tools/real_cluster/real_clients.h"
 #include "tools/real_cluster/timeline.h"
-#include "tools/real_server/clocks.h"
-#include "tools/real_server/log_file.h"
 
 namespace gossamer::real {
 namespace {

@@ -12,7 +12,7 @@
 #include "core/base/time.h"
 #include "sim/measure/run_report.h"
 #include "sim/scenario/types/scenario.h"
-#include "tools/real_server/program.h"
+#include "tools/guest/server/program.h"
 
 namespace gossamer::real {
 

@@ -7,7 +7,7 @@
 #include "sim/model/timeline/moments.h"
 #include "sim/scenario/schema/fault_table.h"
 #include "sim/text/text_format.h"
-#include "tools/real_server/clocks.h"
+#include "tools/guest/server/clocks.h"
 
 namespace gossamer::real {
 namespace {

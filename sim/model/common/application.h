@@ -1,5 +1,5 @@
 // An Application is the user's own client program, which runs against the nodes of a run.
-// tools/guest_app implements this. Thread safety: an Application is constant, so runs share it; the
+// tools/guest/app implements this. Thread safety: an Application is constant, so runs share it; the
 // rest has none.
 #ifndef GOSSAMER_SIM_MODEL_COMMON_APPLICATION_H_
 #define GOSSAMER_SIM_MODEL_COMMON_APPLICATION_H_
@@ -12,7 +12,7 @@
 #include <vector>
 
 #include "absl/status/status.h"
-#include "sim/app/application_log.h"
+#include "sim/check/app/application_log.h"
 #include "sim/engine/trace.h"
 #include "sim/model/common/node_info.h"
 #include "sim/node/byte_streams.h"

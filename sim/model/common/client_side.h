@@ -10,12 +10,12 @@
 #include <string_view>
 #include <vector>
 
-#include "sim/app/data/write_log.h"
+#include "sim/check/app/data/write_log.h"
+#include "sim/check/data/hazard_log.h"
+#include "sim/check/data/readings.h"
+#include "sim/check/data/run_log.h"
 #include "sim/clients/clients.h"
 #include "sim/clients/workload_history.h"
-#include "sim/judge/hazard_log.h"
-#include "sim/judge/readings.h"
-#include "sim/judge/run_log.h"
 #include "sim/node/byte_streams.h"
 
 namespace gossamer::sim {

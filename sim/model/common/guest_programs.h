@@ -1,5 +1,5 @@
 // GuestPrograms are real server programs that the nodes of a run execute in place of the model.
-// tools/guest_cluster implements this. Thread safety: constant, so runs share them.
+// tools/guest/cluster implements this. Thread safety: constant, so runs share them.
 #ifndef GOSSAMER_SIM_MODEL_COMMON_GUEST_PROGRAMS_H_
 #define GOSSAMER_SIM_MODEL_COMMON_GUEST_PROGRAMS_H_
 

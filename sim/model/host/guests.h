@@ -2,7 +2,7 @@
 //
 // The host of a guest has a ClusterNode that never runs. It mirrors the view of the program, so
 // that the timeline, clients, checkers and reports work as they do with the model. Hosts passes
-// process control and commands on to this class. SOURCE: tools/guest_cluster/README.md.
+// process control and commands on to this class. SOURCE: tools/guest/cluster/README.md.
 //
 // Thread safety: none. Errors: they end the run, with RunResult::error.
 #ifndef GOSSAMER_SIM_MODEL_HOST_GUESTS_H_

@@ -7,10 +7,10 @@
 #include <string_view>
 #include <utility>
 
-#include "sim/history/reply_order.h"
-#include "sim/judge/data_judge.h"
-#include "sim/judge/fault_model.h"
-#include "sim/judge/operation_checks.h"
+#include "sim/check/data/data_judge.h"
+#include "sim/check/data/fault_model.h"
+#include "sim/check/data/operation_checks.h"
+#include "sim/check/nodes/reply_order.h"
 #include "sim/scenario/expect/default_limits.h"
 
 namespace gossamer::sim {

@@ -1,5 +1,5 @@
-// A DataExamination collects the evidence of a run with a workload, and has sim/judge rule on it.
-// Thread safety: none.
+// A DataExamination collects the evidence of a run with a workload, and has sim/check/data rule on
+// it. Thread safety: none.
 #ifndef GOSSAMER_SIM_MODEL_OUTSIDE_DATA_EXAMINATION_H_
 #define GOSSAMER_SIM_MODEL_OUTSIDE_DATA_EXAMINATION_H_
 
@@ -7,10 +7,10 @@
 #include <optional>
 #include <vector>
 
-#include "sim/app/data/follow_writes.h"
-#include "sim/app/data/write_recorder.h"
-#include "sim/judge/data_judge.h"
-#include "sim/judge/guarantees.h"
+#include "sim/check/app/data/follow_writes.h"
+#include "sim/check/app/data/write_recorder.h"
+#include "sim/check/data/data_judge.h"
+#include "sim/check/data/guarantees.h"
 #include "sim/model/common/client_side.h"
 #include "sim/model/outside/final_read.h"
 #include "sim/model/outside/initial_keys.h"

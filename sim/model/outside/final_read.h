@@ -11,10 +11,10 @@
 #include <vector>
 
 #include "absl/functional/function_ref.h"
-#include "sim/app/data/write_recorder.h"
+#include "sim/check/app/data/write_recorder.h"
+#include "sim/check/data/guarantees.h"
+#include "sim/check/data/readings.h"
 #include "sim/clients/key_reader.h"
-#include "sim/judge/guarantees.h"
-#include "sim/judge/readings.h"
 #include "sim/model/common/client_side.h"
 #include "sim/model/outside/run_logger.h"
 #include "sim/model/timeline/timeline.h"

@@ -5,8 +5,8 @@
 #include <utility>
 
 #include "core/slots/key_slot.h"
+#include "sim/check/data/list_versions.h"
 #include "sim/clients/key_values.h"
-#include "sim/judge/list_versions.h"
 #include "sim/model/outside/final_read.h"
 
 namespace gossamer::sim {

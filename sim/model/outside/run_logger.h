@@ -13,9 +13,9 @@
 #include <string_view>
 #include <vector>
 
-#include "sim/judge/passwords.h"
-#include "sim/judge/replica_checks.h"
-#include "sim/judge/run_log.h"
+#include "sim/check/data/passwords.h"
+#include "sim/check/data/replica_checks.h"
+#include "sim/check/data/run_log.h"
 #include "sim/model/common/client_side.h"
 #include "sim/model/common/node_info.h"
 #include "sim/model/common/observer.h"

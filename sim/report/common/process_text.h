@@ -6,7 +6,7 @@
 #include <string>
 #include <vector>
 
-#include "sim/app/application_report.h"
+#include "sim/check/app/application_report.h"
 #include "sim/report/common/client_report.h"
 
 namespace gossamer::sim {

@@ -3,7 +3,7 @@
 //
 // To add a value, add a row to run_values.cc and set it in sim/measure/phase_facts.cc. The rows
 // have no getters because the scenario loader needs them and cannot depend on the simulator.
-// If the meaning of a stored value changes, add a revision to tools/sweep/definitions.cc.
+// If the meaning of a stored value changes, add a revision to sim/sweep/definitions.cc.
 // Thread safety: constants.
 #ifndef GOSSAMER_SIM_SCENARIO_EXPECT_RUN_VALUES_H_
 #define GOSSAMER_SIM_SCENARIO_EXPECT_RUN_VALUES_H_

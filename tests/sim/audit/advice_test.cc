@@ -10,8 +10,8 @@
 #include <vector>
 
 #include "sim/audit/harm.h"
-#include "sim/report/audit/advice_text.h"
-#include "sim/report/audit/summary_text.h"
+#include "sim/audit/report/advice_text.h"
+#include "sim/audit/report/summary_text.h"
 #include "tests/sim/audit/reported_cluster.h"
 
 namespace gossamer::sim::audit {

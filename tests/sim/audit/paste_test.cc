@@ -8,8 +8,8 @@
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_replace.h"
 #include "sim/audit/audit.h"
-#include "sim/report/audit/summary_text.h"
-#include "sim/scenario/saved/saved_output.h"
+#include "sim/audit/report/summary_text.h"
+#include "sim/inventory/saved/saved_output.h"
 
 namespace gossamer::sim::audit {
 namespace {

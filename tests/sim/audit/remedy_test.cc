@@ -8,10 +8,10 @@
 #include <vector>
 
 #include "absl/strings/str_join.h"
-#include "sim/audit/observe/copies.h"
-#include "sim/report/audit/advice_text.h"
-#include "sim/report/audit/audit_report.h"
-#include "sim/scenario/generate/node_contents.h"
+#include "sim/audit/report/advice_text.h"
+#include "sim/audit/report/audit_report.h"
+#include "sim/check/health/observe/copies.h"
+#include "sim/inventory/describe/node_contents.h"
 #include "tests/sim/audit/reported_cluster.h"
 
 namespace gossamer::sim::audit {

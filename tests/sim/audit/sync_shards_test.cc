@@ -7,8 +7,8 @@
 #include "absl/strings/str_join.h"
 #include "sim/audit/loss_harm.h"
 #include "sim/audit/placement.h"
-#include "sim/report/audit/advice_text.h"
-#include "sim/report/audit/summary_text.h"
+#include "sim/audit/report/advice_text.h"
+#include "sim/audit/report/summary_text.h"
 #include "tests/sim/audit/reported_cluster.h"
 
 namespace gossamer::sim::audit {

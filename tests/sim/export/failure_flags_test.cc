@@ -4,7 +4,7 @@
 
 #include <memory>
 
-#include "tests/sim/check/fake_cluster.h"
+#include "tests/sim/check/protocol/fake_cluster.h"
 
 namespace gossamer::sim {
 namespace {

@@ -8,7 +8,7 @@
 
 #include "sim/measure/phases.h"
 #include "sim/model/network/link_faults.h"
-#include "tests/sim/check/fake_cluster.h"
+#include "tests/sim/check/protocol/fake_cluster.h"
 
 namespace gossamer::sim {
 namespace {

@@ -6,7 +6,7 @@
 #include <utility>
 #include <vector>
 
-#include "tests/sim/check/fake_cluster.h"
+#include "tests/sim/check/protocol/fake_cluster.h"
 
 namespace gossamer::sim {
 namespace {

@@ -7,7 +7,7 @@
 #include <memory>
 
 #include "core/cluster/state/peer_table.h"
-#include "tests/sim/check/fake_cluster.h"
+#include "tests/sim/check/protocol/fake_cluster.h"
 
 namespace gossamer::sim {
 namespace {

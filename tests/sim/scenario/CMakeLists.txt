@@ -1,20 +1,16 @@
 gossamer_test(scenario_test
   SOURCES
-    cluster_description_test.cc
     diagnostics_test.cc
     expectations_test.cc
     fault_table_test.cc
     file_text_test.cc
-    kubernetes_test.cc
     layout_test.cc
     loader_errors_test.cc
     loader_operations_test.cc
     loader_test.cc
-    new_scenario_test.cc
     node_lines_test.cc
     node_list_test.cc
     releases_test.cc
-    saved_output_test.cc
     scenario_text_test.cc
     schema_table_test.cc
     shipped_test.cc

@@ -2,7 +2,7 @@
 
 #include <gtest/gtest.h>
 
-#include "tools/gossamer_server/os/server_clock.h"
+#include "tools/os/server_clock.h"
 
 namespace gossamer::server {
 namespace {

@@ -10,7 +10,7 @@
 #include <string>
 
 #include "gtest/gtest.h"
-#include "tools/gossamer_server/os/atomic_file.h"
+#include "tools/os/atomic_file.h"
 
 namespace gossamer::server {
 namespace {

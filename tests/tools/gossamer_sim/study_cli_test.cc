@@ -13,7 +13,7 @@
 namespace gossamer {
 namespace {
 
-constexpr char kResults[] = "tests/tools/sweep/data/results.jsonl";
+constexpr char kResults[] = "tests/sim/sweep/data/results.jsonl";
 
 class StudyCliTest : public CliTest {
  protected:

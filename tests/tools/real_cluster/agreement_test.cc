@@ -3,7 +3,7 @@
 #include "core/bus/types.h"
 #include "gtest/gtest.h"
 #include "sim/model/start/start.h"
-#include "tools/real_server/node_files.h"
+#include "tools/guest/server/node_files.h"
 
 namespace gossamer::real {
 namespace {

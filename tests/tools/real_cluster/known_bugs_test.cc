@@ -1,4 +1,4 @@
-#include "tools/real_server/known_bugs.h"
+#include "tools/guest/server/known_bugs.h"
 
 #include <cstddef>
 #include <fstream>

@@ -1,10 +1,10 @@
 // Lines are from logs of redis-server 7.0.15 and of gossamer-server; those of Valkey differ by the
 // node's name behind its id.
-#include "tools/real_server/log_line.h"
+#include "tools/guest/server/log_line.h"
 
 #include "gmock/gmock.h"
 #include "gtest/gtest.h"
-#include "tools/real_server/log_file.h"
+#include "tools/guest/server/log_file.h"
 
 namespace gossamer::real {
 namespace {

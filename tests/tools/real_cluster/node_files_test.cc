@@ -1,9 +1,9 @@
-#include "tools/real_server/node_files.h"
+#include "tools/guest/server/node_files.h"
 
 #include "core/bus/types.h"
 #include "gtest/gtest.h"
 #include "sim/model/start/start.h"
-#include "tools/real_server/program.h"
+#include "tools/guest/server/program.h"
 
 namespace gossamer::real {
 namespace {

@@ -1,12 +1,12 @@
-#include "tools/real_server/process.h"
+#include "tools/guest/server/process.h"
 
 #include <csignal>
 #include <memory>
 #include <utility>
 
 #include "gtest/gtest.h"
+#include "tools/guest/server/log_file.h"
 #include "tools/real_cluster/ports.h"
-#include "tools/real_server/log_file.h"
 
 namespace gossamer::real {
 namespace {

@@ -1,4 +1,4 @@
-#include "tools/real_server/program.h"
+#include "tools/guest/server/program.h"
 
 #include <string>
 

@@ -10,7 +10,7 @@
 #include "core/cluster/text/node_view.h"
 #include "core/node/member/event_log.h"
 #include "tools/gossamer_server/os/random_id.h"
-#include "tools/gossamer_server/os/server_clock.h"
+#include "tools/os/server_clock.h"
 
 namespace gossamer::server {
 

@@ -12,7 +12,7 @@
 #include "asio/ip/address.hpp"
 #include "asio/post.hpp"
 #include "tools/gossamer_server/net/sockets.h"
-#include "tools/gossamer_server/os/server_clock.h"
+#include "tools/os/server_clock.h"
 
 namespace gossamer::server {
 namespace {

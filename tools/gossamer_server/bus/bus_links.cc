@@ -6,7 +6,7 @@
 
 #include "asio/post.hpp"
 #include "tools/gossamer_server/net/sockets.h"
-#include "tools/gossamer_server/os/server_clock.h"
+#include "tools/os/server_clock.h"
 
 namespace gossamer::server {
 

@@ -8,7 +8,7 @@
 
 #include "tools/gossamer_server/clients/client_port.h"
 #include "tools/gossamer_server/net/sockets.h"
-#include "tools/gossamer_server/os/server_clock.h"
+#include "tools/os/server_clock.h"
 
 namespace gossamer::server {
 

@@ -16,7 +16,7 @@
 #include "tools/gossamer_server/net/sockets.h"
 #include "tools/gossamer_server/os/crash_report.h"
 #include "tools/gossamer_server/os/resources.h"
-#include "tools/gossamer_server/os/server_clock.h"
+#include "tools/os/server_clock.h"
 
 namespace gossamer::server {
 namespace {

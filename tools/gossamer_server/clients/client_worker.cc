@@ -5,7 +5,7 @@
 
 #include "tools/gossamer_server/clients/client_connection.h"
 #include "tools/gossamer_server/clients/client_port.h"
-#include "tools/gossamer_server/os/server_clock.h"
+#include "tools/os/server_clock.h"
 
 namespace gossamer::server {
 

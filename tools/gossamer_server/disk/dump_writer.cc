@@ -16,9 +16,9 @@
 
 #include "absl/functional/function_ref.h"
 #include "tools/gossamer_server/disk/open_file.h"
-#include "tools/gossamer_server/os/atomic_file.h"
 #include "tools/gossamer_server/os/background_thread.h"
 #include "tools/gossamer_server/os/crash_report.h"
+#include "tools/os/atomic_file.h"
 
 namespace gossamer::server {
 namespace {

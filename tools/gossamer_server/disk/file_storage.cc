@@ -15,7 +15,7 @@
 #include <utility>
 
 #include "core/node/persistence/background_dump.h"
-#include "tools/gossamer_server/os/atomic_file.h"
+#include "tools/os/atomic_file.h"
 
 namespace gossamer::server {
 namespace {

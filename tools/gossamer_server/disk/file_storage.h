@@ -19,7 +19,7 @@
 #include "tools/gossamer_server/os/background_thread.h"
 #include "tools/gossamer_server/os/event_loop.h"
 #include "tools/gossamer_server/os/local_files.h"
-#include "tools/gossamer_server/os/server_clock.h"
+#include "tools/os/server_clock.h"
 
 namespace gossamer::server {
 

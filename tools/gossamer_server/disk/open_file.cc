@@ -6,8 +6,8 @@
 #include <cerrno>
 #include <cstring>
 
-#include "tools/gossamer_server/os/atomic_file.h"
 #include "tools/gossamer_server/os/crash_report.h"
+#include "tools/os/atomic_file.h"
 
 namespace gossamer::server {
 

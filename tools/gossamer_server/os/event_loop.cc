@@ -10,7 +10,7 @@
 #include <iterator>
 #include <utility>
 
-#include "tools/gossamer_server/os/server_clock.h"
+#include "tools/os/server_clock.h"
 
 namespace gossamer::server {
 namespace {

@@ -7,7 +7,7 @@
 #include <cerrno>
 #include <filesystem>
 
-#include "tools/gossamer_server/os/atomic_file.h"
+#include "tools/os/atomic_file.h"
 
 namespace gossamer::server {
 

@@ -10,7 +10,7 @@
 #include "sim/fuzz/draw_application.h"
 #include "sim/scenario/load/load_app.h"
 #include "tools/gossamer_sim/cli/command_line.h"
-#include "tools/guest_app/load_application.h"
+#include "tools/guest/app/load_application.h"
 
 namespace gossamer::tool {
 namespace {

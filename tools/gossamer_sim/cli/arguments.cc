@@ -17,13 +17,13 @@
 #include "core/cluster/settings/bugs.h"
 #include "sim/report/common/output_filter.h"
 #include "sim/scenario/types/units.h"
+#include "sim/sweep/baseline.h"
 #include "sim/text/escape.h"
 #include "tools/gossamer_sim/cli/command_files.h"
 #include "tools/gossamer_sim/cli/command_line.h"
 #include "tools/gossamer_sim/cli/completion.h"
 #include "tools/gossamer_sim/cli/help.h"
 #include "tools/gossamer_sim/cli/man_page.h"
-#include "tools/sweep/baseline.h"
 
 namespace gossamer::tool {
 namespace {

@@ -13,6 +13,7 @@
 #include "core/base/time.h"
 #include "core/cluster/settings/bugs.h"
 #include "sim/model/world.h"
+#include "sim/sweep/shard.h"
 #include "tools/gossamer_sim/cli/app_arguments.h"
 #include "tools/gossamer_sim/cli/audit_arguments.h"
 #include "tools/gossamer_sim/cli/binary_arguments.h"
@@ -23,7 +24,6 @@
 #include "tools/gossamer_sim/run/exit_code.h"
 #include "tools/gossamer_sim/run/programs.h"
 #include "tools/gossamer_sim/run/progress.h"
-#include "tools/sweep/shard.h"
 
 namespace gossamer::tool {
 

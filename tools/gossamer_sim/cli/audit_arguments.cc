@@ -8,7 +8,7 @@
 #include "CLI/Formatter.hpp"
 #include "core/base/strings.h"
 #include "core/base/words.h"
-#include "sim/audit/observe/managed_service.h"
+#include "sim/check/health/observe/managed_service.h"
 #include "sim/scenario/types/client_library.h"
 #include "sim/scenario/types/units.h"
 #include "tools/gossamer_sim/cli/arguments.h"

@@ -6,7 +6,7 @@
 #include <string>
 #include <vector>
 
-#include "sim/audit/common/options.h"
+#include "sim/check/health/common/options.h"
 #include "tools/gossamer_sim/cli/cluster_arguments.h"
 
 namespace gossamer::tool {

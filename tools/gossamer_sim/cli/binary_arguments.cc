@@ -16,8 +16,8 @@
 #include "sim/scenario/types/units.h"
 #include "tools/gossamer_sim/cli/command_line.h"
 #include "tools/gossamer_sim/run/scenario_file.h"
-#include "tools/guest_cluster/programs.h"
-#include "tools/real_server/program.h"
+#include "tools/guest/cluster/programs.h"
+#include "tools/guest/server/program.h"
 
 namespace gossamer::tool {
 namespace {

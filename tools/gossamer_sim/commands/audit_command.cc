@@ -10,8 +10,8 @@
 #include <vector>
 
 #include "sim/audit/audit.h"
-#include "sim/report/audit/audit_report.h"
-#include "sim/report/audit/finding_text.h"
+#include "sim/audit/report/audit_report.h"
+#include "sim/audit/report/finding_text.h"
 #include "sim/scenario/generate/scenario_text.h"
 #include "sim/scenario/layout/layout.h"
 #include "tools/gossamer_sim/cli/command_files.h"

@@ -10,7 +10,7 @@
 #include <vector>
 
 #include "nlohmann/json.hpp"
-#include "sim/scenario/layout/shard_spread.h"
+#include "sim/inventory/describe/shard_spread.h"
 #include "tools/gossamer_sim/commands/commands.h"
 #include "tools/gossamer_sim/output/load_errors.h"
 #include "tools/gossamer_sim/run/progress.h"

@@ -17,6 +17,13 @@
 #include "sim/scenario/expect/default_limits.h"
 #include "sim/scenario/types/diagnostics.h"
 #include "sim/scenario/types/releases.h"
+#include "sim/sweep/baseline.h"
+#include "sim/sweep/compare.h"
+#include "sim/sweep/compare_page.h"
+#include "sim/sweep/figures.h"
+#include "sim/sweep/results.h"
+#include "sim/sweep/run_figures.h"
+#include "sim/sweep/sweep_line.h"
 #include "sim/text/paint.h"
 #include "tools/gossamer_sim/cli/command_files.h"
 #include "tools/gossamer_sim/commands/commands.h"
@@ -25,13 +32,6 @@
 #include "tools/gossamer_sim/run/progress.h"
 #include "tools/gossamer_sim/run/run_pool.h"
 #include "tools/gossamer_sim/run/scenario_file.h"
-#include "tools/sweep/baseline.h"
-#include "tools/sweep/compare.h"
-#include "tools/sweep/compare_page.h"
-#include "tools/sweep/figures.h"
-#include "tools/sweep/results.h"
-#include "tools/sweep/run_figures.h"
-#include "tools/sweep/sweep_line.h"
 
 namespace gossamer::tool {
 namespace {

@@ -26,7 +26,7 @@
 #include "tools/gossamer_sim/run/run_pool.h"
 #include "tools/gossamer_sim/run/scenario_file.h"
 #include "tools/gossamer_sim/run/trial_start.h"
-#include "tools/sweep/line_writer.h"
+#include "tools/os/line_writer.h"
 
 namespace gossamer::tool {
 namespace {

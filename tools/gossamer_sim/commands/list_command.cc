@@ -16,10 +16,10 @@
 #include "sim/scenario/schema/schema_table.h"
 #include "sim/scenario/types/moment_names.h"
 #include "sim/scenario/types/releases.h"
+#include "sim/sweep/figures.h"
+#include "sim/sweep/run_figures.h"
 #include "sim/text/text_format.h"
 #include "tools/gossamer_sim/commands/commands.h"
-#include "tools/sweep/figures.h"
-#include "tools/sweep/run_figures.h"
 
 namespace gossamer::tool {
 namespace {

@@ -11,12 +11,12 @@
 #include <vector>
 
 #include "core/base/words.h"
+#include "sim/sweep/sweep_merge.h"
 #include "tools/gossamer_sim/commands/commands.h"
 #include "tools/gossamer_sim/fuzz/fuzz_merge.h"
 #include "tools/gossamer_sim/fuzz/fuzz_report.h"
 #include "tools/gossamer_sim/output/sweep_report.h"
 #include "tools/gossamer_sim/run/scenario_file.h"
-#include "tools/sweep/sweep_merge.h"
 
 namespace gossamer::tool {
 namespace {

@@ -8,7 +8,7 @@
 #include <utility>
 #include <vector>
 
-#include "sim/scenario/generate/new_scenario.h"
+#include "sim/inventory/describe/new_scenario.h"
 #include "sim/scenario/schema/schema_table.h"
 #include "sim/text/escape.h"
 #include "tools/gossamer_sim/commands/commands.h"

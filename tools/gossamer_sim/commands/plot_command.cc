@@ -6,11 +6,11 @@
 #include <string>
 
 #include "sim/scenario/types/diagnostics.h"
+#include "sim/sweep/plot.h"
+#include "sim/sweep/plot_svg.h"
+#include "sim/sweep/results.h"
 #include "tools/gossamer_sim/commands/commands.h"
 #include "tools/gossamer_sim/run/scenario_file.h"
-#include "tools/sweep/plot.h"
-#include "tools/sweep/plot_svg.h"
-#include "tools/sweep/results.h"
 
 namespace gossamer::tool {
 namespace {

@@ -20,11 +20,11 @@
 #include "tools/gossamer_sim/run/build_info.h"
 #include "tools/gossamer_sim/run/progress.h"
 #include "tools/gossamer_sim/run/run_pool.h"
+#include "tools/guest/server/program.h"
 #include "tools/real_cluster/check_scenario.h"
 #include "tools/real_cluster/comparison.h"
 #include "tools/real_cluster/machine.h"
 #include "tools/real_cluster/real_run.h"
-#include "tools/real_server/program.h"
 
 namespace gossamer::tool {
 namespace {

@@ -17,6 +17,7 @@
 #include "sim/report/text/seeds_report.h"
 #include "sim/report/text/terminal_report.h"
 #include "sim/report/text/text_report.h"
+#include "sim/sweep/baseline.h"
 #include "sim/text/text_format.h"
 #include "tools/gossamer_sim/commands/commands.h"
 #include "tools/gossamer_sim/commands/seed_runs.h"
@@ -28,7 +29,6 @@
 #include "tools/gossamer_sim/run/progress.h"
 #include "tools/gossamer_sim/run/run_pool.h"
 #include "tools/gossamer_sim/run/scenario_file.h"
-#include "tools/sweep/baseline.h"
 
 namespace gossamer::tool {
 namespace {

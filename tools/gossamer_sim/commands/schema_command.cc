@@ -6,9 +6,9 @@
 #include "sim/report/json/event_schema.h"
 #include "sim/report/json/report_schema.h"
 #include "sim/scenario/generate/json_schema.h"
+#include "sim/sweep/sweep_line.h"
 #include "tools/gossamer_sim/commands/commands.h"
 #include "tools/real_cluster/comparison.h"
-#include "tools/sweep/sweep_line.h"
 
 namespace gossamer::tool {
 

@@ -24,6 +24,9 @@
 #include "sim/report/common/run_command.h"
 #include "sim/scenario/generate/scenario_text.h"
 #include "sim/scenario/load/study.h"
+#include "sim/sweep/shard.h"
+#include "sim/sweep/sweep_cell.h"
+#include "sim/sweep/sweep_file.h"
 #include "sim/text/text_format.h"
 #include "tools/gossamer_sim/cli/command_files.h"
 #include "tools/gossamer_sim/commands/commands.h"
@@ -34,10 +37,7 @@
 #include "tools/gossamer_sim/run/run_pool.h"
 #include "tools/gossamer_sim/run/scenario_file.h"
 #include "tools/gossamer_sim/run/trial_start.h"
-#include "tools/sweep/line_writer.h"
-#include "tools/sweep/shard.h"
-#include "tools/sweep/sweep_cell.h"
-#include "tools/sweep/sweep_file.h"
+#include "tools/os/line_writer.h"
 
 namespace gossamer::tool {
 namespace {

@@ -10,7 +10,7 @@
 #include "core/cluster/settings/bugs.h"
 #include "nlohmann/json.hpp"
 #include "sim/measure/outcome_text.h"
-#include "tools/sweep/json_field.h"
+#include "sim/sweep/json_field.h"
 
 namespace gossamer::tool {
 namespace {

@@ -13,8 +13,8 @@
 #include <vector>
 
 #include "absl/status/statusor.h"
+#include "sim/sweep/shard.h"
 #include "tools/gossamer_sim/fuzz/fuzz_block.h"
-#include "tools/sweep/shard.h"
 
 namespace gossamer::tool {
 

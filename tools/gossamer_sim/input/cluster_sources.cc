@@ -6,7 +6,7 @@
 #include <cstring>
 #include <optional>
 
-#include "sim/scenario/saved/saved_output.h"
+#include "sim/inventory/saved/saved_output.h"
 #include "sim/scenario/types/diagnostics.h"
 #include "tools/gossamer_sim/run/scenario_file.h"
 

@@ -4,7 +4,7 @@
 #ifndef GOSSAMER_TOOLS_GOSSAMER_SIM_INPUT_CLUSTER_SOURCES_H_
 #define GOSSAMER_TOOLS_GOSSAMER_SIM_INPUT_CLUSTER_SOURCES_H_
 
-#include "sim/scenario/generate/cluster_description.h"
+#include "sim/inventory/describe/cluster_description.h"
 #include "tools/gossamer_sim/cli/cluster_arguments.h"
 #include "tools/gossamer_sim/input/live_cluster.h"
 #include "tools/gossamer_sim/run/exit_code.h"

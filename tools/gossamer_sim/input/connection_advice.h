@@ -1,4 +1,5 @@
-// These functions turn the errors of tools/net into messages that name the options of gossamer-sim.
+// These functions turn the errors of tools/os/net into messages that name the options of
+// gossamer-sim.
 //
 // Thread safety: any thread may call them.
 #ifndef GOSSAMER_TOOLS_GOSSAMER_SIM_INPUT_CONNECTION_ADVICE_H_
@@ -6,9 +7,9 @@
 
 #include <string>
 
-#include "sim/scenario/generate/node_report.h"
-#include "tools/net/error.h"
-#include "tools/net/tls_context.h"
+#include "sim/inventory/describe/node_report.h"
+#include "tools/os/net/error.h"
+#include "tools/os/net/tls_context.h"
 
 namespace gossamer::tool {
 

@@ -5,7 +5,7 @@
 #include <utility>
 
 #include "core/base/sha256.h"
-#include "sim/scenario/generate/node_contents.h"
+#include "sim/inventory/describe/node_contents.h"
 
 namespace gossamer::tool {
 

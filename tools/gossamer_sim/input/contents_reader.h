@@ -17,7 +17,7 @@
 #include <vector>
 
 #include "core/slots/slot_set.h"
-#include "sim/scenario/generate/node_report.h"
+#include "sim/inventory/describe/node_report.h"
 #include "tools/gossamer_sim/input/node_session.h"
 
 namespace gossamer::tool {

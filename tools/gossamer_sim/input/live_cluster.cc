@@ -22,7 +22,7 @@
 
 #include "core/bus/types.h"
 #include "core/cluster/text/ip_literal.h"
-#include "sim/scenario/layout/cluster_address.h"
+#include "sim/inventory/describe/cluster_address.h"
 #include "sim/scenario/types/diagnostics.h"
 #include "tools/gossamer_sim/input/connection_advice.h"
 #include "tools/gossamer_sim/input/contents_reader.h"

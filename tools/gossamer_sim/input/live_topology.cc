@@ -5,8 +5,8 @@
 #include <vector>
 
 #include "core/base/strings.h"
+#include "sim/inventory/saved/saved_output.h"
 #include "sim/scenario/layout/layout.h"
-#include "sim/scenario/saved/saved_output.h"
 
 namespace gossamer::tool {
 namespace {

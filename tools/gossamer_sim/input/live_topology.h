@@ -7,7 +7,7 @@
 #include <optional>
 #include <string>
 
-#include "sim/scenario/generate/cluster_description.h"
+#include "sim/inventory/describe/cluster_description.h"
 #include "tools/gossamer_sim/input/node_session.h"
 
 namespace gossamer::tool {

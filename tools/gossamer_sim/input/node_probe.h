@@ -9,7 +9,7 @@
 #include <optional>
 #include <string>
 
-#include "sim/scenario/generate/node_report.h"
+#include "sim/inventory/describe/node_report.h"
 #include "tools/gossamer_sim/input/node_session.h"
 #include "tools/gossamer_sim/input/replication_login.h"
 

@@ -13,9 +13,9 @@
 #include <vector>
 
 #include "core/base/time.h"
-#include "sim/scenario/generate/node_report.h"
+#include "sim/inventory/describe/node_report.h"
 #include "tools/gossamer_sim/run/exit_code.h"
-#include "tools/net/connection.h"
+#include "tools/os/net/connection.h"
 
 namespace gossamer::tool {
 

@@ -3,7 +3,7 @@
 #include <algorithm>
 
 #include "core/base/sha256.h"
-#include "sim/scenario/generate/node_report.h"
+#include "sim/inventory/describe/node_report.h"
 
 namespace gossamer::tool {
 

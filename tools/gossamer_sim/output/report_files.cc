@@ -15,8 +15,8 @@
 #include "sim/report/formats/markdown_report.h"
 #include "sim/report/formats/prometheus_report.h"
 #include "sim/report/html/html_report.h"
+#include "sim/sweep/baseline.h"
 #include "tools/gossamer_sim/output/file_spool.h"
-#include "tools/sweep/baseline.h"
 
 namespace gossamer::tool {
 namespace {

@@ -6,12 +6,12 @@
 
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_replace.h"
+#include "sim/sweep/judgement.h"
+#include "sim/sweep/run_figures.h"
+#include "sim/sweep/sweep_page.h"
+#include "sim/sweep/sweep_table.h"
 #include "sim/text/text_format.h"
 #include "tools/gossamer_sim/run/build_info.h"
-#include "tools/sweep/judgement.h"
-#include "tools/sweep/run_figures.h"
-#include "tools/sweep/sweep_page.h"
-#include "tools/sweep/sweep_table.h"
 
 namespace gossamer::tool {
 

@@ -8,10 +8,10 @@
 #include <vector>
 
 #include "sim/scenario/load/study.h"
+#include "sim/sweep/figures.h"
+#include "sim/sweep/sweep_cell.h"
+#include "sim/sweep/sweep_line.h"
 #include "tools/gossamer_sim/run/exit_code.h"
-#include "tools/sweep/figures.h"
-#include "tools/sweep/sweep_cell.h"
-#include "tools/sweep/sweep_line.h"
 
 namespace gossamer::tool {
 

@@ -7,7 +7,7 @@
 #include <string>
 #include <vector>
 
-#include "sim/scenario/generate/new_scenario.h"
+#include "sim/inventory/describe/new_scenario.h"
 #include "tools/input_log/incident.h"
 
 namespace gossamer::tool {

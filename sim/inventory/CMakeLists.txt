@@ -1,0 +1,29 @@
+gossamer_layer(sim_inventory
+  SOURCES
+    describe/cluster_address.cc describe/cluster_address.h
+    describe/cluster_description.cc describe/cluster_description.h
+    describe/cluster_placement.cc describe/cluster_placement.h
+    describe/cluster_settings.cc describe/cluster_settings.h
+    describe/kubernetes_hosts.cc describe/kubernetes_hosts.h
+    describe/kubernetes_list.cc describe/kubernetes_list.h
+    describe/new_scenario.cc describe/new_scenario.h
+    describe/node_contents.cc describe/node_contents.h
+    describe/node_labels.cc describe/node_labels.h
+    describe/node_report.cc describe/node_report.h
+    describe/node_values.cc describe/node_values.h
+    describe/pod_state.cc describe/pod_state.h
+    describe/shard_spread.cc describe/shard_spread.h
+    saved/cluster_check.cc saved/cluster_check.h
+    saved/cluster_nodes.cc saved/cluster_nodes.h
+    saved/cluster_shards.cc saved/cluster_shards.h
+    saved/cluster_slots.cc saved/cluster_slots.h
+    saved/info_replies.cc saved/info_replies.h
+    saved/listing_text.cc saved/listing_text.h
+    saved/node_ids.cc saved/node_ids.h
+    saved/paste.cc saved/paste.h
+    saved/prompt.cc saved/prompt.h
+    saved/reply_values.cc saved/reply_values.h
+    saved/saved_output.cc saved/saved_output.h
+  DEPS gossamer::sim_scenario
+  PRIVATE_DEPS gossamer::config)
+gossamer_cold(gossamer_sim_inventory ONCE)

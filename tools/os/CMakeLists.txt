@@ -1,0 +1,10 @@
+# The files, clocks and sockets that several programs use.
+add_library(gossamer_os STATIC
+  atomic_file.cc atomic_file.h
+  line_writer.cc line_writer.h
+  server_clock.h)
+target_include_directories(gossamer_os PUBLIC "${PROJECT_SOURCE_DIR}")
+target_link_libraries(gossamer_os PUBLIC gossamer::base absl::status PRIVATE gossamer_flags)
+gossamer_reuse_pch(gossamer_os)
+
+gossamer_subdirectories(net)
