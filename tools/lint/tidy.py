@@ -41,7 +41,7 @@ NOISE = re.compile(r"^\d+ warnings?( and \d+ errors?)? generated|^Suppressed |^U
 ERROR = re.compile(r"^(\S+?):\d+:\d+: (?:fatal )?error:", re.MULTILINE)
 MOST_TOGETHER = 14
 # A changed line in which clang-tidy can find nothing new.
-SILENT = re.compile(r"\s*(?:$|#\s*include\b|//(?!.*NOLINT))")
+SILENT = re.compile(r"\s*(?:$|#\s*include\b|#.* GOSSAMER_\w+_H_$|//(?!.*NOLINT))")
 
 
 def git(root: str, *words: str) -> str:
@@ -278,6 +278,7 @@ def self_test() -> int:
         ("a changed line", diff("-int a;", "+int b;") == {"core/b.cc"}),
         ("only moved", changed_code("diff --git a/core/a.cc b/core/b.cc\nsimilarity index 100%\nrename from core/a.cc") == set()),
         ("only includes, comments and blank lines", diff('-#include "core/a.h"', "+  // Why.", "+") == set()),
+        ("only the include guard", diff("-#define GOSSAMER_A_H_", "+#endif  // GOSSAMER_B_H_") == set()),
         ("an excuse taken away", diff("-// NOLINT(google-runtime-int)") == {"core/b.cc"}),
         ("a deleted file", changed_code("diff --git a/a.cc b/a.cc\n--- a/a.cc\n+++ /dev/null\n-int a;") == set()),
         ("a file that is not UTF-8", "tests/a.cc" in changed_beside_other_bytes()),

@@ -122,16 +122,25 @@ test_asan() {
   run_ctest asan -L "^($(IFS='|' && echo "$*"))\$" -LE '^(slow|large)$' ${ASAN_SKIP:+-E "^($ASAN_SKIP)\$"}
 }
 
-test_asan_programs() {
-  install "${packages_servers[@]}" python3-redis
+build_asan_programs() {
   packages_for asan
   build_preset asan tests_asan
+}
+
+build_tsan() {
+  packages_for tsan
+  build_preset tsan gossamer-server
+}
+
+test_asan_programs() {
+  install "${packages_servers[@]}" python3-redis
+  build_asan_programs
   run_suite asan slow -L '^asan$'
 }
 
 test_tsan() {
-  install "${packages_build[@]}" "${packages_servers[@]}"
-  build_preset tsan gossamer-server
+  install "${packages_servers[@]}"
+  build_tsan
   GOSSAMER_IO_THREADS=4 run_ctest tsan -L '^tsan$'
 }
 
