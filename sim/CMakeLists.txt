@@ -2,4 +2,4 @@
 gossamer_subdirectories(engine text scenario inventory node clients model check measure report export record audit fuzz sweep)
 
 # gossamer::sim loads a scenario, runs it and reports the run.
-gossamer_umbrella(sim sim_scenario sim_model sim_check sim_measure sim_report)
+gossamer_layer(sim DEPS gossamer::sim_report)

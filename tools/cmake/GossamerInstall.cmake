@@ -79,24 +79,24 @@ endif()
 
 # ---- development ----
 
-get_property(layers GLOBAL PROPERTY GOSSAMER_LAYERS)
-get_property(generated GLOBAL PROPERTY GOSSAMER_GENERATED)
-foreach(layer IN LISTS layers)
-  install(TARGETS gossamer_${layer} EXPORT gossamer
-    ARCHIVE COMPONENT development
-    INCLUDES DESTINATION "${headers}")
-endforeach()
-foreach(target IN LISTS generated)
-  string(REGEX REPLACE "^gossamer_" "" name "${target}")
-  set_target_properties(${target} PROPERTIES EXPORT_NAME "${name}")
-  install(TARGETS ${target} EXPORT gossamer ARCHIVE COMPONENT development)
-endforeach()
+# gossamer::sim and the libraries that it links, among them gossamer::cluster.
+set(pending sim)
+set(seen sim)
+while(pending)
+  list(POP_FRONT pending layer)
+  install(TARGETS gossamer_${layer} EXPORT gossamer ARCHIVE COMPONENT development INCLUDES DESTINATION "${headers}")
+  get_target_property(links gossamer_${layer} INTERFACE_LINK_LIBRARIES)
+  string(REGEX MATCHALL "gossamer::[a-z_]+" links "${links}")
+  list(TRANSFORM links REPLACE "gossamer::" "")
+  list(REMOVE_DUPLICATES links)
+  list(REMOVE_ITEM links ${seen})
+  list(APPEND seen ${links})
+  list(APPEND pending ${links})
+endwhile()
 
 install(SCRIPT "${CMAKE_CURRENT_LIST_DIR}/install_headers.cmake"
   CODE "gossamer_install_headers([[${PROJECT_SOURCE_DIR}]] [[${headers}]])" COMPONENT development)
 
-set_target_properties(gossamer_sim PROPERTIES EXPORT_NAME sim)
-install(TARGETS gossamer_sim EXPORT gossamer)
 install(EXPORT gossamer NAMESPACE gossamer:: FILE gossamer-targets.cmake
   DESTINATION "${config}" COMPONENT development)
 configure_package_config_file("${CMAKE_CURRENT_LIST_DIR}/gossamer-config.cmake.in"

@@ -17,17 +17,6 @@ function(gossamer_subdirectories)
   endforeach()
 endfunction()
 
-# gossamer_umbrella(<name> <layer>...): gossamer::<name> links every listed layer that exists.
-function(gossamer_umbrella name)
-  add_library(gossamer_${name} INTERFACE)
-  add_library(gossamer::${name} ALIAS gossamer_${name})
-  foreach(layer IN LISTS ARGN)
-    if(TARGET gossamer_${layer})
-      target_link_libraries(gossamer_${name} INTERFACE gossamer::${layer})
-    endif()
-  endforeach()
-endfunction()
-
 function(gossamer_check_arguments function name)
   if(ARGN)
     message(FATAL_ERROR "${function}(${name}): unknown arguments: ${ARGN}")
