@@ -3,7 +3,7 @@
 // The enum is an `enum class` with at most 256 values, numbered from 0 without a gap. A name is the
 // enumerator without its k, in lower case, with `kSeparator` between the words: kNoAnswer is
 // "no-answer", and with '_' it is "no_answer". So renaming an enumerator changes its name in files
-// and outputs; the tests named Names pin those. Thread safety: constants and pure functions.
+// and outputs; stored_names_test.cc pins those. Thread safety: constants and pure functions.
 #ifndef GOSSAMER_CORE_BASE_ENUM_NAMES_H_
 #define GOSSAMER_CORE_BASE_ENUM_NAMES_H_
 

@@ -10,7 +10,8 @@
 #include <bitset>
 #include <cstddef>
 #include <cstdint>
-#include <string_view>
+
+#include "core/base/enum_names.h"
 
 namespace gossamer {
 
@@ -93,20 +94,16 @@ enum class RarePath : uint8_t {
   kExportOutbidsClaim,
   kDualChannelSync,
 };
-inline constexpr size_t kRarePaths = static_cast<size_t>(RarePath::kDualChannelSync) + 1;
-
-// Returns a name such as "election-expired".
-std::string_view RarePathName(RarePath path);
 
 // The paths that one process has taken.
 class RarePathMarks {
  public:
   void Mark(RarePath path) { bits_[static_cast<size_t>(path)] = true; }
   // Indexed by RarePath.
-  const std::bitset<kRarePaths>& bits() const { return bits_; }
+  const std::bitset<kCount<RarePath>>& bits() const { return bits_; }
 
  private:
-  std::bitset<kRarePaths> bits_;
+  std::bitset<kCount<RarePath>> bits_;
 };
 
 }  // namespace gossamer

@@ -1,6 +1,7 @@
 #include <algorithm>
 #include <cstring>
 
+#include "core/base/enum_names.h"
 #include "core/bus/codec.h"
 #include "core/bus/layout.h"
 
@@ -12,29 +13,7 @@ constexpr size_t kKeptBytes = size_t{64} << 10;
 
 }  // namespace
 
-std::string_view FrameErrorName(FrameError error) {
-  switch (error) {
-    case FrameError::kNone:
-      return "none";
-    case FrameError::kBadSignature:
-      return "bad-signature";
-    case FrameError::kBadLength:
-      return "bad-length";
-    case FrameError::kLightNotAllowed:
-      return "light-not-allowed";
-    case FrameError::kBadVersion:
-      return "bad-version";
-    case FrameError::kTruncated:
-      return "truncated";
-    case FrameError::kBadExtension:
-      return "bad-extension";
-    case FrameError::kWrongLength:
-      return "wrong-length";
-    case FrameError::kTooManyNames:
-      return "too-many-names";
-  }
-  return "unknown";
-}
+std::string_view FrameErrorName(FrameError error) { return NameOf(error); }
 
 uint16_t PeekType(ByteSpan frame) {
   return LoadBig16(frame.data() + layout::kType) & static_cast<uint16_t>(~layout::kLightBit);

@@ -11,6 +11,8 @@
 #include <cstring>
 #include <string_view>
 
+#include "core/base/enum_names.h"
+
 namespace gossamer {
 
 enum class MessageType : uint16_t {
@@ -27,7 +29,7 @@ enum class MessageType : uint16_t {
   kPublishShard = 10,
   kAuthNack = 11,
 };
-inline constexpr size_t kMessageTypes = 12;
+inline constexpr size_t kMessageTypes = kCount<MessageType>;
 
 // Why a voter refuses its vote in an AUTH_NACK. A peer may send other values.
 enum class NackReason : uint8_t {

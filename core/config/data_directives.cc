@@ -19,7 +19,6 @@ using C = ServerConfig;
 using Order = EvictionPolicy::Order;
 
 using SyncOptions = sync_replication::Options;
-constexpr std::array<std::string_view, 2> kSyncReadModes = {"lease", "confirmed"};
 
 constexpr std::array<std::string_view, 10> kPolicyNames = {
     "volatile-lru", "volatile-lfu",   "volatile-random", "volatile-ttl", "allkeys-lru",
@@ -102,7 +101,6 @@ absl::Status SetShutdown(const Words& words, C* config) {
   return absl::OkStatus();
 }
 
-constexpr std::array<std::string_view, 4> kLinkCompressions = {"no", "yes", "lz4", "zstd"};
 // After "no" they are in the order of DumpCompression.
 constexpr std::array<std::string_view, 5> kDumpCompressions = {"no", "yes", "lzf", "lz4", "zstd"};
 
@@ -164,8 +162,6 @@ absl::Status SetFileName(const Words& words, C* config) {
   return absl::OkStatus();
 }
 
-constexpr std::array<std::string_view, 3> kAppendFsync = {"always", "everysec", "no"};
-
 using D = DataOptions;
 
 absl::Status SetKeyEvents(const Words& words, C* config) {
@@ -213,7 +209,7 @@ constexpr Directive kDataDirectives[] = {
     Custom("appenddirname", "file name", SetFileName<&C::aof_directory>, GetText<&C::aof_directory>)
         .Fixed(),
     Custom("appendfilename", "file name", SetFileName<&C::aof_name>, GetText<&C::aof_name>).Fixed(),
-    Choice<&C::append_fsync>("appendfsync", kAppendFsync),
+    Choice<&C::append_fsync>("appendfsync"),
     Flag<&C::append_only>("appendonly"),
     Memory<&C::aof_rewrite_min_bytes>("auto-aof-rewrite-min-size"),
     Integer<&C::aof_rewrite_percentage>("auto-aof-rewrite-percentage", 0, INT32_MAX),
@@ -294,7 +290,7 @@ constexpr Directive kDataDirectives[] = {
     Flag<&C::dual_channel>("dual-channel-replication-enabled"),
     Memory<&C::backlog_bytes>("repl-backlog-size", 1),
     Integer<&C::backlog_ttl_s>("repl-backlog-ttl", 0, INT64_MAX),
-    Choice<&C::replication_compression>("repl-compression", kLinkCompressions),
+    Choice<&C::replication_compression>("repl-compression"),
     Flag<&C::diskless_sync>("repl-diskless-sync"),
     Integer<&C::sync_delay_s>("repl-diskless-sync-delay", 0, INT32_MAX),
     Integer<&C::sync_replicas>("repl-diskless-sync-max-replicas", 0, INT32_MAX),
@@ -333,7 +329,7 @@ constexpr Directive kDataDirectives[] = {
     Memory<&C::data, &D::stream_block_bytes>("stream-node-max-bytes"),
     Integer<&C::data, &D::stream_block_entries>("stream-node-max-entries", 0, INT64_MAX),
     Flag<&C::sync, &SyncOptions::eligible>("sync-eligible"),
-    Choice<&C::sync, &SyncOptions::reads>("sync-reads", kSyncReadModes),
+    Choice<&C::sync, &SyncOptions::reads>("sync-reads"),
     Integer<&C::sync, &SyncOptions::replica_timeout_ms>("sync-replica-timeout", 10, INT32_MAX),
     Flag<&C::sync, &SyncOptions::enabled>("sync-replication"),
     Flag<&C::sync, &SyncOptions::restarts_alone>("sync-restart-alone"),

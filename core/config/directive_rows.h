@@ -14,6 +14,7 @@
 #include <vector>
 
 #include "absl/status/statusor.h"
+#include "core/base/enum_names.h"
 #include "core/base/strings.h"
 #include "core/base/words.h"
 #include "core/config/directives.h"
@@ -75,6 +76,13 @@ template <auto... path>
 constexpr Directive Choice(std::string_view name, std::span<const std::string_view> choices) {
   return NumberRow<path...>(name, Directive::Type::kChoice, 0, 0)
       .With(&Directive::choices, choices);
+}
+
+// The choices are the names of the field's enum.
+template <auto... path>
+constexpr Directive Choice(std::string_view name) {
+  using Enum = std::remove_cvref_t<decltype((std::declval<ServerConfig>().*....*path))>;
+  return Choice<path...>(name, kNamesOf<Enum>);
 }
 
 constexpr Directive Custom(std::string_view name, std::string_view syntax,

@@ -3,6 +3,7 @@
 #include <array>
 #include <string_view>
 
+#include "core/base/enum_names.h"
 #include "core/config/directive_rows.h"
 
 namespace gossamer::server {
@@ -42,7 +43,6 @@ constexpr std::string_view kNoArrays = "It is for the array type of Redis 8.8, w
 constexpr std::string_view kRemoved = "Valkey no longer has it either.";
 
 constexpr std::array<std::string_view, 2> kForkPolicies = {"require-fork", "prefer-forkless"};
-constexpr std::array<std::string_view, 3> kModuleAccess = {"no", "local", "yes"};
 constexpr std::array<std::string_view, 3> kErrorBehaviors = {"ignore", "panic",
                                                              "panic-on-replicas"};
 constexpr std::array<std::string_view, 3> kSanitizing = {"no", "yes", "clients"};
@@ -57,7 +57,7 @@ constexpr Directive kInactiveDirectives[] = {
     Meaningless(Unchecked("debug-context").Hidden(), "", kForValkeyTests),
     Meaningless(Flag("dynamic-hz"), "yes", kRemoved),
     Meaningless(Flag("enable-debug-assert").Fixed().Hidden(), "no", kForValkeyTests),
-    Missing(Choice("enable-module-command", kModuleAccess).Fixed(), "no", kNoModules),
+    Missing(Choice("enable-module-command", kNamesOf<Access>).Fixed(), "no", kNoModules),
     Meaningless(Integer("events-per-io-thread", 0, INT32_MAX), "2", kOwnThreads),
     Meaningless(Flag("extended-redis-compatibility"), "no",
                 "HELLO and INFO always include the names that clients of Redis expect."),

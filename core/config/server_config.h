@@ -64,7 +64,7 @@ inline bool Admits(Access access, bool local) {
   return access == Access::kYes || (access == Access::kLocal && local);
 }
 // The words of repl-diskless-load. All but the last keep the old data until the new ones are whole.
-enum class SyncLoad : uint8_t { kDisabled, kOnEmptyDb, kSwapDb, kFlushBeforeLoad };
+enum class SyncLoad : uint8_t { kDisabled, kOnEmptyDb, kSwapdb, kFlushBeforeLoad };
 
 // By the name of a user or a role, the rules of its directive.
 using UserDirectives = std::map<std::string, std::vector<std::string>>;
@@ -79,7 +79,7 @@ struct MemoryShare {
   }
 };
 
-enum class Supervisor : uint8_t { kNone, kUpstart, kSystemd, kAuto };
+enum class Supervisor : uint8_t { kNo, kUpstart, kSystemd, kAuto };
 
 inline constexpr char kValkeyTitle[] = "{title} {listen-addr} {server-mode}";
 
@@ -111,7 +111,7 @@ struct ServerConfig : StorageOptions {
   SyslogSettings syslog;
   bool logs_crashes = true;
   bool daemonize = false;  // obeyed only with Valkey's defaults
-  Supervisor supervisor = Supervisor::kNone;
+  Supervisor supervisor = Supervisor::kNo;
   std::string cpu_list;
   bool disables_huge_pages = true;
   bool purges_in_background = true;  // directive jemalloc-bg-thread

@@ -25,7 +25,6 @@ constexpr size_t kMaxAddresses = 16;
 constexpr int64_t kMaxThreads = 256;
 constexpr size_t kWordsPerClass = 4;
 
-constexpr std::array<std::string_view, 3> kAccessWords = {"no", "local", "yes"};
 // As CONFIG GET has always shown them.
 constexpr std::array<std::string_view, kClientClasses> kClasses = {"normal", "slave", "pubsub"};
 
@@ -193,13 +192,8 @@ std::string GetReplicaOf(const ServerConfig& config) {
              : config.replica_of + " " + std::to_string(config.replica_of_port);
 }
 
-constexpr std::array<std::string_view, 3> kLogFormats = {"legacy", "logfmt", "json"};
-constexpr std::array<std::string_view, 3> kLogStamps = {"legacy", "iso8601", "milliseconds"};
-constexpr std::array<std::string_view, 4> kSyncLoads = {"disabled", "on-empty-db", "swapdb",
-                                                        "flush-before-load"};
 constexpr std::array<std::string_view, 3> kOomAdjustments = {"no", "yes", "absolute"};
 constexpr std::array<std::string_view, 4> kOomWords = {"no", "yes", "relative", "absolute"};
-constexpr std::array<std::string_view, 4> kSupervisors = {"no", "upstart", "systemd", "auto"};
 constexpr std::array<std::string_view, 9> kSyslogFacilities = {
     "local0", "local1", "local2", "local3", "local4", "local5", "local6", "local7", "user"};
 
@@ -311,8 +305,8 @@ constexpr Directive kServerDirectives[] = {
     Flag<&C::daemonize>("daemonize").Fixed().Lenient().Partly("It requires Valkey's defaults."),
     Custom("dir", "path", SetDirectory, GetText<&C::directory>),
     Flag<&C::disables_huge_pages>("disable-thp").Fixed().Lenient(),
-    Choice<&C::debug_access>("enable-debug-command", kAccessWords).Fixed(),
-    Choice<&C::protected_access>("enable-protected-configs", kAccessWords).Fixed(),
+    Choice<&C::debug_access>("enable-debug-command").Fixed(),
+    Choice<&C::protected_access>("enable-protected-configs").Fixed(),
     Flag<&C::failover_without_data>("gossamer-failover-without-data").Fixed(),
     AnyText<&C::record_inputs>("gossamer-record-inputs").Fixed(),
     Custom("gossamer-record-megabytes", "1 to 1000000", SetMegabytes,
@@ -330,10 +324,10 @@ constexpr Directive kServerDirectives[] = {
         .Lenient(),
     Integer<&C::io_threads>("io-threads", 1, kMaxThreads),
     Flag<&C::purges_in_background>("jemalloc-bg-thread").Lenient(),
-    Choice<&C::log_format>("log-format", kLogFormats),
-    Choice<&C::log_stamp>("log-timestamp-format", kLogStamps),
+    Choice<&C::log_format>("log-format"),
+    Choice<&C::log_stamp>("log-timestamp-format"),
     AnyText<&C::log_file>("logfile").Fixed(),
-    Choice<&C::log_level>("loglevel", kLogLevelNames),
+    Choice<&C::log_level>("loglevel"),
     Integer<&C::accepts_per_turn>("max-new-connections-per-cycle", 1, 1000).Lenient(),
     Integer<&C::tls_accepts_per_turn>("max-new-tls-connections-per-cycle", 1, 1000).Lenient(),
     Integer<&C::max_clients>("maxclients", 1, UINT32_MAX),
@@ -356,7 +350,7 @@ constexpr Directive kServerDirectives[] = {
     Custom("rename-command", "old name, new name", SetRenamedCommands, GetRenamedCommands)
         .Arguments(2, SIZE_MAX)
         .Fixed(),
-    Choice<&C::sync_load>("repl-diskless-load", kSyncLoads),
+    Choice<&C::sync_load>("repl-diskless-load"),
     Flag<&C::multipath_to_primary>("repl-mptcp").Fixed(),
     Custom("replica-announce-ip", "address or host name", SetAnnouncedHost,
            GetText<&C::announced_host>)
@@ -377,7 +371,7 @@ constexpr Directive kServerDirectives[] = {
         .Fixed()
         .Partly("It requires Valkey's defaults or a proc-title-template."),
     Integer<&C::socket_mark>("socket-mark-id", 0, UINT32_MAX).Fixed().Lenient(),
-    Choice<&C::supervisor>("supervised", kSupervisors).Fixed().Lenient(),
+    Choice<&C::supervisor>("supervised").Fixed().Lenient(),
     Flag<&C::syslog, &SyslogSettings::enabled>("syslog-enabled").Fixed().Lenient(),
     Choice<&C::syslog, &SyslogSettings::facility>("syslog-facility", kSyslogFacilities)
         .Fixed()

@@ -1,9 +1,9 @@
 #include "core/persistence/compression.h"
 
-#include <array>
 #include <utility>
 
 #include "absl/strings/escaping.h"
+#include "core/base/enum_names.h"
 #include "core/persistence/compression_frames.h"
 
 namespace gossamer {
@@ -18,11 +18,6 @@ std::string CompressedHeader(Compression compression, CompressedContent content)
 }
 
 }  // namespace
-
-std::string_view NameOf(Compression compression) {
-  constexpr std::array<std::string_view, 3> kNames = {"none", "lz4", "zstd"};
-  return kNames[std::to_underlying(compression)];
-}
 
 bool IsCompressed(std::string_view head) { return head.starts_with(kCompressedMagic); }
 

@@ -14,6 +14,7 @@
 
 #include "absl/status/status.h"
 #include "absl/status/statusor.h"
+#include "core/base/enum_names.h"
 
 namespace gossamer {
 
@@ -21,8 +22,6 @@ namespace gossamer {
 enum class Compression : uint8_t { kNone = 0, kLz4 = 1, kZstd = 2 };
 enum class CompressedContent : uint8_t { kRdb = 1, kCommands = 2 };
 
-// Returns "none", "lz4" or "zstd".
-std::string_view NameOf(Compression compression);
 // Says whether `head` is the beginning of compressed data.
 bool IsCompressed(std::string_view head);
 

@@ -472,7 +472,7 @@ void AppendOnlyFile::EverySecond() {
   Write();
   const bool rests = options_.no_sync_on_rewrite && (rewriting() || data_.snapshot_under_way);
   if (file_ != nullptr && sync_asked_ < position_ && !rests &&
-      options_.append_fsync == AppendFsync::kEverySecond) {
+      options_.append_fsync == AppendFsync::kEverysec) {
     if (syncing_) {
       ++facts_.delayed_syncs;
     } else {

@@ -12,7 +12,7 @@
 namespace gossamer {
 
 // The appendfsync policy: when writes to the append-only file become durable.
-enum class AppendFsync : uint8_t { kAlways, kEverySecond, kNo };  // kAlways: before the reply
+enum class AppendFsync : uint8_t { kAlways, kEverysec, kNo };  // kAlways: before the reply
 
 // The values of rdbcompression other than no. The first two compress each string.
 enum class DumpCompression : uint8_t { kYes, kLzf, kLz4, kZstd };
@@ -26,7 +26,7 @@ struct StorageOptions {
   bool append_only = false;
   std::string aof_directory = "appendonlydir";
   std::string aof_name = "appendonly.aof";
-  AppendFsync append_fsync = AppendFsync::kEverySecond;
+  AppendFsync append_fsync = AppendFsync::kEverysec;
   bool no_sync_on_rewrite = false;
   bool aof_load_truncated = true;  // load the valid prefix of a truncated file
   bool aof_timestamps = false;

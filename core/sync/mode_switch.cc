@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "core/base/enum_names.h"
 #include "core/sync/roles/explain.h"
 #include "core/sync/state/eligibility.h"
 
@@ -323,9 +324,9 @@ bool ModeSwitch::AsksWitnesses() const {
 
 std::string_view ModeSwitch::name() const {
   const Record* const own = facts_.record();
-  if (facts_.has_record()) return PhaseName(own->phase);
+  if (facts_.has_record()) return NameOf(own->phase);
   return mode_ == Mode::kDisabled && own != nullptr && IsAbandoned(*own) ? "abandoned"
-                                                                         : ModeName(mode_);
+                                                                         : NameOf(mode_);
 }
 
 bool ModeSwitch::NeedsContact(const NodeView& node, bool asks_witnesses) const {

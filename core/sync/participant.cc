@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "core/base/check.h"
+#include "core/base/enum_names.h"
 #include "core/sync/command_checks.h"
 #include "core/sync/roles/explain.h"
 
@@ -425,7 +426,7 @@ Status Participant::status() const {
   }
   const auto better = BetterCopy(facts_);
   status.superseded = better && facts_.log.term != 0 && better->rank.term > facts_.log.term;
-  status.durability = DurabilityName(store_.state().proof.durability);
+  status.durability = NameOf(store_.state().proof.durability);
   status.mode = mode_.name();
   status.missing = Missing();
   return status;

@@ -55,7 +55,7 @@ Scenario ShardEventScenario(const Variant& cluster, const ChosenShard& shard, Sh
   s.workload->keys = shard.keys;
   s.workload->rate = ReplicationComparison::kWritesPerS * shard.keys;
   s.workload->reads = {};
-  if (event == ShardEvent::kNone) {
+  if (event == ShardEvent::kNoFailure) {
     s.timeline.clear();
     s.duration = Seconds(10);
   }
@@ -88,7 +88,7 @@ absl::StatusOr<std::optional<ReplicationComparison>> CompareReplication(const Va
     shard->keys = 1;
   }
   std::vector<std::pair<TrialId, WriteCosts*>> started;
-  for (size_t i = 0; i < kShardEvents; ++i) {
+  for (size_t i = 0; i < kCount<ShardEvent>; ++i) {
     const auto event = static_cast<ShardEvent>(i);
     Scenario s = ShardEventScenario(cluster, *shard, event);
     started.emplace_back(trials->Add(s, 1, Trials::End::kAtDuration), &result.asynchronous[i]);

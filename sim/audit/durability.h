@@ -11,14 +11,14 @@
 #include <optional>
 
 #include "absl/status/statusor.h"
+#include "core/base/enum_names.h"
 #include "sim/audit/harm.h"
 #include "sim/audit/trials.h"
 #include "sim/audit/variant.h"
 
 namespace gossamer::sim::audit {
 
-enum class ShardEvent : uint8_t { kNone, kPrimaryLost, kPrimaryCutOff, kReplicaLost };
-inline constexpr size_t kShardEvents = static_cast<size_t>(ShardEvent::kReplicaLost) + 1;
+enum class ShardEvent : uint8_t { kNoFailure, kPrimaryLost, kPrimaryCutOff, kReplicaLost };
 
 struct ReplicationComparison {
   static constexpr int64_t kWritesPerS = 100;  // to the shard
@@ -26,8 +26,8 @@ struct ReplicationComparison {
   size_t primary = 0;          // of the shard, in the Placement
   int64_t reduced_shards = 0;  // shards in the excerpt simulated for a large cluster, or 0
   // By ShardEvent.
-  std::array<WriteCosts, kShardEvents> asynchronous;
-  std::array<WriteCosts, kShardEvents> synchronous;
+  std::array<WriteCosts, kCount<ShardEvent>> asynchronous;
+  std::array<WriteCosts, kCount<ShardEvent>> synchronous;
 };
 
 // Returns nothing if it finds no shard whose primary runs and has a replica that may be elected.

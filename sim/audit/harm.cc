@@ -125,7 +125,7 @@ Change ChangeOf(const Harm& before, const Harm& after) {
   if (before.lasting() != after.lasting()) return after.lasting() ? Change::kWorse : Change::kFixed;
   const Damage from = DamageOfHarm(before);
   const Damage to = DamageOfHarm(after);
-  for (size_t i = 0; i < kDamageKinds; ++i) {
+  for (size_t i = 0; i < kCount<DamageKind>; ++i) {
     const auto kind = static_cast<DamageKind>(i);
     const bool time = kind == DamageKind::kOutageLength;
     if (kind == DamageKind::kOutageExtent && before.lasting()) continue;

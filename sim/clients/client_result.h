@@ -12,6 +12,7 @@
 #include <string_view>
 #include <vector>
 
+#include "core/base/enum_names.h"
 #include "core/base/time.h"
 #include "core/slots/slot_set.h"
 #include "sim/clients/failure_periods.h"
@@ -30,10 +31,6 @@ enum class ClientError : uint8_t {
   kNotReplicated,  // WAIT counted too few replicas
   kOther,
 };
-inline constexpr size_t kClientErrors = static_cast<size_t>(ClientError::kOther) + 1;
-inline constexpr std::array<std::string_view, kClientErrors> kClientErrorNames = {
-    "connection",  "timeout",        "cluster-down", "redirections",
-    "no-replicas", "not-replicated", "other"};
 
 // Errors that follow each other within a second.
 struct ErrorTime {
@@ -236,7 +233,7 @@ struct ClientResult {
   uint64_t redirected = 0;
   uint64_t waiting = 0;  // have no answer and no error at the end
   Duration longest_wait;
-  std::array<uint64_t, kClientErrors> errors{};
+  std::array<uint64_t, kCount<ClientError>> errors{};
   std::vector<ErrorTime> error_times;
   DelayHistogram latency;  // of requests that succeeded
   uint64_t stale_reads = 0;

@@ -19,7 +19,7 @@ constexpr Duration kFirstRetransmission = Millis(200);
 constexpr Duration kErrorGap = Seconds(1);
 
 // The causes of failure periods, by ClientError.
-constexpr std::array<std::string_view, kClientErrors> kFailureCauses = {
+constexpr std::array<std::string_view, kCount<ClientError>> kFailureCauses = {
     "connection errors",
     "timeouts",
     "CLUSTERDOWN",

@@ -252,11 +252,10 @@ void PerfettoWriter::Put(Instant at, NodeIndex node, std::string_view category, 
 void PerfettoWriter::Mark(Instant at, NodeIndex node, const Event& event) {
   switch (event.type) {
     case EventType::kVoteRefused:
-      return Put(
-          at, node, "vote", "vote refused",
-          {{"candidate", Name(event.subject)},
-           EpochNote(event.epoch),
-           {"because", std::string(VoteRefusalName(static_cast<VoteRefusal>(event.value)))}});
+      return Put(at, node, "vote", "vote refused",
+                 {{"candidate", Name(event.subject)},
+                  EpochNote(event.epoch),
+                  {"because", std::string(NameOf(static_cast<VoteRefusal>(event.value)))}});
     case EventType::kElectionWon:
       return Put(at, node, "election", "election won",
                  {EpochNote(event.epoch), Number("votes", event.value)});
@@ -289,7 +288,7 @@ void PerfettoWriter::Mark(Instant at, NodeIndex node, const Event& event) {
     case EventType::kHandoverAsked:
     case EventType::kRingBroken:
     case EventType::kEpochWithdrawn:
-      return Put(at, node, "other", std::string(EventTypeName(event.type)), {});
+      return Put(at, node, "other", std::string(NameOf(event.type)), {});
     default:
       return NoteEpoch(at, node, event);
   }

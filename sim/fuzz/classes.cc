@@ -1,7 +1,5 @@
 #include "sim/fuzz/classes.h"
 
-#include <array>
-
 #include "sim/scenario/expect/durable_promise.h"
 #include "sim/scenario/schema/fault_table.h"
 #include "sim/scenario/schema/schema_table.h"
@@ -9,13 +7,6 @@
 
 namespace gossamer::sim {
 namespace {
-
-// These stand in the order of Feature.
-constexpr std::array<std::string_view, kFeatures> kFeatureNames = {
-    "options",   "zones",     "mixed-rules",    "costs",       "latency",          "steady-loss",
-    "slow-disk", "writes",    "cold-start",     "meet-start",  "mixed-clients",    "hosts",
-    "pods",      "data-size", "lasting-damage", "triggers",    "sync-replication", "procedures",
-    "users",     "databases", "functions",      "subscribers", "consumers",        "thread-delays"};
 
 bool IsLasting(const TimelineItem& item) {
   return item.is_fault && !item.length && !HasTrait(item, fault_trait::kMomentary) &&
@@ -26,8 +17,8 @@ bool IsLasting(const TimelineItem& item) {
 
 std::string_view ClassName(size_t index) {
   if (index < kFaultKinds) return FaultKinds()[index].word;
-  if (index < kFaultKinds + kActionKinds) return ActionKinds()[index - kFaultKinds].word;
-  return kFeatureNames[index - kFaultKinds - kActionKinds];
+  if (index < kFaultKinds + kCount<ActionKind>) return ActionKinds()[index - kFaultKinds].word;
+  return kNamesOf<Feature>[index - kFaultKinds - kCount<ActionKind>];
 }
 
 ClassSet ClassesOf(const Scenario& s) {
@@ -53,7 +44,7 @@ ClassSet ClassesOf(const Scenario& s) {
   set.set(ClassOf(Feature::kMixedRules), mixed);
   set.set(ClassOf(Feature::kCosts), s.cpu.preset != usual.cpu.preset);
   set.set(ClassOf(Feature::kLatency), !steady);
-  set.set(ClassOf(Feature::kLoss), s.loss.value > 0);
+  set.set(ClassOf(Feature::kSteadyLoss), s.loss.value > 0);
   set.set(ClassOf(Feature::kSlowDisk), s.fsync != usual.fsync);
   set.set(ClassOf(Feature::kWrites), s.replication.write_bytes_per_s > 0 || s.workload);
   set.set(ClassOf(Feature::kColdStart), s.start == StartKind::kCold);

@@ -12,6 +12,7 @@
 #include <cstdint>
 #include <string_view>
 
+#include "core/base/enum_names.h"
 #include "sim/scenario/types/scenario.h"
 
 namespace gossamer::sim {
@@ -22,7 +23,7 @@ enum class Feature : uint8_t {
   kMixedRules,
   kCosts,
   kLatency,
-  kLoss,
+  kSteadyLoss,
   kSlowDisk,
   kWrites,
   kColdStart,
@@ -44,16 +45,14 @@ enum class Feature : uint8_t {
   kThreadDelays,
 };
 
-inline constexpr size_t kActionKinds = static_cast<size_t>(ActionKind::kReconcile) + 1;
-inline constexpr size_t kFeatures = static_cast<size_t>(Feature::kThreadDelays) + 1;
-inline constexpr size_t kClasses = kFaultKinds + kActionKinds + kFeatures;
+inline constexpr size_t kClasses = kFaultKinds + kCount<ActionKind> + kCount<Feature>;
 
 using ClassSet = std::bitset<kClasses>;
 
 constexpr size_t ClassOf(FaultKind kind) { return static_cast<size_t>(kind); }
 constexpr size_t ClassOf(ActionKind kind) { return kFaultKinds + static_cast<size_t>(kind); }
 constexpr size_t ClassOf(Feature feature) {
-  return kFaultKinds + kActionKinds + static_cast<size_t>(feature);
+  return kFaultKinds + kCount<ActionKind> + static_cast<size_t>(feature);
 }
 
 constexpr bool IsOfPrograms(size_t index) { return index >= ClassOf(Feature::kUsers); }

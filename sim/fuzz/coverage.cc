@@ -72,7 +72,7 @@ void Coverage::OnDataEvent(Instant /*at*/, NodeIndex node, const DataEvent& even
 
 void Coverage::OnEnd(Instant /*at*/) {
   rare_paths_ = world_->rare_paths();
-  for (size_t path = 0; path < kRarePaths; ++path) {
+  for (size_t path = 0; path < kCount<RarePath>; ++path) {
     if (rare_paths_.test(path)) points_.set(Mix64(~uint64_t{path}) % kCoveragePoints);
   }
 }

@@ -13,6 +13,7 @@
 #include <cstdint>
 #include <vector>
 
+#include "core/base/enum_names.h"
 #include "core/base/rare_path.h"
 #include "core/cluster/cluster_node.h"
 #include "sim/model/common/observer.h"
@@ -22,7 +23,7 @@ namespace gossamer::sim {
 // Points are numbered by a hash, so that some share a number.
 inline constexpr size_t kCoveragePoints = 1 << 16;
 using CoverageSet = std::bitset<kCoveragePoints>;
-using RarePathSet = std::bitset<kRarePaths>;
+using RarePathSet = std::bitset<kCount<RarePath>>;
 
 class Coverage : public Observer {
  public:

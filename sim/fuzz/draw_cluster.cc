@@ -278,7 +278,7 @@ class ClusterDraw {
       }
     }
     // An introduction that gets lost is the operator's to repeat.
-    if (Has(Feature::kLoss) && s_.start != StartKind::kMeet && rng_.Chance(1, 3)) {
+    if (Has(Feature::kSteadyLoss) && s_.start != StartKind::kMeet && rng_.Chance(1, 3)) {
       s_.loss = rng_.Chance(1, 2) ? Ppm{1'000} : Ppm{20'000};
     }
   }

@@ -47,7 +47,7 @@ ClassSet DrawClasses(uint64_t seed, const FuzzWishes& wishes) {
     if (is_step || is_error || i == ClassOf(FaultKind::kFileDamage) ||
         i == ClassOf(Feature::kProcedures) || IsOfPrograms(i))
       continue;
-    on.set(i, rng.Chance(i < kFaultKinds + kActionKinds ? operations_in_four : 2, 4));
+    on.set(i, rng.Chance(i < kFaultKinds + kCount<ActionKind> ? operations_in_four : 2, 4));
   }
   // Most incidents include some of these.
   for (const size_t common : {ClassOf(FaultKind::kKill), ClassOf(FaultKind::kHostLoss),

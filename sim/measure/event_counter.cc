@@ -22,7 +22,7 @@ bool HoldsVictims(const Incident& incident) { return incident.item->is_fault; }
 void EventCounter::OnStart(const World& world) {
   Attach(ProbeOf(world));
   watches_links_ = std::ranges::any_of(world.scenario().expect, [](const Expectation& expected) {
-    return expected.name == EventTypeName(EventType::kLinkDown);
+    return expected.name == NameOf(EventType::kLinkDown);
   });
 }
 

@@ -11,6 +11,7 @@
 #include <string>
 #include <vector>
 
+#include "core/base/enum_names.h"
 #include "core/cluster/state/event.h"
 #include "sim/check/protocol/common/cluster_probe.h"
 #include "sim/check/protocol/common/reach.h"
@@ -32,7 +33,7 @@ class EventCounter : public Observer {
   void OnRestart(Instant at, NodeIndex node, bool with_disk) override;
 
   // Returns the counts by EventType.
-  const std::array<EventCounts, kEventTypes>& counts() const { return counts_; }
+  const std::array<EventCounts, kCount<EventType>>& counts() const { return counts_; }
   const EventCounts& counts(EventType type) const { return counts_[static_cast<size_t>(type)]; }
 
  private:
@@ -41,7 +42,7 @@ class EventCounter : public Observer {
   Reach reach_;
   Duration timeout_;
   std::vector<uint32_t> victim_of_;  // by node: incidents that hold it
-  std::array<EventCounts, kEventTypes> counts_;
+  std::array<EventCounts, kCount<EventType>> counts_;
 };
 
 // Says whether the victims of the fault stay victims until it ends or the node restarts. Actions

@@ -34,6 +34,7 @@
 #include <vector>
 
 #include "absl/container/flat_hash_map.h"
+#include "core/base/enum_names.h"
 #include "core/base/time.h"
 #include "core/slots/slot_set.h"
 #include "sim/check/protocol/common/cluster_probe.h"
@@ -124,9 +125,9 @@ struct ElectionTotals {
   uint64_t restarted = 0;
   uint64_t retried = 0;  // starts of a node for a primary beyond its first
   uint64_t votes_granted = 0;
-  std::array<uint64_t, 8> votes_refused{};  // by VoteRefusal
-  uint64_t takeovers = 0;                   // promotions without a won election
-  std::vector<int64_t> votes_us;            // of each one won: from the request to the quorum
+  std::array<uint64_t, kCount<VoteRefusal>> votes_refused{};
+  uint64_t takeovers = 0;         // promotions without a won election
+  std::vector<int64_t> votes_us;  // of each one won: from the request to the quorum
 
   // Returns the nearest-rank quantile of votes_us, `per_mille` of 1000, or nothing when none was
   // won.

@@ -52,7 +52,7 @@ std::string_view MessageGroupName(MessageGroup group) {
 }
 
 void TrafficSample::Merge(const TrafficSample& later) {
-  for (size_t i = 0; i < kMessageGroups; ++i) messages[i] += later.messages[i];
+  for (size_t i = 0; i < kCount<MessageGroup>; ++i) messages[i] += later.messages[i];
   bytes += later.bytes;
 }
 

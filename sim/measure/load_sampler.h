@@ -9,6 +9,7 @@
 #include <string_view>
 #include <vector>
 
+#include "core/base/enum_names.h"
 #include "core/base/time.h"
 #include "sim/engine/delay_histogram.h"
 #include "sim/measure/common/sample_series.h"
@@ -19,12 +20,11 @@ namespace gossamer::sim {
 
 // Kinds of bus messages that mean the same to an operator are one group.
 enum class MessageGroup : uint8_t { kHeartbeat, kFail, kVote, kOther };
-inline constexpr size_t kMessageGroups = 4;
 // Returns "heartbeats (ping, pong, meet)".
 std::string_view MessageGroupName(MessageGroup group);
 
 struct TrafficSample {
-  std::array<uint32_t, kMessageGroups> messages{};  // delivered, by MessageGroup
+  std::array<uint32_t, kCount<MessageGroup>> messages{};  // delivered, by MessageGroup
   uint64_t bytes = 0;
 
   void Merge(const TrafficSample& later);

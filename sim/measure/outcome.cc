@@ -426,22 +426,6 @@ bool HasExcessLoss(const Outcome& o, bool interrupted) {
 
 }  // namespace
 
-std::string_view RecoveryName(Recovery recovery) {
-  switch (recovery) {
-    case Recovery::kUnaffected:
-      return "unaffected";
-    case Recovery::kRecovered:
-      return "recovered";
-    case Recovery::kUndecided:
-      return "undecided";
-    case Recovery::kUnstable:
-      return "unstable";
-    case Recovery::kNever:
-      break;
-  }
-  return "never";
-}
-
 Recovery ClientOutcome::recovery() const {
   if (unrecovered > 0 || waiting > 0) return too_soon ? Recovery::kUndecided : Recovery::kNever;
   const bool affected = errors > 0 || slowest > ClientResult::kHangsAfter;
@@ -491,7 +475,7 @@ Outcome OutcomeOf(const RunReport& run) {
 
 std::vector<DamageKind> Damage::Kinds() const {
   std::vector<DamageKind> kinds;
-  for (size_t i = 0; i < kDamageKinds; ++i) {
+  for (size_t i = 0; i < kCount<DamageKind>; ++i) {
     if (amounts[i] > 0) kinds.push_back(static_cast<DamageKind>(i));
   }
   return kinds;

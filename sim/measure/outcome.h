@@ -17,6 +17,7 @@
 #include <string_view>
 #include <vector>
 
+#include "core/base/enum_names.h"
 #include "core/base/time.h"
 #include "core/slots/slot_set.h"
 #include "sim/measure/run_report.h"
@@ -31,11 +32,6 @@ enum class Recovery : uint8_t {
   kUnstable,   // service keeps going down by itself
   kNever,
 };
-inline constexpr Recovery kRecoveries[] = {Recovery::kUnaffected, Recovery::kRecovered,
-                                           Recovery::kUndecided, Recovery::kUnstable,
-                                           Recovery::kNever};
-// Returns "unaffected", "recovered", "undecided", "unstable" or "never".
-std::string_view RecoveryName(Recovery recovery);
 inline bool IsRecovered(Recovery recovery) { return recovery <= Recovery::kRecovered; }
 
 // What the clients of a workload saw.
@@ -226,7 +222,6 @@ enum class DamageKind : uint8_t {
   // Reads that missed a write which was at least a second old.
   kStaleReads,
 };
-inline constexpr size_t kDamageKinds = static_cast<size_t>(DamageKind::kStaleReads) + 1;
 // Says whether data or service is known to be lost.
 inline bool IsSevere(DamageKind kind) { return kind <= DamageKind::kClientsStuck; }
 // Says whether the damage is still there when the run ends.
@@ -235,7 +230,7 @@ inline bool IsLasting(DamageKind kind) { return kind < DamageKind::kOutageExtent
 // An amount of each kind of damage; 0 is none. The greater Damage is the worse one: no amount of a
 // kind makes up for a more serious kind. Values that are compared must use the same units.
 struct Damage {
-  std::array<int64_t, kDamageKinds> amounts{};
+  std::array<int64_t, kCount<DamageKind>> amounts{};
 
   int64_t& operator[](DamageKind kind) { return amounts[static_cast<size_t>(kind)]; }
   int64_t operator[](DamageKind kind) const { return amounts[static_cast<size_t>(kind)]; }

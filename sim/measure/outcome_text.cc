@@ -34,7 +34,7 @@ constexpr DamageWords kDamageWords[] = {
     {"outage", "Recovers", "service is interrupted"},
     {"stale-reads", "Stale reads", "reads return old data"},
 };
-static_assert(std::size(kDamageWords) == kDamageKinds);
+static_assert(std::size(kDamageWords) == kCount<DamageKind>);
 
 }  // namespace
 

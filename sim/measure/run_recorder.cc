@@ -291,10 +291,10 @@ RunFacts RunRecorder::Facts(const RunReport& report) const {
   AddRunValues(report, OutcomeOf(report), &facts);
   // An expectation on this metric must agree with one on the event fail-set.
   facts.metrics["false-fails"] = static_cast<int64_t>(counter_.counts(EventType::kFailSet).live);
-  for (size_t i = 0; i < kEventTypes; ++i) {
+  for (size_t i = 0; i < kCount<EventType>; ++i) {
     const EventCounts& counts = counter_.counts()[i];
     if (counts.any == 0) continue;
-    facts.events[std::string(EventTypeName(static_cast<EventType>(i)))] = counts;
+    facts.events[std::string(NameOf(static_cast<EventType>(i)))] = counts;
   }
   for (const auto& checker : checkers_.all) {
     for (const Breach& breach : checker->violations()) {

@@ -218,7 +218,7 @@ RunCheck CheckRun(bool complete, const RunReport& report) {
   check.reasons.insert(check.reasons.end(), open.begin(), open.end());
   if (!complete && !needs_call) {
     check.reasons.push_back(
-        absl::StrCat("the run ended early: ", ToAbsl(RunEndName(report.result.end))));
+        absl::StrCat("the run ended early: ", ToAbsl(NameOf(report.result.end))));
   }
   return check;
 }
@@ -290,34 +290,6 @@ std::span<const RunReport> TakeFile(std::span<const RunReport>* runs) {
 
 std::string DigestText(const Digest& digest) {
   return absl::StrFormat("%016x%016x", digest.high(), digest.low());
-}
-
-std::string_view TransportName(Transport transport) {
-  switch (transport) {
-    case Transport::kTyped:
-      return "typed";
-    case Transport::kWire:
-      return "wire";
-    case Transport::kShadow:
-      break;
-  }
-  return "shadow";
-}
-
-std::string_view RunEndName(RunEnd end) {
-  switch (end) {
-    case RunEnd::kDuration:
-      return "duration";
-    case RunEnd::kStopAt:
-      return "stop-at";
-    case RunEnd::kMaxEvents:
-      return "max-events";
-    case RunEnd::kSettled:
-      return "settled";
-    case RunEnd::kInterrupted:
-      break;
-  }
-  return "interrupted";
 }
 
 std::string CpuText(const CpuSpec& cpu) {

@@ -181,8 +181,6 @@ std::span<const RunReport> TakeFile(std::span<const RunReport>* runs);
 
 // Returns 32 hex digits.
 std::string DigestText(const Digest& digest);
-std::string_view TransportName(Transport transport);
-std::string_view RunEndName(RunEnd end);
 std::string CpuText(const CpuSpec& cpu);
 // Returns "valkey-8.0", with what was planted: "valkey-8.0+R-7395+V-762".
 // Of real programs it returns the versions and hashes.

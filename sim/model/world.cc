@@ -556,8 +556,8 @@ bool World::LacksWrites(NodeIndex node) const {
   return workload() != nullptr && workload()->data().LacksWrites(node.value);
 }
 
-std::bitset<kRarePaths> World::rare_paths() const {
-  std::bitset<kRarePaths> paths;
+std::bitset<kCount<RarePath>> World::rare_paths() const {
+  std::bitset<kCount<RarePath>> paths;
   if (impl_->workload != nullptr) paths = impl_->workload->data().machines().rare_paths();
   for (uint32_t i = 0; i < impl_->hosts.size(); ++i) {
     const Host& host = impl_->hosts.host(i);

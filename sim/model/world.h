@@ -8,7 +8,6 @@
 #ifndef GOSSAMER_SIM_MODEL_WORLD_H_
 #define GOSSAMER_SIM_MODEL_WORLD_H_
 
-#include <array>
 #include <bitset>
 #include <cstddef>
 #include <cstdint>
@@ -17,6 +16,7 @@
 #include <string>
 #include <vector>
 
+#include "core/base/enum_names.h"
 #include "core/base/hash.h"
 #include "core/base/ids.h"
 #include "core/base/rare_path.h"
@@ -96,7 +96,7 @@ class World {
   bool LacksWrites(NodeIndex node) const;
   // Returns the rare paths that any process of the run has taken, indexed by RarePath. It looks at
   // all nodes, so an observer may call it in OnSecond and OnEnd, but not in OnEvent.
-  std::bitset<kRarePaths> rare_paths() const;
+  std::bitset<kCount<RarePath>> rare_paths() const;
   // Returns what the checks of the data nodes have found so far, or null without a workload.
   const DataVerdict* data_verdict(DataRule rule) const;
   // Says whether the node follows a release of Valkey or Redis that is not the run's `rules`.

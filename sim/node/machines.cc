@@ -80,8 +80,8 @@ void Machines::Stop(uint32_t node, bool orderly) {
   files_[node]->EndProcess();
 }
 
-std::bitset<kRarePaths> Machines::rare_paths() const {
-  std::bitset<kRarePaths> paths = ended_rare_paths_;
+std::bitset<kCount<RarePath>> Machines::rare_paths() const {
+  std::bitset<kCount<RarePath>> paths = ended_rare_paths_;
   for (const std::unique_ptr<NodeProcess>& process : processes_) {
     if (process != nullptr) paths |= process->data().data().rare_paths.bits();
   }

@@ -11,6 +11,7 @@
 #include <vector>
 
 #include "absl/functional/function_ref.h"
+#include "core/base/enum_names.h"
 #include "core/base/rng.h"
 #include "sim/engine/event_queue.h"
 #include "sim/node/byte_streams.h"
@@ -51,7 +52,7 @@ class Machines {
   const SimulatedStorage& files(uint32_t node) const { return *files_[node]; }
   const DataChecks& checks() const { return checks_; }
   // Returns the rare paths that any process has taken so far.
-  std::bitset<kRarePaths> rare_paths() const;
+  std::bitset<kCount<RarePath>> rare_paths() const;
 
   // Starts a process, with the files of the last one or on an empty disk, and with `changes` in
   // either case. REQUIRES: none runs.
@@ -83,7 +84,7 @@ class Machines {
   DataChecks checks_;
   std::vector<std::unique_ptr<SimulatedStorage>> files_;
   std::vector<std::unique_ptr<NodeProcess>> processes_;
-  std::bitset<kRarePaths> ended_rare_paths_;  // of the processes that have ended
+  std::bitset<kCount<RarePath>> ended_rare_paths_;  // of the processes that have ended
 };
 
 }  // namespace gossamer::sim

@@ -68,7 +68,7 @@ struct DescribeOne {
   std::string operator()(const FlushData&) const { return "flush data"; }
   std::string operator()(const Deliver& e) const { return "deliver from " + Name(e.sender); }
   std::string operator()(const Emit& e) const {
-    const std::string_view type = EventTypeName(e.event.type);
+    const std::string_view type = NameOf(e.event.type);
     return absl::StrFormat("event %.*s about %s, epoch %u, value %d", static_cast<int>(type.size()),
                            type.data(), Name(e.event.subject), e.event.epoch.value, e.event.value);
   }

@@ -3,6 +3,7 @@
 #include <array>
 #include <iterator>
 
+#include "core/base/enum_names.h"
 #include "core/cluster/settings/rules.h"
 
 namespace gossamer {
@@ -13,7 +14,7 @@ constexpr std::string_view kReleased = "like a fault of release 402731e";
 constexpr std::string_view kRelease030 = "like a fault of release 0.3.0";
 
 // In the order of Bug.
-constexpr std::array<BugInfo, kBugs> kTable = {{
+constexpr std::array<BugInfo, kCount<Bug>> kTable = {{
     {"R-2285",
      "failing nodes get no priority in gossip, so reports expire before they reach a quorum",
      "first releases of Redis Cluster"},
@@ -437,7 +438,7 @@ constexpr Switch kSwitches[] = {
 const BugInfo& InfoOf(Bug bug) { return kTable[static_cast<size_t>(bug)]; }
 
 std::optional<Bug> FindBug(std::string_view name) {
-  for (size_t i = 0; i < kBugs; ++i) {
+  for (size_t i = 0; i < kCount<Bug>; ++i) {
     if (kTable[i].name == name) return static_cast<Bug>(i);
   }
   return std::nullopt;

@@ -15,6 +15,8 @@
 #include <string_view>
 #include <vector>
 
+#include "core/base/enum_names.h"
+
 namespace gossamer {
 
 struct Rules;
@@ -217,7 +219,6 @@ enum class Bug : uint8_t {
   kRewriteWaitsForDisk,
   kRetryForcesVotes,
 };
-inline constexpr size_t kBugs = static_cast<size_t>(Bug::kRetryForcesVotes) + 1;
 
 struct BugInfo {
   std::string_view name;
@@ -236,7 +237,7 @@ class BugSet {
   void Add(Bug bug) { bits_.set(static_cast<size_t>(bug)); }
 
  private:
-  std::bitset<kBugs> bits_;
+  std::bitset<kCount<Bug>> bits_;
 };
 
 // Plants `bug` in the rules of any release.

@@ -5,7 +5,6 @@ gossamer_layer(cluster_state
     consistency.cc
     gossip_blocks.h
     wall_seconds.h
-    event.cc
     failure_reports.cc
     gossip_ring.cc
     link_table.cc

@@ -7,8 +7,8 @@
 
 #include <cstddef>
 #include <cstdint>
-#include <string_view>
 
+#include "core/base/enum_names.h"
 #include "core/base/ids.h"
 
 namespace gossamer {
@@ -74,10 +74,6 @@ enum class EventType : uint8_t {
   kRingBroken,         // subject: former primary
   kEpochWithdrawn,     // epoch: the config epoch that the node returns to
 };
-inline constexpr size_t kEventTypes = static_cast<size_t>(EventType::kEpochWithdrawn) + 1;
-
-// The event's name in reports and files, such as "pfail-set".
-std::string_view EventTypeName(EventType type);
 
 enum class StateReason : uint8_t { kNone, kNotFullCoverage, kMinority, kNoLease, kDataCheck };
 enum class CantFailover : uint8_t {
@@ -99,9 +95,6 @@ enum class VoteRefusal : uint8_t {
   kStaleSlots,     // a claimed slot has an owner with a newer config epoch
   kNoLink,         // the vote was given and is lost: no outbound link can carry it
 };
-std::string_view StateReasonName(StateReason reason);
-std::string_view CantFailoverName(CantFailover reason);
-std::string_view VoteRefusalName(VoteRefusal reason);
 
 struct Event {
   EventType type = EventType::kPfailSet;

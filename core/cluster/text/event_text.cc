@@ -1,6 +1,7 @@
 #include "core/cluster/text/event_text.h"
 
 #include "absl/strings/str_cat.h"
+#include "core/base/enum_names.h"
 #include "core/base/strings.h"
 #include "core/bus/codec.h"
 #include "core/bus/types.h"
@@ -30,7 +31,7 @@ std::string FailText(const NamedEvent& w) {
 
 std::string StateText(const Event& event) {
   if (event.value != 0) return "Cluster state changed: ok";
-  return StrCat("Cluster state changed: fail (", ToAbsl(StateReasonName(event.reason)), ")");
+  return StrCat("Cluster state changed: fail (", ToAbsl(NameOf(event.reason)), ")");
 }
 
 // Each of these returns nothing for the events of the others.
@@ -229,15 +230,15 @@ std::string EventText(const Event& event, const NameInLog& name) {
 
 std::string_view ReasonWord(const Event& event) {
   if (event.type == EventType::kVoteRefused) {
-    return VoteRefusalName(static_cast<VoteRefusal>(event.value));
+    return NameOf(static_cast<VoteRefusal>(event.value));
   }
   // Of the others 0 stands for no reason.
   if (event.type == EventType::kStateChanged && event.reason != StateReason::kNone) {
-    return StateReasonName(event.reason);
+    return NameOf(event.reason);
   }
   if (event.value == 0) return "";
   if (event.type == EventType::kCantFailover) {
-    return CantFailoverName(static_cast<CantFailover>(event.value));
+    return NameOf(static_cast<CantFailover>(event.value));
   }
   return event.type == EventType::kBadFrame ? FrameErrorName(static_cast<FrameError>(event.value))
                                             : "";

@@ -41,7 +41,7 @@ inline constexpr uint16_t kTextFlags = flag::kMyself | flag::kPrimary | flag::kR
 // first.
 enum class AuxField : uint8_t {
   kShardId,
-  kNodeName,
+  kNodename,
   kTcpPort,
   kTlsPort,
   kClientIpv4,
@@ -51,9 +51,6 @@ enum class AuxField : uint8_t {
   kAvailabilityZone,
   kReplicaPriority,
 };
-inline constexpr std::array<std::string_view, 10> kAuxNames = {
-    "shard-id",    "nodename",        "tcp-port",        "tls-port",          "client-ipv4",
-    "client-ipv6", "client-tcp-port", "client-tls-port", "availability-zone", "replica-priority"};
 
 // No host name, name for humans or zone may be longer.
 inline constexpr size_t kMaxPlainText = 255;

@@ -2,6 +2,7 @@
 
 #include <utility>
 
+#include "core/base/enum_names.h"
 #include "core/cluster/text/node_line.h"
 #include "core/cluster/text/nodes_conf_vars.h"
 
@@ -23,7 +24,7 @@ bool HasNone(std::string_view text, std::string_view forbidden) {
 
 void AppendAux(AuxField field, std::string_view value, std::string* out) {
   out->push_back(',');
-  out->append(kAuxNames[static_cast<size_t>(field)]);
+  out->append(NameOf(field));
   out->push_back('=');
   out->append(value);
 }
@@ -52,7 +53,7 @@ void AppendAuxFields(const NodesConfNode& node, const NodesConfFormat& format, s
     AppendAuxText(AuxField::kClientIpv4, a.client_ipv4, out);
   }
   AppendAux(AuxField::kTlsPort, std::to_string(a.endpoint.pport), out);
-  AppendAuxText(AuxField::kNodeName, a.human_nodename, out);
+  AppendAuxText(AuxField::kNodename, a.human_nodename, out);
   if (node.shard_id.has_value()) AppendAux(AuxField::kShardId, node.shard_id->view(), out);
 }
 

@@ -8,6 +8,7 @@
 #include <vector>
 
 #include "absl/status/status.h"
+#include "core/base/enum_names.h"
 #include "core/base/quoted_words.h"
 #include "core/base/strings.h"
 #include "core/base/words.h"
@@ -235,8 +236,8 @@ class Parser {
       }
       const std::string_view name = parts[i].substr(0, equals);
       const std::string_view value = parts[i].substr(equals + 1);
-      const auto known = std::find(kAuxNames.begin(), kAuxNames.end(), name);
-      if (known == kAuxNames.end()) {
+      const std::optional<AuxField> known = ValueNamed<AuxField>(name);
+      if (!known) {
         unknown = name;
         continue;
       }
@@ -244,15 +245,15 @@ class Parser {
         return FailWord("bad " + std::string(name), value,
                         "no blanks, quotes and special characters");
       }
-      const auto field = static_cast<AuxField>(known - kAuxNames.begin());
+      const AuxField field = *known;
       absl::Status status = Aux(field, value, node, &tcp_port, &tls_port);
       if (!status.ok()) return status;
     }
     // A field of a newer release can be skipped, as nodes announce their fields again. The shard ID
     // is the exception, so without it the name is taken for damage.
     if (unknown && !node->shard_id) {
-      return FailWord("unknown aux field", *unknown, "one of " + ListOf(kAuxNames),
-                      {kAuxNames.begin(), kAuxNames.end()});
+      return FailWord("unknown aux field", *unknown, "one of " + ListOf(kNamesOf<AuxField>),
+                      {kNamesOf<AuxField>.begin(), kNamesOf<AuxField>.end()});
     }
     // The port before the fields is the one that has none of its own; files before 7.2 have
     // neither.
@@ -269,13 +270,13 @@ class Parser {
   absl::Status Aux(AuxField field, std::string_view value, NodesConfNode* node,
                    std::optional<uint16_t>* tcp_port, std::optional<uint16_t>* tls_port) const {
     PeerAddress& address = node->address;
-    const std::string bad = "bad " + std::string(kAuxNames[static_cast<size_t>(field)]);
+    const std::string bad = "bad " + std::string(NameOf(field));
     switch (field) {
       case AuxField::kShardId:
         node->shard_id = ShardId::Parse(value);
         if (!node->shard_id.has_value()) return FailWord(bad, value, kNameExpected);
         return absl::OkStatus();
-      case AuxField::kNodeName:
+      case AuxField::kNodename:
         address.human_nodename = value;
         return absl::OkStatus();
       case AuxField::kTcpPort:

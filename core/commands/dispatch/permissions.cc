@@ -5,6 +5,7 @@
 #include <utility>
 #include <vector>
 
+#include "core/base/enum_names.h"
 #include "core/base/integer_text.h"
 #include "core/base/strings.h"
 #include "core/commands/dispatch/call.h"
@@ -119,7 +120,7 @@ void LogDenial(DataState* data, const Session& session, DenialReason reason, std
 }
 
 bool MayKeepSubscriptions(const AclUser& user, const Session& session) {
-  for (size_t kind = 0; kind < kSubscriptionKinds; ++kind) {
+  for (size_t kind = 0; kind < kCount<SubscriptionKind>; ++kind) {
     const bool patterns = kind == static_cast<size_t>(SubscriptionKind::kPattern);
     for (const std::string& name : session.subscriptions[kind]) {
       const auto allows = [&](const AclSelector& one) { return one.AllowsChannel(name, patterns); };

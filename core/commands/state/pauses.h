@@ -11,6 +11,7 @@
 #include <cstdint>
 #include <string_view>
 
+#include "core/base/enum_names.h"
 #include "core/base/time.h"
 
 namespace gossamer {
@@ -57,7 +58,7 @@ class Pauses {
   }
   // Returns what INFO calls the longest pause.
   std::string_view reason() const {
-    constexpr std::array<std::string_view, 8> kNames = {
+    constexpr std::array<std::string_view, kCount<PauseReason>> kNames = {
         "client_pause",           "shutdown_in_progress",      "failover_in_progress",
         "data_check_in_progress", "term_election_in_progress", "slot_migration_in_progress",
         "snapshot_memory_limit",  "replication_throttling"};

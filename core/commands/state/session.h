@@ -20,6 +20,7 @@
 #include <utility>
 #include <vector>
 
+#include "core/base/enum_names.h"
 #include "core/base/time.h"
 #include "core/commands/state/commit_gate.h"
 #include "core/keyspace/keyspace.h"
@@ -100,7 +101,6 @@ struct WatchedKey {
 };
 
 enum class SubscriptionKind : uint8_t { kChannel, kPattern, kShard };
-inline constexpr size_t kSubscriptionKinds = 3;
 
 // Estimates the memory of one watched key or subscription. The name is stored twice: in the
 // session's tree and in the node's.
@@ -191,7 +191,7 @@ struct Session {
   std::set<WatchedKey> watched;
   TrackingMode tracking;
   // The names by kind.
-  std::array<std::set<std::string, std::less<>>, kSubscriptionKinds> subscriptions;
+  std::array<std::set<std::string, std::less<>>, kCount<SubscriptionKind>> subscriptions;
 
   // While a command runs, push messages for its own client are queued here so that they follow the
   // reply.

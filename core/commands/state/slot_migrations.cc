@@ -2,6 +2,7 @@
 
 #include <iterator>
 
+#include "core/base/enum_names.h"
 #include "core/base/quoted_words.h"
 #include "core/base/words.h"
 #include "core/persistence/command_writer.h"
@@ -27,7 +28,7 @@ std::string_view MigrationStateName(MigrationState state) {
                                          "success",
                                          "failed",
                                          "cancelled"};
-  static_assert(std::size(kNames) == static_cast<size_t>(MigrationState::kCancelled) + 1);
+  static_assert(std::size(kNames) == kCount<MigrationState>);
   return kNames[static_cast<size_t>(state)];
 }
 

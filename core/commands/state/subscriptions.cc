@@ -4,6 +4,7 @@
 #include <memory>
 #include <utility>
 
+#include "core/base/enum_names.h"
 #include "core/commands/util/glob.h"
 #include "core/resp/reply_writer.h"
 
@@ -68,7 +69,7 @@ void Subscriptions::Remove(SubscriptionKind kind, std::string_view name, Session
 }
 
 void Subscriptions::RemoveAll(Session* session) {
-  for (size_t kind = 0; kind < kSubscriptionKinds; ++kind) {
+  for (size_t kind = 0; kind < kCount<SubscriptionKind>; ++kind) {
     auto& mine = session->subscriptions[kind];
     while (!mine.empty()) {
       const std::string name = *mine.begin();

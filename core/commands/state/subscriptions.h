@@ -13,6 +13,7 @@
 #include <string>
 #include <string_view>
 
+#include "core/base/enum_names.h"
 #include "core/commands/state/command_host.h"
 #include "core/commands/state/session.h"
 
@@ -39,7 +40,7 @@ class Subscriptions {
                   std::string_view message) const;
 
  private:
-  std::array<Names, kSubscriptionKinds> names_;
+  std::array<Names, kCount<SubscriptionKind>> names_;
 };
 
 }  // namespace gossamer

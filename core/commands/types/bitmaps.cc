@@ -5,6 +5,7 @@
 #include <string>
 #include <vector>
 
+#include "core/base/enum_names.h"
 #include "core/base/strings.h"
 #include "core/commands/dispatch/call.h"
 #include "core/commands/table/families.h"
@@ -192,7 +193,7 @@ void BitPos(Call& call) {
 // ---- Several strings ----
 
 // The first four are as in ByteOperation. Only Redis has the others.
-enum class BitOperation : uint8_t { kAnd, kOr, kXor, kNot, kDiff, kDiff1, kAndOr, kOne };
+enum class BitOperation : uint8_t { kAnd, kOr, kXor, kNot, kDiff, kDiff1, kAndor, kOne };
 
 // DIFF keeps the bits that only the first source has, DIFF1 those that only the others have, ANDOR
 // those that both sides have, and ONE those that exactly one source has.
@@ -212,7 +213,7 @@ void CombineAsRedis(BitOperation operation, std::span<const std::string_view> so
     result[at] =
         static_cast<char>(operation == BitOperation::kDiff    ? first & ~others
                           : operation == BitOperation::kDiff1 ? others & ~first
-                          : operation == BitOperation::kAndOr ? first & others
+                          : operation == BitOperation::kAndor ? first & others
                                                               : (first | others) & ~repeated);
   }
 }
@@ -232,11 +233,10 @@ void Combine(BitOperation operation, std::span<const std::string_view> sources,
 
 // BITOP operation target source ...
 void BitOp(Call& call) {
-  constexpr std::string_view kNames[] = {"and",  "or",    "xor",   "not",
-                                         "diff", "diff1", "andor", "one"};  // as BitOperation
-  const auto* const name = std::ranges::find_if(
-      kNames, [&call](std::string_view one) { return IsWord(call.words[1], one); });
-  const auto operation = static_cast<BitOperation>(name - kNames);
+  const auto& names = kNamesOf<BitOperation>;
+  const auto name = std::ranges::find_if(
+      names, [&call](std::string_view one) { return IsWord(call.words[1], one); });
+  const auto operation = static_cast<BitOperation>(name - names.begin());
   if (operation > (call.session.replays() ? BitOperation::kOne : BitOperation::kNot)) {
     return call.reply.Error(kSyntaxError);
   }

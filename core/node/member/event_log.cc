@@ -3,6 +3,7 @@
 #include <optional>
 #include <string>
 
+#include "core/base/enum_names.h"
 #include "core/cluster/text/event_text.h"
 #include "core/cluster/text/node_view.h"
 #include "core/node/environment/links.h"
@@ -66,8 +67,8 @@ void StateLog::Note(const State& s, Instant now, Log* log) {
   const StateReason before = std::exchange(reason_, reason);
   if (before != reason && before != StateReason::kNone && reason != StateReason::kNone) {
     log->Warning({DataEventType::kStateReasonChanged, EventVariant(reason, before)},
-                 "Cluster state is still fail (" + std::string(StateReasonName(reason)) +
-                     "); the previous reason was " + std::string(StateReasonName(before)) +
+                 "Cluster state is still fail (" + std::string(NameOf(reason)) +
+                     "); the previous reason was " + std::string(NameOf(before)) +
                      " (see runbook.md#slots-are-not-served)");
   }
   if (log->Shows(LogLevel::kDebug)) NoteReports(s, now, log);

@@ -12,6 +12,7 @@
 #include <string_view>
 
 #include "absl/status/status.h"
+#include "core/base/enum_names.h"
 
 namespace gossamer::sync_replication {
 
@@ -32,6 +33,10 @@ class Fields {
   uint64_t Number(std::string_view key, uint64_t max = UINT64_MAX);
   // Returns the position of the value among the choices.
   size_t Choice(std::string_view key, std::span<const std::string_view> choices);
+  template <ScopedEnum Enum>
+  Enum Choice(std::string_view key) {
+    return static_cast<Enum>(Choice(key, kNamesOf<Enum>));
+  }
   // Returns all that has not been read, which then counts as read.
   std::string_view TakeRest();
   void Fail(std::string_view key, std::string_view expected);

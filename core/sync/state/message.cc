@@ -1,19 +1,15 @@
 #include "core/sync/state/message.h"
 
 #include <algorithm>
-#include <array>
 #include <utility>
 
 #include "absl/strings/escaping.h"
+#include "core/base/enum_names.h"
 #include "core/base/strings.h"
 #include "core/sync/state/fields.h"
 
 namespace gossamer::sync_replication {
 namespace {
-
-constexpr std::array<std::string_view, 6> kKindNames = {"query", "suspect", "trial",
-                                                        "vote",  "lead",    "handover"};
-constexpr std::array<std::string_view, 3> kVerdictNames = {"none", "granted", "refused"};
 
 constexpr std::pair<std::string_view, uint64_t Request::*> kRequestHints[] = {
     {"committed", &Request::committed},     {"stalled", &Request::stalled},
@@ -98,8 +94,8 @@ absl::Status ReadLastRecord(Fields* fields, std::optional<Record>* record) {
 
 std::string RequestText(const Request& request) {
   std::string text = (request.version == Version::kV1 ? "v1=" : "v2=") +
-                     std::string(kKindNames[static_cast<size_t>(request.kind)]) +
-                     " about=" + request.shard + " in-term=" + std::to_string(request.term);
+                     std::string(NameOf(request.kind)) + " about=" + request.shard +
+                     " in-term=" + std::to_string(request.term);
   if (!request.suspect.empty()) text += " suspect=" + request.suspect;
   if (request.version != Version::kV1) text += NumberHintsText(request, kRequestHints);
   if (request.record) text += " " + RecordText(*request.record);
@@ -115,7 +111,7 @@ absl::StatusOr<Request> ParseRequest(std::string_view text) {
   Request request;
   const bool v2 = fields.Has("v2");
   request.version = v2 ? Version::kV2 : Version::kV1;
-  request.kind = static_cast<Request::Kind>(fields.Choice(v2 ? "v2" : "v1", kKindNames));
+  request.kind = fields.Choice<Request::Kind>(v2 ? "v2" : "v1");
   request.shard = fields.Name("about");
   request.term = fields.Number("in-term", kMaxTerm);
   if (request.kind == kSuspect) request.suspect = fields.Name("suspect");
@@ -140,7 +136,7 @@ std::string AnswerText(const Answer& answer, Version version) {
       " offset=" + std::to_string(answer.offset) + " in-term=" + std::to_string(answer.term) +
       " record-term=" + std::to_string(answer.record_term) +
       " record-version=" + std::to_string(answer.record_version) +
-      " verdict=" + std::string(kVerdictNames[static_cast<size_t>(answer.verdict)]) +
+      " verdict=" + std::string(NameOf(answer.verdict)) +
       " eligible=" + (answer.eligible ? "1" : "0") +
       " needs-successor=" + (answer.needs_successor ? "1" : "0");
   if (answer.no_failover) text += " no-failover=1";
@@ -158,7 +154,7 @@ absl::StatusOr<Answer> ParseAnswer(std::string_view text) {
   answer.term = fields.Number("in-term", kMaxTerm);
   answer.record_term = fields.Number("record-term", kMaxTerm);
   answer.record_version = fields.Number("record-version", kMaxTerm);
-  answer.verdict = static_cast<Answer::Verdict>(fields.Choice("verdict", kVerdictNames));
+  answer.verdict = fields.Choice<Answer::Verdict>("verdict");
   answer.eligible = fields.Number("eligible", 1) != 0;
   answer.needs_successor = fields.Number("needs-successor", 1) != 0;
   answer.no_failover = fields.Has("no-failover") && fields.Number("no-failover", 1) != 0;

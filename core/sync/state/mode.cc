@@ -1,20 +1,14 @@
 #include "core/sync/state/mode.h"
 
-#include <array>
 #include <span>
 
 #include "absl/strings/ascii.h"
+#include "core/base/enum_names.h"
 #include "core/base/strings.h"
 #include "core/sync/state/fields.h"
 #include "core/sync/state/record.h"
 
 namespace gossamer::sync_replication {
-namespace {
-
-constexpr std::array<std::string_view, 9> kModeNames = {
-    "off", "requested", "on", "disabled", "unknown", "recreating", "unassigned", "new", "creating"};
-
-}  // namespace
 
 Mode NextMode(Mode mode, ModeEvent event) {
   using enum Mode;
@@ -48,11 +42,9 @@ Mode NextMode(Mode mode, ModeEvent event) {
   return mode;
 }
 
-std::string_view ModeName(Mode mode) { return kModeNames[static_cast<size_t>(mode)]; }
-
 std::string SavedModeText(const SavedMode& saved) {
   return "of=" + saved.shard + " generation=" + std::to_string(saved.generation) +
-         " mode=" + std::string(ModeName(saved.mode)) + "\n";
+         " mode=" + std::string(NameOf(saved.mode)) + "\n";
 }
 
 absl::StatusOr<SavedMode> ParseSavedMode(std::string_view text) {
@@ -60,7 +52,8 @@ absl::StatusOr<SavedMode> ParseSavedMode(std::string_view text) {
   Fields fields(ToStd(absl::StripAsciiWhitespace(ToAbsl(text))));
   SavedMode saved{fields.Name("of")};
   saved.generation = fields.Number("generation", kMaxTerm / kTermsPerGeneration + 1);
-  saved.mode = static_cast<Mode>(fields.Choice("mode", std::span(kModeNames).first(kSavedModes)));
+  saved.mode =
+      static_cast<Mode>(fields.Choice("mode", std::span(kNamesOf<Mode>).first(kSavedModes)));
   if (!fields.status().ok()) return fields.status();
   return saved;
 }

@@ -46,7 +46,6 @@ inline bool AwaitsRecord(Mode mode) {
   return mode == Mode::kUnknown || mode == Mode::kRecreating || mode == Mode::kCreating;
 }
 inline bool IsSaved(Mode mode) { return mode <= Mode::kDisabled; }
-std::string_view ModeName(Mode mode);
 
 // The content of nodes.conf.mode. It is not in sync.conf, because it has to show that file's loss.
 struct SavedMode {

@@ -1,18 +1,16 @@
 #include "core/sync/state/record.h"
 
 #include <algorithm>
-#include <array>
 #include <tuple>
 #include <utility>
 
+#include "core/base/enum_names.h"
 #include "core/base/strings.h"
 #include "core/base/words.h"
 #include "core/sync/state/fields.h"
 
 namespace gossamer::sync_replication {
 namespace {
-
-constexpr std::array<std::string_view, 4> kPhaseNames = {"enabling", "on", "disabling", "disabled"};
 
 std::string HoldersText(const std::vector<Holder>& holders) {
   const auto text = [](const Holder& one) { return one.node + ":" + std::to_string(one.id); };
@@ -61,8 +59,6 @@ SlotSet ReadSlots(std::string_view key, Fields* fields) {
 
 }  // namespace
 
-std::string_view PhaseName(Phase phase) { return kPhaseNames[static_cast<size_t>(phase)]; }
-
 bool Contains(const std::vector<Holder>& holders, const Holder& holder) {
   return std::ranges::find(holders, holder) != holders.end();
 }
@@ -106,8 +102,8 @@ bool IsNewer(const Record& a, const Record& b) {
 std::string RecordText(const Record& record) {
   std::string text = "shard=" + record.shard + " term=" + std::to_string(record.term) +
                      " version=" + std::to_string(record.version) +
-                     " phase=" + std::string(PhaseName(record.phase)) +
-                     " primary=" + record.primary + " copies=" + HoldersText(record.copies) +
+                     " phase=" + std::string(NameOf(record.phase)) + " primary=" + record.primary +
+                     " copies=" + HoldersText(record.copies) +
                      " seats=" + HoldersText(record.seats);
   if (!record.given.empty()) text += " given=" + SlotsText(record.given);
   if (!record.taken.empty()) text += " taken=" + SlotsText(record.taken);
@@ -128,7 +124,7 @@ absl::StatusOr<Record> ParseRecord(std::string_view text) {
   record.shard = fields.Name("shard");
   record.term = fields.Number("term", kMaxTerm);
   record.version = fields.Number("version", kMaxTerm);
-  record.phase = static_cast<Phase>(fields.Choice("phase", kPhaseNames));
+  record.phase = fields.Choice<Phase>("phase");
   record.primary = fields.Name("primary");
   record.copies = ReadHolders("copies", &fields);
   record.seats = ReadHolders("seats", &fields);

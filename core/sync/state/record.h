@@ -40,7 +40,6 @@ inline bool HasMajority(const std::vector<Holder>& seats, size_t down) {
 }
 
 enum class Phase : uint8_t { kEnabling, kOn, kDisabling, kDisabled };
-std::string_view PhaseName(Phase phase);
 
 // Slots that a shard has stopped serving, until it learns whether the target has taken them.
 struct Release {

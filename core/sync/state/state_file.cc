@@ -1,26 +1,24 @@
 #include "core/sync/state/state_file.h"
 
 #include <algorithm>
-#include <array>
 #include <utility>
 #include <vector>
 
 #include "absl/strings/ascii.h"
 #include "absl/strings/str_split.h"
+#include "core/base/enum_names.h"
 #include "core/base/strings.h"
 #include "core/sync/state/fields.h"
 
 namespace gossamer::sync_replication {
 namespace {
 
-constexpr std::array<std::string_view, 3> kDurabilityNames = {"none", "written", "synced"};
-
 void ReadCopy(Fields* fields, StoredState* state) {
   state->copy = fields->Number("copy");
   state->shard = fields->Name("of");
   if (state->copy == 0) fields->Fail("copy", "with a number above 0");
   CopyProof& proof = state->proof;
-  proof.durability = static_cast<Durability>(fields->Choice("durability", kDurabilityNames));
+  proof.durability = fields->Choice<Durability>("durability");
   proof.boot_id = fields->Text("boot");
   if (fields->Has("aof")) proof.aof_name = fields->Number("aof");
   if (!fields->Has("shutdown")) return;
@@ -66,10 +64,6 @@ absl::Status ReadStateLine(std::string_view line, StoredState* state, bool* ende
 
 }  // namespace
 
-std::string_view DurabilityName(Durability durability) {
-  return kDurabilityNames[static_cast<size_t>(durability)];
-}
-
 absl::StatusOr<LogTerm> ParseTermFile(std::string_view text, int64_t log_end) {
   Fields fields(ToStd(absl::StripAsciiWhitespace(ToAbsl(text))));
   LogTerm term{fields.Name("of"), fields.Number("term", kMaxTerm)};
@@ -110,8 +104,7 @@ std::string StateText(const StoredState& state) {
   if (!state.shard.empty()) {
     const CopyProof& proof = state.proof;
     text += "copy=" + std::to_string(state.copy) + " of=" + state.shard +
-            " durability=" + std::string(DurabilityName(proof.durability)) +
-            " boot=" + proof.boot_id;
+            " durability=" + std::string(NameOf(proof.durability)) + " boot=" + proof.boot_id;
     if (proof.aof_name != 0) text += " aof=" + std::to_string(proof.aof_name);
     if (proof.shutdown) {
       text += " shutdown=" + PositionText(proof.shutdown->end) +

@@ -25,8 +25,6 @@ enum class Durability : uint8_t {
   kSynced,
 };
 
-std::string_view DurabilityName(Durability durability);
-
 // Why the files of a node hold all that its copy has acknowledged.
 struct CopyProof {
   Durability durability = Durability::kNone;

@@ -28,7 +28,7 @@ std::string RouteOf(const Placement& placement, const Move& move) {
     const std::string& from =
         placement.domains(level)[placement.DomainOf(move.primary, level)].name;
     const std::string& to = placement.domains(level)[placement.DomainOf(move.node, level)].name;
-    const std::string noun(LevelName(level));
+    const std::string noun(NameOf(level));
     if (from != to) return absl::StrCat(" from ", noun, " ", from, " to ", noun, " ", to);
   }
   return "";
@@ -296,7 +296,7 @@ void AddPodAdditions(const Audit& audit, std::vector<std::string>* additions) {
 }
 
 std::string AdditionOf(const Audit& audit, const Shortfall& shortfall) {
-  const std::string noun(LevelName(shortfall.level));
+  const std::string noun(NameOf(shortfall.level));
   const std::vector<Domain>& domains = audit.after.domains(shortfall.level);
   switch (shortfall.kind) {
     case Shortfall::Kind::kReplicas:

@@ -84,7 +84,7 @@ std::string FindingsCard(const Audit& audit) {
                                   Small(ReasonOf(audit, finding))) +
                       CostCell(audit, finding.today, finding.risk);
     if (finding.after) {
-      const std::string_view change = ChangeName(finding.change);
+      const std::string_view change = NameOf(finding.change);
       row += CostCell(audit, *finding.after, finding.risk_after) + Element("td", change, change);
     }
     rows += Element("tr", "", row) + "\n";

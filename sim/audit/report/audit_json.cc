@@ -18,11 +18,10 @@ using Json = nlohmann::ordered_json;
 constexpr int kAuditSchemaVersion = 1;
 
 Json HarmJson(const Harm& harm, Risk risk, bool rate_known) {
-  constexpr const char* kDataLosses[] = {"none", "since_snapshot", "all"};
   const auto if_recovered = [&](Duration length) {
     return harm.slots_unserved == 0 && harm.simulated ? Json(length.us) : Json();
   };
-  Json out = {{"risk", RiskName(risk)},
+  Json out = {{"risk", NameOf(risk)},
               {"text", HarmText(harm)},
               {"slots_down", harm.slots_down},
               {"slots_stay_down", harm.slots_stay_down},
@@ -34,7 +33,7 @@ Json HarmJson(const Harm& harm, Risk risk, bool rate_known) {
               {"cluster_down_us", if_recovered(harm.cluster_down)},
               {"lost_writes_us", harm.lost_writes.us},
               {"lost_bytes", rate_known ? Json(harm.lost_bytes) : Json()},
-              {"data_loss", kDataLosses[static_cast<size_t>(harm.data_loss)]},
+              {"data_loss", NameOf<'_'>(harm.data_loss)},
               {"aborted_syncs", harm.aborted_syncs},
               {"seed", harm.seed},
               {"clients", nullptr},
@@ -63,13 +62,13 @@ Json FindingJson(const Audit& audit, const Finding& finding, size_t rank) {
   const std::optional<Harm>& after = finding.after;
   return {{"rank", rank},
           {"event", kEvents[static_cast<size_t>(finding.event)]},
-          {"level", LevelName(finding.group.level)},
+          {"level", NameOf(finding.group.level)},
           {"cases", std::move(cases)},
           {"title", TitleOf(audit, finding, 3)},
           {"reason", ReasonOf(audit, finding)},
           {"today", HarmJson(finding.today, finding.risk, rate_known)},
           {"after", after ? HarmJson(*after, finding.risk_after, rate_known) : Json()},
-          {"change", after ? Json(ChangeName(finding.change)) : Json()}};
+          {"change", after ? Json(NameOf(finding.change)) : Json()}};
 }
 
 Json HealthJson(const Audit& audit) {
@@ -78,7 +77,7 @@ Json HealthJson(const Audit& audit) {
     Json nodes = Json::array();
     for (const size_t node : problem.nodes) nodes.push_back(audit.facts.observed.nodes[node].label);
     problems.push_back({{"kind", problem.kind},
-                        {"risk", RiskName(problem.risk)},
+                        {"risk", NameOf(problem.risk)},
                         {"text", ProblemText(problem)},
                         {"nodes", std::move(nodes)}});
   }
@@ -86,12 +85,10 @@ Json HealthJson(const Audit& audit) {
 }
 
 Json AdviceJson(const Advice& item) {
-  constexpr const char* kKinds[] = {"repair", "setting", "step", "client"};
-  constexpr const char* kBlockKinds[] = {"check", "run", "wait"};
   const Runbook& runbook = item.runbook;
   Json blocks = Json::array();
   for (const Block& block : runbook.blocks) {
-    blocks.push_back({{"kind", kBlockKinds[static_cast<size_t>(block.kind)]},
+    blocks.push_back({{"kind", NameOf(block.kind)},
                       {"text", block.text},
                       {"commands", block.commands},
                       {"expect", Json()}});
@@ -104,7 +101,7 @@ Json AdviceJson(const Advice& item) {
                                    item.note, conditional ? "" : CautionOf(item)};
   std::erase(note, "");
   return {
-      {"kind", kKinds[static_cast<size_t>(item.kind)]},
+      {"kind", NameOf(item.kind)},
       {"title", item.title},
       {"commands", conditional ? Script() : runbook.commands},
       {"note", absl::StrJoin(note, " ")},
@@ -154,14 +151,13 @@ Json TimeoutJson(const TimeoutSearch& search) {
 
 Json ReplicationJson(const Audit& audit) {
   if (!audit.replication) return {};
-  const auto events = [](const std::array<WriteCosts, kShardEvents>& all) {
-    constexpr const char* kNames[] = {"no_failure", "primary_lost", "primary_cut_off",
-                                      "replica_lost"};
+  const auto events = [](const std::array<WriteCosts, kCount<ShardEvent>>& all) {
     Json out;
-    for (size_t i = 0; i < kShardEvents; ++i) {
-      out[kNames[i]] = {{"lost_writes", all[i].unknown > 0 ? Json() : Json(all[i].lost)},
-                        {"write_gap_us", all[i].resumed ? Json(all[i].longest_gap.us) : Json()},
-                        {"median_write_latency_us", all[i].median_latency.us}};
+    for (size_t i = 0; i < kCount<ShardEvent>; ++i) {
+      out[NameOf<'_'>(static_cast<ShardEvent>(i))] = {
+          {"lost_writes", all[i].unknown > 0 ? Json() : Json(all[i].lost)},
+          {"write_gap_us", all[i].resumed ? Json(all[i].longest_gap.us) : Json()},
+          {"median_write_latency_us", all[i].median_latency.us}};
     }
     return out;
   };
@@ -192,7 +188,7 @@ std::string AuditJson(const Audit& audit, std::string_view version) {
       {"server", audit.facts.server},
       {"rules", audit.facts.scenario.rules},
       {"node_timeout_us", audit.node_timeout.us},
-      {"risk", RiskName(audit.risk())},
+      {"risk", NameOf(audit.risk())},
       {"verdict", summary.verdict},
       {"findings", std::move(findings)},
       {"advice", std::move(advice)},
@@ -206,7 +202,7 @@ std::string AuditJson(const Audit& audit, std::string_view version) {
       {"cases_not_simulated", audit.omitted.cases},
       {"notes", summary.notes},
       {"status", summary.status},
-      {"risk_after", RiskName(audit.risk_after())},
+      {"risk_after", NameOf(audit.risk_after())},
       {"health", HealthJson(audit)},
       {"unchecked", summary.unchecked},
       {"service", service == nullptr ? Json() : Json(service->option)}};

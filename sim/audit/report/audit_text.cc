@@ -54,7 +54,7 @@ std::string FindingLines(const Audit& audit, size_t index, bool verbose, const P
     const Tone tone = change == Change::kSame    ? Tone::kNote
                       : change == Change::kWorse ? Tone::kDoubt
                                                  : Tone::kGood;
-    out += harm(*finding.after, finding.risk_after, kHarmColumns) + paint(tone, ChangeName(change));
+    out += harm(*finding.after, finding.risk_after, kHarmColumns) + paint(tone, NameOf(change));
   }
   out += "\n";
   std::vector<std::string> remarks;
@@ -117,7 +117,7 @@ std::string AllNodesText(const Audit& audit, const Problem& problem) {
 std::string ProblemsText(const Audit& audit, bool verbose, const Paint& paint) {
   std::string out;
   for (const Problem& problem : audit.facts.problems) {
-    const std::string risk(RiskName(problem.risk));
+    const std::string risk(NameOf(problem.risk));
     const size_t indent = 12;
     out += paint(problem.risk == Risk::kCritical ? Tone::kBad : Tone::kDoubt,
                  absl::StrFormat("  %-10s", risk)) +
@@ -212,7 +212,7 @@ void WriteFindings(const Audit& audit, Document* out) {
                      cell(finding.today, finding.risk)});
     if (!finding.after) continue;
     table.back().push_back(cell(*finding.after, finding.risk_after));
-    table.back().emplace_back(std::string(ChangeName(finding.change)));
+    table.back().emplace_back(std::string(NameOf(finding.change)));
   }
   out->Table(table, Document::kAllText);
 }
@@ -269,7 +269,7 @@ std::string AuditMarkdown(const Audit& audit) {
   std::vector<std::string> problems;
   problems.reserve(audit.facts.problems.size());
   for (const Problem& problem : audit.facts.problems) {
-    problems.push_back(std::string(RiskName(problem.risk)) + ": " + ProblemText(problem));
+    problems.push_back(std::string(NameOf(problem.risk)) + ": " + ProblemText(problem));
   }
   WriteList("Wrong now", problems, &out);
   WriteFindings(audit, &out);

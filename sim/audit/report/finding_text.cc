@@ -137,21 +137,6 @@ bool HasWriteRate(const Audit& audit) {
 
 std::string SlotShare(uint32_t slots) { return RoundedShare(slots, kSlots); }
 
-std::string_view LevelName(Level level) {
-  constexpr std::string_view kNames[] = {"node", "host", "zone"};
-  return kNames[static_cast<size_t>(level)];
-}
-
-std::string_view RiskName(Risk risk) {
-  constexpr std::string_view kNames[] = {"none", "warning", "critical"};
-  return kNames[static_cast<size_t>(risk)];
-}
-
-std::string_view ChangeName(Change change) {
-  constexpr std::string_view kNames[] = {"fixed", "better", "same", "worse"};
-  return kNames[static_cast<size_t>(change)];
-}
-
 std::vector<std::string> CaseNames(const Audit& audit, const Finding& finding) {
   const std::vector<Domain>& domains = audit.today.domains(finding.group.level);
   std::vector<std::string> names;
@@ -182,7 +167,7 @@ std::string TitleOf(const Audit& audit, const Finding& finding, size_t most) {
     case Event::kLoss:
       break;
   }
-  std::string noun(LevelName(group.level));
+  std::string noun(NameOf(group.level));
   if (group.cases.front().size() > 1) return "Lose " + noun + "s " + names;
   if (group.level == Level::kNode && group.today.primaries > 0) noun = "primary";
   if (group.level == Level::kNode && group.today.replicas > 0) noun = "replica";

@@ -25,10 +25,6 @@ bool HasWriteRate(const Audit& audit);
 // Returns "33 %".
 std::string SlotShare(uint32_t slots);
 
-std::string_view LevelName(Level level);
-std::string_view RiskName(Risk risk);
-std::string_view ChangeName(Change change);
-
 // Returns the name of each case, with " + " within a pair.
 std::vector<std::string> CaseNames(const Audit& audit, const Finding& finding);
 // Returns "Lose zone a" or "Restart primary 10.0.0.1:6379 or 5 more", with at most `most` names.

@@ -27,7 +27,7 @@ std::string RiskyLosses(const Audit& audit, bool (*counts)(const Harm&)) {
       std::ranges::move(CaseNames(audit, finding), std::back_inserter(names));
     }
     std::ranges::sort(names);
-    const std::string noun(LevelName(level));
+    const std::string noun(NameOf(level));
     if (names.size() > 1 && names.size() == audit.today.domains(level).size()) {
       parts.push_back("any " + noun);
     } else if (names.size() > 2) {
@@ -77,7 +77,7 @@ std::string RecoveryVerdict(const Audit& audit) {
     const bool examined = std::ranges::any_of(audit.findings, [&](const Finding& finding) {
       return finding.is_single_loss() && finding.group.level == level;
     });
-    if (examined) levels.emplace_back(LevelName(level));
+    if (examined) levels.emplace_back(NameOf(level));
   }
   return absl::StrCat("The cluster recovers from the loss of any ", Enumeration(levels, 3, "or"),
                       "; the worst ", WorstLossText(*worst), ".");

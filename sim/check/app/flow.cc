@@ -6,6 +6,7 @@
 
 #include "absl/strings/ascii.h"
 #include "absl/strings/str_cat.h"
+#include "core/base/strings.h"
 #include "core/base/words.h"
 
 namespace gossamer::sim::app {
@@ -30,9 +31,8 @@ void AddTo(Flow* flow, const SentCommand& command, const Circumstances& run) {
 }  // namespace
 
 std::string SourceText(const SourceKey& source) {
-  constexpr const char* kKinds[] = {"queue", "stream", "channel", "shard channel", "pattern"};
   return absl::StrCat(source.group.empty() ? "" : "the group " + Quoted(source.group) + " of ",
-                      "the ", kKinds[static_cast<size_t>(source.kind)], " ", Quoted(source.name));
+                      "the ", ToAbsl(NameOf<' '>(source.kind)), " ", Quoted(source.name));
 }
 
 std::string FlowKey::Text(const CopyLog& log) const {

@@ -32,7 +32,7 @@ constexpr std::string_view kHazardReasons[] = {
     "data files were altered",
     "the intact copy was silent for longer than a restarted one waits",
 };
-static_assert(std::size(kHazardReasons) == static_cast<size_t>(Hazard::kIntactCopyLate) + 1);
+static_assert(std::size(kHazardReasons) == kCount<Hazard>);
 
 bool Overlaps(const HazardLog::Entry& entry, std::span<const Hazard> kinds, Instant from,
               Instant to) {

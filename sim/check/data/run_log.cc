@@ -34,7 +34,7 @@ constexpr const char* kEntryTexts[] = {"reported its state",
                                        "was moved to another shard",
                                        "was removed",
                                        "had no seats left"};
-static_assert(std::size(kEntryTexts) == static_cast<size_t>(LogEntry::Kind::kSeatsMoved) + 1);
+static_assert(std::size(kEntryTexts) == kCount<LogEntry::Kind>);
 
 }  // namespace
 

@@ -13,6 +13,7 @@
 #include <utility>
 #include <vector>
 
+#include "core/base/enum_names.h"
 #include "sim/clients/traffic/values.h"
 
 namespace gossamer::sim::traffic {
@@ -38,7 +39,7 @@ class DiskHistory {
     kWritten,  // in the append-only file, unless the machine loses power
     kSynced,   // in the append-only file
   };
-  static constexpr size_t kPromises = 3;
+  static constexpr size_t kPromises = kCount<Promise>;
 
   // Begins with an empty data set.
   explicit DiskHistory(size_t keys);

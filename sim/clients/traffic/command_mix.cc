@@ -1,7 +1,6 @@
 #include "sim/clients/traffic/command_mix.h"
 
 #include <algorithm>
-#include <array>
 #include <iterator>
 
 #include "core/base/strings.h"
@@ -105,9 +104,6 @@ constexpr char kFailingScript[] =
     "redis.call('SET',KEYS[1],ARGV[1]) redis.call('INCR',KEYS[2]) return "
     "redis.call('LPOP',KEYS[1])";
 
-constexpr std::array<std::string_view, kKeysPerTag> kKeyPlaceholders = {
-    "$text", "$counter", "$queue", "$done", "$hash", "$set", "$sorted", "$stream"};
-
 // Returns "{3560}:".
 std::string TagPrefix(uint32_t tag) {
   const std::string& key = KeyName(tag * kKeysPerTag);
@@ -157,9 +153,9 @@ CommandMix::CommandMix(const WorkloadSpec& spec, uint64_t seed)
 }
 
 std::string CommandMix::Substitute(std::string_view argument, uint32_t tag) {
-  const auto* const key = std::ranges::find(kKeyPlaceholders, argument);
-  if (key != kKeyPlaceholders.end()) {
-    return KeyName(tag * kKeysPerTag + static_cast<uint32_t>(key - kKeyPlaceholders.begin()));
+  if (argument.starts_with('$')) {
+    const std::optional<KeyKind> kind = ValueNamed<KeyKind>(argument.substr(1));
+    if (kind) return KeyName(tag * kKeysPerTag + static_cast<uint32_t>(*kind));
   }
   if (argument == "$v" || argument == "$big") {
     std::string value = "v" + std::to_string(++values_);

@@ -6,6 +6,7 @@
 
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_join.h"
+#include "core/base/strings.h"
 #include "core/commands/dispatch/call.h"
 #include "core/keyspace/path_hash.h"
 #include "core/keyspace/stream.h"
@@ -19,15 +20,15 @@ namespace {
 constexpr std::array<const char*, MixedSpec::kMaxTags> kTags = {
     "3560",  "7182", "3068",  "12009", "48323", "778",   "89271", "7913",
     "21412", "7093", "11218", "2142",  "48232", "12989", "17389", "7802"};
-constexpr std::array<const char*, kKeysPerTag> kKindNames = {"text", "counter", "queue",  "done",
-                                                             "hash", "set",     "sorted", "stream"};
 constexpr char kNothing[] = "nothing";
 
 const std::vector<std::string>& KeyNames() {
   static const std::vector<std::string> kNames = [] {
     std::vector<std::string> names;
     for (const char* tag : kTags) {
-      for (const char* kind : kKindNames) names.push_back(absl::StrCat("{", tag, "}:", kind));
+      for (const std::string_view kind : kNamesOf<KeyKind>) {
+        names.push_back(absl::StrCat("{", tag, "}:", ToAbsl(kind)));
+      }
     }
     return names;
   }();

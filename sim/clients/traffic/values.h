@@ -13,12 +13,13 @@
 #include <string_view>
 #include <vector>
 
+#include "core/base/enum_names.h"
 #include "core/keyspace/keyspace.h"
 
 namespace gossamer::sim::traffic {
 
 enum class KeyKind : uint8_t { kText, kCounter, kQueue, kDone, kHash, kSet, kSorted, kStream };
-inline constexpr uint32_t kKeysPerTag = static_cast<uint32_t>(KeyKind::kStream) + 1;
+inline constexpr uint32_t kKeysPerTag = kCount<KeyKind>;
 
 // Returns "{3560}:queue". REQUIRES: the key's tag is below MixedSpec::kMaxTags.
 const std::string& KeyName(uint32_t key);

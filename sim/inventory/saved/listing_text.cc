@@ -47,7 +47,7 @@ std::string ReadableAddress(std::string_view address) {
     const std::string_view name = field.substr(0, field.find('='));
     const std::string_view value = field.substr(field.find('=') + 1);
     const bool valid = name == "shard-id" ? ShardId::Parse(value).has_value() : IsPlainText(value);
-    if (valid && std::ranges::find(kAuxNames, name) != kAuxNames.end()) {
+    if (valid && ValueNamed<AuxField>(name)) {
       out += "," + std::string(field);
     }
   }

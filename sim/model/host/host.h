@@ -13,6 +13,7 @@
 #include <vector>
 
 #include "absl/container/inlined_vector.h"
+#include "core/base/enum_names.h"
 #include "core/cluster/cluster_node.h"
 #include "sim/engine/event_queue.h"
 #include "sim/engine/trace.h"
@@ -112,10 +113,10 @@ struct Host : NodeClock {
   uint64_t crons = 0;                                    // run by all processes of this host
   std::optional<Duration> link_down_for = std::nullopt;  // see NodeOverride
   int64_t start_offset = 0;  // its replication offset when a formed cluster or a layout starts
-  std::bitset<kRarePaths> rare_paths = {};  // paths taken by its earlier processes
-  bool is_guest = false;                    // `node` only mirrors a real program (guests.h)
-  std::string named_rules = {};             // by an override or a restart; they select the program
-  BlockedInterval last_blocked = {};        // by an fsync of nodes.conf
+  std::bitset<kCount<RarePath>> rare_paths = {};  // paths taken by its earlier processes
+  bool is_guest = false;                          // `node` only mirrors a real program (guests.h)
+  std::string named_rules = {};       // by an override or a restart; they select the program
+  BlockedInterval last_blocked = {};  // by an fsync of nodes.conf
   std::map<std::string, std::string> edited_directives = {};  // in its configuration file
   std::shared_ptr<const NodesConf> restored_conf = nullptr;   // for the next process
   FileChanges file_changes = {};                              // that the next process finds

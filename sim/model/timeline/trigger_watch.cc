@@ -11,7 +11,7 @@ TriggerWatch::TriggerWatch(const std::vector<TimelineItem>& timeline, Fire fire)
     : timeline_(timeline), fire_(std::move(fire)) {}
 
 void TriggerWatch::OnEvent(Instant at, NodeIndex node, const Event& event) {
-  OnTrigger(at, node, EventTypeName(event.type));
+  OnTrigger(at, node, NameOf(event.type));
 }
 
 void TriggerWatch::OnSave(Instant at, NodeIndex node) { OnTrigger(at, node, kSaveActivity); }
@@ -23,8 +23,7 @@ void TriggerWatch::OnDataEvent(Instant at, NodeIndex node, const DataEvent& even
 }
 
 bool TriggerWatch::WatchesLinks() const {
-  return std::ranges::count(timeline_, EventTypeName(EventType::kLinkDown), &TimelineItem::when) !=
-         0;
+  return std::ranges::count(timeline_, NameOf(EventType::kLinkDown), &TimelineItem::when) != 0;
 }
 
 void TriggerWatch::OnTrigger(Instant at, NodeIndex node, std::string_view word) {

@@ -35,9 +35,9 @@ std::string ErrorTimesText(const ClientResult& c) {
 std::string ErrorsText(const ClientResult& c) {
   std::string text = CountText(c.failed());
   std::string kinds;
-  for (size_t i = 0; i < kClientErrors; ++i) {
+  for (size_t i = 0; i < kCount<ClientError>; ++i) {
     if (c.errors[i] == 0) continue;
-    absl::StrAppend(&kinds, kinds.empty() ? " (" : ", ", ToAbsl(kClientErrorNames[i]), " ",
+    absl::StrAppend(&kinds, kinds.empty() ? " (" : ", ", ToAbsl(kNamesOf<ClientError>[i]), " ",
                     CountText(c.errors[i]));
   }
   return kinds.empty() ? text : text + kinds + ")";

@@ -3,26 +3,12 @@
 #include <algorithm>
 
 namespace gossamer::sim {
-namespace {
 
-static_assert(kEventTypes + kExtraEvents <= 64 && kMessageTypes + 1 <= 32);
-
-// These stand in the order of ExtraEvent.
-constexpr std::string_view kExtraNames[] = {"vote-requested", "vote-sent", "incident",
-                                            "incident-end",   "restart",   "end"};
-static_assert(std::size(kExtraNames) == kExtraEvents);
-
-}  // namespace
-
-std::string_view ExtraEventName(ExtraEvent event) {
-  return kExtraNames[static_cast<size_t>(event)];
-}
+static_assert(kCount<EventType> + kCount<ExtraEvent> <= 64 && kMessageTypes + 1 <= 32);
 
 std::vector<std::string_view> EventWords() {
-  std::vector<std::string_view> words;
-  for (size_t i = 0; i < kEventTypes; ++i)
-    words.push_back(EventTypeName(static_cast<EventType>(i)));
-  words.insert(words.end(), std::begin(kExtraNames), std::end(kExtraNames));
+  std::vector<std::string_view> words(std::from_range, kNamesOf<EventType>);
+  words.append_range(kNamesOf<ExtraEvent>);
   return words;
 }
 

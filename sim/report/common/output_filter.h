@@ -12,6 +12,7 @@
 #include <string_view>
 #include <vector>
 
+#include "core/base/enum_names.h"
 #include "core/base/time.h"
 #include "core/bus/types.h"
 #include "core/cluster/state/event.h"
@@ -28,8 +29,6 @@ enum class ExtraEvent : uint8_t {
   kRestart,
   kEnd,
 };
-inline constexpr size_t kExtraEvents = static_cast<size_t>(ExtraEvent::kEnd) + 1;
-std::string_view ExtraEventName(ExtraEvent event);
 
 // Returns every name of an event, then every name of what travels: the message types, and "tcp" for
 // packets without a message.
@@ -52,7 +51,9 @@ class OutputFilter {
     return !some_nodes_ || (node.value < nodes_.size() && nodes_[node.value]);
   }
   bool Shows(EventType type) const { return HasEvent(static_cast<size_t>(type)); }
-  bool Shows(ExtraEvent event) const { return HasEvent(kEventTypes + static_cast<size_t>(event)); }
+  bool Shows(ExtraEvent event) const {
+    return HasEvent(kCount<EventType> + static_cast<size_t>(event));
+  }
   bool Shows(MessageType type) const {
     return HasPacket(static_cast<size_t>(type) < kMessageTypes ? static_cast<size_t>(type)
                                                                : kMessageTypes);

@@ -33,7 +33,7 @@ std::string RunCommand(std::string_view word, std::string_view file, std::string
     add("--bugs", JoinedOf(options.bugs, [](Bug bug) { return InfoOf(bug).name; }, ","));
   }
   if (options.cpu) add("--cpu", options.cpu->preset);
-  if (options.transport != Transport::kTyped) add("--transport", TransportName(options.transport));
+  if (options.transport != Transport::kTyped) add("--transport", NameOf(options.transport));
   if (options.stop_at) add("--stop-at", std::to_string(options.stop_at->us) + "us");
   if (options.max_events != 0) add("--max-events", std::to_string(options.max_events));
   return command;

@@ -39,7 +39,7 @@ constexpr StepWords kActionWords[] = {
     {"copying a disk", "disk of @ copied"},
     {"reconciling the cluster", "reconciliation of @"},
 };
-static_assert(std::size(kActionWords) == static_cast<size_t>(ActionKind::kReconcile) + 1);
+static_assert(std::size(kActionWords) == kCount<ActionKind>);
 
 StepWords StepWordsOf(const TimelineItem& item) {
   if (!item.is_fault) return kActionWords[static_cast<size_t>(item.action)];

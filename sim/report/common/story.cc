@@ -2,7 +2,6 @@
 
 #include <algorithm>
 #include <array>
-#include <iterator>
 #include <map>
 #include <optional>
 #include <set>
@@ -45,12 +44,11 @@ struct TransitionWords {
   const char* one;
   const char* many;
 };
-constexpr size_t kTransitions = static_cast<size_t>(Transition::kDemoted) + 1;
-using ChangesByTransition = std::array<std::vector<NodeChange>, kTransitions>;
+using ChangesByTransition = std::array<std::vector<NodeChange>, kCount<Transition>>;
 
 TransitionWords WordsOf(const RunReport& run, Transition kind) {
   const Terms& terms = TermsOf(run.group != nullptr);
-  const std::array<TransitionWords, kTransitions> words = {{
+  const std::array<TransitionWords, kCount<Transition>> words = {{
       {"goes down", "go down"},
       {"is cut off from the majority", "are cut off from the majority"},
       {"is back", "are back"},

@@ -64,7 +64,7 @@ std::string CsvLine(std::string CsvCell::* part, const RunReport& run,
                               {"seed", absl::StrCat(run.seed)},
                               {"rules", RulesText(run)},
                               {"cpu", CpuText(run.cpu)},
-                              {"transport", std::string(TransportName(run.transport))},
+                              {"transport", std::string(NameOf(run.transport))},
                               {"nodes", absl::StrCat(run.scenario.node_count())},
                               {"digest", DigestText(run.result.digest)},
                               {"verdict", std::string(VerdictName(run.verdict))},
@@ -83,11 +83,11 @@ std::string CsvLine(std::string CsvCell::* part, const RunReport& run,
   add_values_up_to(9);
   AddIncident(incident, run.names, &row);
   add_values_up_to(15);
-  row.push_back({"service", std::string(RecoveryName(outcome.service()))});
+  row.push_back({"service", std::string(NameOf(outcome.service()))});
   add_values_up_to(17);
-  row.push_back({"clients", std::string(outcome.clients || outcome.application
-                                            ? RecoveryName(outcome.all_clients())
-                                            : "")});
+  row.push_back(
+      {"clients",
+       std::string(outcome.clients || outcome.application ? NameOf(outcome.all_clients()) : "")});
   add_values_up_to(values.size());
   std::string line;
   for (const CsvCell& cell : row) line += "," + CsvField(cell.*part);

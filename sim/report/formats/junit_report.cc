@@ -144,7 +144,7 @@ void JunitWriter::EndFile(const SeedsReport& file) {
   property("scenario_hash", first.environment.scenario_hash);
   property("rules", RulesText(first));
   property("cpu", CpuText(first.cpu));
-  property("transport", TransportName(first.transport));
+  property("transport", NameOf(first.transport));
   property("version", first.environment.version);
   property("build", first.environment.build);
   property("outcome", ImpactText(file.impacts));

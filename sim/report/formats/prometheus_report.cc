@@ -90,7 +90,7 @@ void AddRuns(Samples* w) {
     const std::string rules = RulesText(r);
     w->Sample({{"rules", rules},
                {"cpu", cpu},
-               {"transport", TransportName(r.transport)},
+               {"transport", NameOf(r.transport)},
                {"version", r.environment.version},
                {"build", r.environment.build},
                {"digest", digest},

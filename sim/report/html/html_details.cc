@@ -67,9 +67,8 @@ std::string ElectionsTable(const RunReport& run) {
   for (const auto& [name, count] : rows) table.push_back({name, CountText(count)});
   for (size_t i = 0; i < e.votes_refused.size(); ++i) {
     if (e.votes_refused[i] == 0) continue;
-    table.push_back(
-        {absl::StrCat("votes refused: ", ToAbsl(VoteRefusalName(static_cast<VoteRefusal>(i)))),
-         CountText(e.votes_refused[i])});
+    table.push_back({absl::StrCat("votes refused: ", ToAbsl(NameOf(static_cast<VoteRefusal>(i)))),
+                     CountText(e.votes_refused[i])});
   }
   return Table(table);
 }
@@ -118,7 +117,7 @@ std::string SummaryParagraphs(const SeedsReport& seeds, const RunReport& run) {
   }
   return out + Paragraph(absl::StrCat("Scenario file ", run.scenario.file, " (",
                                       run.environment.scenario_hash, "), transport ",
-                                      ToAbsl(TransportName(run.transport)), ", digest ",
+                                      ToAbsl(NameOf(run.transport)), ", digest ",
                                       DigestText(run.result.digest)),
                          "soft");
 }

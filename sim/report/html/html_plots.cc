@@ -38,11 +38,6 @@ struct Plot {
   std::vector<PlotLine> lines;
 };
 
-std::string_view UnitName(PlotUnit unit) {
-  constexpr std::string_view kNames[] = {"count", "bytes", "mean", "percent"};
-  return kNames[static_cast<size_t>(unit)];
-}
-
 bool AnyIn(const std::vector<uint64_t>& values) {
   return std::any_of(values.begin(), values.end(), [](uint64_t value) { return value > 0; });
 }
@@ -112,7 +107,7 @@ std::string TimeFigure(std::string_view group, Plot plot, const RunReport& run) 
   Json data = {{"kind", "time"},
                {"title", plot.title},
                {"group", std::string(group)},
-               {"unit", std::string(UnitName(plot.unit))},
+               {"unit", std::string(NameOf(plot.unit))},
                {"step_s", plot.step_seconds},
                {"end_us", run.result.ended_at.us}};
   Json& marks = data["marks"] = Json::array();
@@ -164,7 +159,8 @@ std::string PlotText(PlotUnit unit, uint64_t value) {
 }
 
 std::string TrafficFigures(std::string_view id, const RunReport& run) {
-  constexpr std::array<const char*, kMessageGroups> kColors = {"detect", "bad", "elect", "soft"};
+  constexpr std::array<const char*, kCount<MessageGroup>> kColors = {"detect", "bad", "elect",
+                                                                     "soft"};
   const SampleSeries<TrafficSample>& traffic = run.load.traffic;
   const StepRate rate(traffic.step_seconds(), run.result.ended_at);
   const std::string steps = StepsText(traffic.step_seconds(), "a value is the mean of its step.");
@@ -182,13 +178,13 @@ std::string TrafficFigures(std::string_view id, const RunReport& run) {
              PlotUnit::kBytes,
              traffic.step_seconds(),
              {{"bytes per second", "detect", {}}}};
-  for (size_t group = 0; group < kMessageGroups; ++group) {
+  for (size_t group = 0; group < kCount<MessageGroup>; ++group) {
     messages.lines.push_back(
         {std::string(MessageGroupName(static_cast<MessageGroup>(group))), kColors[group], {}});
   }
   for (size_t i = 0; i < traffic.steps().size(); ++i) {
     const TrafficSample& sample = traffic.steps()[i];
-    for (size_t group = 0; group < kMessageGroups; ++group) {
+    for (size_t group = 0; group < kCount<MessageGroup>; ++group) {
       messages.lines[group].values.push_back(rate.Of(sample.messages[group], i));
     }
     bytes.lines[0].values.push_back(rate.Of(sample.bytes, i));

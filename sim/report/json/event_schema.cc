@@ -86,13 +86,11 @@ constexpr Meaning kMeanings[] = {
     {"the former primary", "", "", ""},
     {"", "", "the config epoch that the node returns to", ""},
 };
-static_assert(std::size(kMeanings) == kEventTypes);
+static_assert(std::size(kMeanings) == kCount<EventType>);
 
 template <class Enum>
-std::vector<std::string_view> WordsOf(std::string_view (*name)(Enum), int from, Enum last) {
-  std::vector<std::string_view> words;
-  for (int i = from; i <= static_cast<int>(last); ++i) words.push_back(name(static_cast<Enum>(i)));
-  return words;
+std::vector<std::string_view> WordsOf(int from) {
+  return {kNamesOf<Enum>.begin() + from, kNamesOf<Enum>.end()};
 }
 
 // Returns what the reason of such an event can be; nothing for one without reasons. Before the
@@ -101,14 +99,14 @@ std::vector<std::string_view> ReasonWords(EventType type, int* from) {
   *from = 1;
   switch (type) {
     case EventType::kStateChanged:
-      return WordsOf(StateReasonName, *from, StateReason::kDataCheck);
+      return WordsOf<StateReason>(*from);
     case EventType::kCantFailover:
-      return WordsOf(CantFailoverName, *from, CantFailover::kNoData);
+      return WordsOf<CantFailover>(*from);
     case EventType::kVoteRefused:
       *from = 0;
-      return WordsOf(VoteRefusalName, *from, VoteRefusal::kNoLink);
+      return WordsOf<VoteRefusal>(*from);
     case EventType::kBadFrame:
-      return WordsOf(FrameErrorName, *from, FrameError::kTooManyNames);
+      return WordsOf<FrameError>(*from);
     default:
       return {};
   }
@@ -119,7 +117,9 @@ std::string NumberedText(EventType type) {
   int number = 1;
   std::vector<std::string_view> words = ReasonWords(type, &number);
   if (type == EventType::kUnknownSender) {
-    words = WordsOf(MessageTypeName, number, MessageType::kAuthNack);
+    for (size_t i = 1; i < kMessageTypes; ++i) {
+      words.push_back(MessageTypeName(static_cast<MessageType>(i)));
+    }
   }
   return ": " + JoinedOf(words, [&](std::string_view word) {
            // Zeros are left out.
@@ -159,7 +159,7 @@ Json Line(std::string_view name, std::string_view about, const Json& properties,
 }
 
 Json CoreLine(EventType type) {
-  const std::string_view name = EventTypeName(type);
+  const std::string_view name = NameOf(type);
   const Meaning& meaning = kMeanings[static_cast<size_t>(type)];
   const auto about = [&](std::string_view plain) {
     return std::string(plain) + (plain.find("by number") != plain.npos ? NumberedText(type) : "");
@@ -186,7 +186,7 @@ Json KindNames() {
 }
 
 Json ExtraLine(ExtraEvent event) {
-  const std::string_view name = ExtraEventName(event);
+  const std::string_view name = NameOf(event);
   const Json number = Count("position in the timeline, from 0");
   switch (event) {
     case ExtraEvent::kVoteRequested:
@@ -238,13 +238,13 @@ Json EventSchema() {
     branches.push_back(
         {{"if", {{"properties", {{"event", {{"const", name}}}}}}}, {"then", std::move(line)}});
   };
-  for (size_t i = 0; i < kEventTypes; ++i) {
+  for (size_t i = 0; i < kCount<EventType>; ++i) {
     const auto type = static_cast<EventType>(i);
-    add(EventTypeName(type), CoreLine(type));
+    add(NameOf(type), CoreLine(type));
   }
-  for (size_t i = 0; i < kExtraEvents; ++i) {
+  for (size_t i = 0; i < kCount<ExtraEvent>; ++i) {
     const auto event = static_cast<ExtraEvent>(i);
-    add(ExtraEventName(event), ExtraLine(event));
+    add(NameOf(event), ExtraLine(event));
   }
   return {
       {"$schema", "http://json-schema.org/draft-07/schema#"},

@@ -55,7 +55,7 @@ void EventWriter::OnEvent(Instant at, NodeIndex node, const Event& event) {
   if (!filter_.Shows(at) || !filter_.Shows(node) || !filter_.Shows(event.type)) return;
   Begin(at);
   Node(node);
-  absl::StrAppend(&line_, ",\"event\":\"", ToAbsl(EventTypeName(event.type)), "\"");
+  absl::StrAppend(&line_, ",\"event\":\"", ToAbsl(NameOf(event.type)), "\"");
   Key("subject", event.subject);
   Key("other", event.other);
   if (const std::string_view reason = ReasonWord(event); !reason.empty()) {
@@ -75,8 +75,7 @@ void EventWriter::OnVoteSent(Instant at, NodeIndex from, NodeIndex to, const Mes
   if (!Shows(at, event) || !filter_.Shows(from)) return;
   Begin(at);
   Node(from);
-  absl::StrAppend(&line_, ",\"event\":\"", ToAbsl(ExtraEventName(event)),
-                  "\",\"subject\":", to.value);
+  absl::StrAppend(&line_, ",\"event\":\"", ToAbsl(NameOf(event)), "\",\"subject\":", to.value);
   Name("subject_name", to);
   absl::StrAppend(&line_, ",\"epoch\":", message.header.current_epoch.value);
   Finish();

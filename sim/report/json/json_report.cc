@@ -136,7 +136,7 @@ void ElectionFields(const ElectionTotals& e, JsonFields& out) {
   });
   out.Object("votes_refused", "votes refused, by reason", [&](JsonFields& by) {
     for (size_t i = 0; i < e.votes_refused.size(); ++i) {
-      by.Add(VoteRefusalName(static_cast<VoteRefusal>(i)), e.votes_refused[i], "");
+      by.Add(NameOf(static_cast<VoteRefusal>(i)), e.votes_refused[i], "");
     }
   });
 }
@@ -154,8 +154,7 @@ void NeedlessFields(const NeedlessFailover& failover, JsonFields& out) {
 void ImpactFields(const Outcome& o, JsonFields& out) {
   const bool workload = o.clients.has_value();
   const ClientOutcome clients = o.clients.value_or(ClientOutcome());
-  Json recoveries;
-  for (const Recovery recovery : kRecoveries) recoveries.push_back(RecoveryName(recovery));
+  Json recoveries = kNamesOf<Recovery>;
   out.Add("text", ImpactText(o), "summary in a few sentences");
   out.Add("primaries", o.primaries, "primaries with slots at the first fault");
   out.Add("primaries_down", o.primaries_down, "primaries that went down, including successors");
@@ -172,7 +171,7 @@ void ImpactFields(const Outcome& o, JsonFields& out) {
   out.Add("lost_bytes", o.lost_bytes, AboutValue("lost-bytes"));
   out.Add("lost_writes_us", ValueIf(o.lost_bytes.has_value(), o.lost_writes),
           AboutValue("lost-writes"));
-  out.Add("service", RecoveryName(o.service()), "whether service recovered and stayed up",
+  out.Add("service", NameOf(o.service()), "whether service recovered and stayed up",
           Words(recoveries));
   out.Add("unserved_slots", o.slots_unserved, AboutValue("unserved-slots"));
   out.Add("unserved_ranges", o.details.unserved, "unserved slot ranges", ListOf(RangeSchema()));
@@ -186,7 +185,7 @@ void ImpactFields(const Outcome& o, JsonFields& out) {
   out.List("needless_failovers", o.details.needless_failovers, AboutValue("needless-failovers"),
            NeedlessFields);
   recoveries.push_back(nullptr);
-  out.Add("clients", ValueIf(workload, RecoveryName(clients.recovery())),
+  out.Add("clients", ValueIf(workload, NameOf(clients.recovery())),
           "whether the clients recovered; null without a workload", {{"enum", recoveries}});
   out.Add("clients_unrecovered", ValueIf(workload, clients.unrecovered),
           AboutValue("client-unrecovered"));
@@ -298,7 +297,8 @@ void ClientFields(const ClientResult& c, JsonFields& out) {
   out.Add("hanging", c.hanging, AboutValue("client-waiting"));
   out.Add("longest_wait_us", c.longest_wait, "age of the oldest pending request");
   out.Object("errors", "failed requests, by kind of error", [&](JsonFields& by) {
-    for (size_t i = 0; i < kClientErrors; ++i) by.Add(kClientErrorNames[i], c.errors[i], "");
+    for (size_t i = 0; i < kCount<ClientError>; ++i)
+      by.Add(kNamesOf<ClientError>[i], c.errors[i], "");
   });
   out.Add("error_time_us", c.error_time(), AboutValue("client-error-time"));
   out.List("error_times", c.error_times, "periods with errors less than a second apart",
@@ -408,8 +408,8 @@ void ViolationFields(const Violation& violation, JsonFields& out) {
 // A run and a summary of seeds share these.
 void IdentityFields(const RunReport& run, const Digest& digest, Verdict verdict, JsonFields& out) {
   out.Add("cpu", CpuText(run.cpu), "CPU cost model");
-  out.Add("transport", TransportName(run.transport), "how bus messages were passed",
-          Words({"typed", "wire", "shadow"}));
+  out.Add("transport", NameOf(run.transport), "how bus messages were passed",
+          Words(kNamesOf<Transport>));
   out.Add("build", run.environment.build, "build ID of the simulator");
   out.Add("digest", DigestText(digest), "identical for the same scenario, seeds and rules",
           {{"type", "string"}, {"pattern", "^[0-9a-f]{32}$"}});
@@ -468,8 +468,7 @@ void RunFields(const RunReport& run, JsonFields& out) {
            [&](const IncidentTimes& i, JsonFields& one) { IncidentFields(i, run.names, one); });
   CheckFields(run, out);
   out.List("timeline", run.steps, "faults and actions as executed", TimelineFields);
-  out.Add("end", RunEndName(run.result.end), "why the run ended",
-          Words({"duration", "stop-at", "max-events", "interrupted", "settled"}));
+  out.Add("end", NameOf(run.result.end), "why the run ended", Words(kNamesOf<RunEnd>));
   out.Add("version", run.environment.version, "version of the simulator");
   out.Add("file", run.scenario.file, "path of the scenario file");
   out.Add("scenario_hash", run.environment.scenario_hash, "hash of the file, 16 hex digits");
@@ -503,8 +502,9 @@ void SeedPhaseFields(const SeedPhase& phase, JsonFields& out) {
 }
 
 void RecoveryFields(const std::vector<Recovery>& seeds, JsonFields& out) {
-  for (const Recovery recovery : kRecoveries) {
-    out.Add(RecoveryName(recovery), static_cast<size_t>(std::ranges::count(seeds, recovery)), "");
+  for (size_t i = 0; i < kCount<Recovery>; ++i) {
+    const auto recovery = static_cast<Recovery>(i);
+    out.Add(NameOf(recovery), static_cast<size_t>(std::ranges::count(seeds, recovery)), "");
   }
 }
 

@@ -295,7 +295,7 @@ void Explainer::ByIt(Instant at, const Event& event) {
     case EventType::kStateChanged:
       return Say(at, event.value != 0 ? std::string("its cluster_state is ok")
                                       : absl::StrCat("its cluster_state is fail: ",
-                                                     ToAbsl(StateReasonName(event.reason))));
+                                                     ToAbsl(NameOf(event.reason))));
     case EventType::kPromoted:
       return Say(at, absl::StrCat("it is a primary now, config epoch ", event.epoch.value));
     case EventType::kBecameReplica:

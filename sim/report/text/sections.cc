@@ -32,7 +32,7 @@ std::string RefusalsText(const ElectionTotals& elections) {
   for (size_t i = 0; i < elections.votes_refused.size(); ++i) {
     if (elections.votes_refused[i] == 0) continue;
     absl::StrAppend(&text, text.empty() ? " (" : ", ", CountText(elections.votes_refused[i]), " ",
-                    ToAbsl(VoteRefusalName(static_cast<VoteRefusal>(i))));
+                    ToAbsl(NameOf(static_cast<VoteRefusal>(i))));
   }
   return text.empty() ? text : text + ")";
 }

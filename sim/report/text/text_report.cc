@@ -297,7 +297,7 @@ std::string ShardSize(const Scenario& s) {
 
 std::string TransportText(const RunReport& report) {
   if (report.transport == Transport::kTyped) return {};
-  return absl::StrCat(", transport ", ToAbsl(TransportName(report.transport)));
+  return absl::StrCat(", transport ", ToAbsl(NameOf(report.transport)));
 }
 
 std::string ExpectationsText(const RunReport& report, const Paint& paint) {

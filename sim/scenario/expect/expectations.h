@@ -87,7 +87,7 @@ struct RunFacts {
   // all: no fail.p99), and a bound on nothing fails.
   std::map<std::string, StateHistory> states;
   std::map<std::string, std::optional<int64_t>> metrics;
-  // Events stand by EventTypeName. A type that is absent never happened.
+  // Events stand by the name of their type. A type that is absent never happened.
   std::map<std::string, EventCounts> events;
   // These come from all checkers that ran.
   std::vector<Violation> violations;

@@ -7,6 +7,7 @@
 #include <string_view>
 #include <vector>
 
+#include "core/base/enum_names.h"
 #include "core/cluster/state/event.h"
 #include "sim/scenario/schema/schema_table.h"
 #include "sim/scenario/types/triggers.h"
@@ -51,8 +52,7 @@ inline Words ModeWords() {
 }
 inline Words EventWords() {
   Words words;
-  for (size_t i = 0; i < kEventTypes; ++i)
-    words.push_back(EventTypeName(static_cast<EventType>(i)));
+  for (size_t i = 0; i < kCount<EventType>; ++i) words.push_back(NameOf(static_cast<EventType>(i)));
   return words;
 }
 inline Words TriggerWords() {

@@ -1,7 +1,6 @@
 // These tables say what the words of the language mean, for lists, editors and the reference.
 
 #include <algorithm>
-#include <array>
 #include <iterator>
 #include <optional>
 #include <span>
@@ -79,7 +78,7 @@ constexpr std::string_view kEventAbouts[] = {
     "a member of a ring of replicas becomes a primary",
     "a primary returns to its previous config epoch because it could not save the new one in time",
 };
-static_assert(std::size(kEventAbouts) == kEventTypes);
+static_assert(std::size(kEventAbouts) == kCount<EventType>);
 
 struct WordRow {
   std::string_view key;
@@ -254,8 +253,8 @@ std::string OptionDefault(const OptionInfo& info) {
 }
 
 std::string_view EventAbout(std::string_view word) {
-  for (size_t i = 0; i < kEventTypes; ++i) {
-    if (EventTypeName(static_cast<EventType>(i)) == word) return kEventAbouts[i];
+  for (size_t i = 0; i < kCount<EventType>; ++i) {
+    if (NameOf(static_cast<EventType>(i)) == word) return kEventAbouts[i];
   }
   return {};
 }

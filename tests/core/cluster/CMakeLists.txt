@@ -17,7 +17,7 @@ gossamer_test(views_test
   DEPS gossamer::cluster_fixture
   DATA)
 gossamer_test(cluster_command_test
-  SOURCES command/command_test.cc state/event_test.cc
+  SOURCES command/command_test.cc
   DEPS gossamer::cluster_fixture)
 gossamer_test(cluster_test
   SOURCES cluster_test.cc handshake_test.cc mini_cluster.cc mini_cluster.h

@@ -337,7 +337,7 @@ std::vector<Event> Cluster::Events(EventType type) const {
 
 std::vector<std::string> Cluster::EventNames() const {
   std::vector<std::string> names;
-  for (const Emit& emit : All<Emit>()) names.emplace_back(EventTypeName(emit.event.type));
+  for (const Emit& emit : All<Emit>()) names.emplace_back(NameOf(emit.event.type));
   return names;
 }
 

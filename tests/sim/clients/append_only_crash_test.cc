@@ -157,7 +157,7 @@ class CrashingMachine {
     p_->aof.EverySecond();
     while (disk_keeps_up && storage_.has_jobs()) storage_.RunJob();
     const bool well = disk_keeps_up && !storage_.halted() && !sync_failed_;
-    if (well && options_.append_fsync == AppendFsync::kEverySecond) synced_ = written_;
+    if (well && options_.append_fsync == AppendFsync::kEverysec) synced_ = written_;
   }
 
   // Once the disk is well again, so is the file, without anybody's help.
@@ -274,7 +274,7 @@ TEST_P(AppendOnlyCrashTest, ThousandsOfCrashesLoseNothingThatThePolicyPromises) 
 }
 
 INSTANTIATE_TEST_SUITE_P(Policies, AppendOnlyCrashTest,
-                         testing::Values(AppendFsync::kAlways, AppendFsync::kEverySecond,
+                         testing::Values(AppendFsync::kAlways, AppendFsync::kEverysec,
                                          AppendFsync::kNo));
 
 TEST(AppendOnlyFileTest, WritesBehindTwoForksDoNotPassForThoseOfTheFirstReplicationId) {

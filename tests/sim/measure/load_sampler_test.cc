@@ -27,9 +27,9 @@ TEST(LoadSamplerTest, CountsBySecondAndGroup) {
   sampler.Add(Instant{} + Millis(1500), totals, {});
   const auto& steps = sampler.history().traffic.steps();
   ASSERT_EQ(steps.size(), 2u);
-  EXPECT_EQ(steps[0].messages, (std::array<uint32_t, kMessageGroups>{15, 0, 0, 0}));
+  EXPECT_EQ(steps[0].messages, (std::array<uint32_t, kCount<MessageGroup>>{15, 0, 0, 0}));
   EXPECT_EQ(steps[0].bytes, 1000u);
-  EXPECT_EQ(steps[1].messages, (std::array<uint32_t, kMessageGroups>{0, 0, 3, 2}));
+  EXPECT_EQ(steps[1].messages, (std::array<uint32_t, kCount<MessageGroup>>{0, 0, 3, 2}));
 }
 
 TEST(LoadSamplerTest, LongRunsTakeLongerSteps) {

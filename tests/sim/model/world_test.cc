@@ -21,7 +21,7 @@ TEST(World, AFormedClusterStaysAsItIs) {
   const RunResult result = world.Run();
   EXPECT_EQ(result.end, RunEnd::kDuration);
   EXPECT_EQ(result.ended_at, Instant{} + Seconds(20));
-  EXPECT_TRUE(watcher.events.empty()) << EventTypeName(watcher.events[0].event.type);
+  EXPECT_TRUE(watcher.events.empty()) << NameOf(watcher.events[0].event.type);
   EXPECT_EQ(watcher.seconds.size(), 19u);
   EXPECT_GT(result.traffic.messages[0], 500u);
   EXPECT_EQ(result.traffic.messages[0], result.traffic.messages[1]);

@@ -10,6 +10,7 @@ gossamer_test(sim_report_test
     output_filter_test.cc
     report_test.cc
     run_command_test.cc
+    stored_names_test.cc
     xml_check.h
   DEPS gossamer::sim_report nlohmann_json::nlohmann_json
   LABELS unit)

@@ -46,7 +46,7 @@ TEST(TransportsTest, GiveOneDigest) {
     ASSERT_TRUE(outcome.report) << outcome.error;
     EXPECT_EQ(sim::DigestText(outcome.report->result.digest),
               sim::DigestText(outcomes[0].report->result.digest))
-        << sim::TransportName(outcome.report->transport);
+        << NameOf(outcome.report->transport);
     EXPECT_EQ(outcome.report->result.codec_mismatches, 0u);
     EXPECT_GT(outcome.report->elections.won, 0u);
   }

@@ -101,7 +101,7 @@ void LogFile::Write(LogLevel level, std::string_view text) {
   const std::string pid = std::to_string(::getpid());
   const std::string stamp = StampOfNow(stamp_);
   const std::string role = role_ == 'M' ? "primary" : "replica";
-  const std::string name(kLogLevelNames[rank]);
+  const std::string name(kNamesOf<LogLevel>[rank]);
   std::string line;
   switch (format_.load()) {
     case LogFormat::kLegacy:

@@ -22,15 +22,15 @@ Supervisor FindSupervisor(Supervisor wanted, Log* log) {
   const bool systemd = std::getenv("NOTIFY_SOCKET") != nullptr;
   const bool upstart = std::getenv("UPSTART_JOB") != nullptr;
   if (wanted == Supervisor::kAuto) {
-    return upstart ? Supervisor::kUpstart : systemd ? Supervisor::kSystemd : Supervisor::kNone;
+    return upstart ? Supervisor::kUpstart : systemd ? Supervisor::kSystemd : Supervisor::kNo;
   }
-  if (wanted == Supervisor::kNone || (wanted == Supervisor::kSystemd ? systemd : upstart)) {
+  if (wanted == Supervisor::kNo || (wanted == Supervisor::kSystemd ? systemd : upstart)) {
     return wanted;
   }
   log->Warning(wanted == Supervisor::kSystemd
                    ? "systemd supervision requested, but NOTIFY_SOCKET is not set"
                    : "upstart supervision requested, but UPSTART_JOB is not set");
-  return Supervisor::kNone;
+  return Supervisor::kNo;
 }
 
 }  // namespace
@@ -46,7 +46,7 @@ void OpenStandardDescriptors() {
 Supervision::Supervision(const ServerConfig& config, Log* log)
     : log_(*log), supervisor_(FindSupervisor(config.supervisor, log)) {
   if (supervisor_ == Supervisor::kSystemd) sender_.emplace();
-  if (!config.daemonize || supervisor_ != Supervisor::kNone) return;
+  if (!config.daemonize || supervisor_ != Supervisor::kNo) return;
   detaches_ = config.origin.valkey_defaults;
   if (detaches_) return;
   log_.Warning(

@@ -136,8 +136,8 @@ Json ClassesJson(const FuzzBlock& block) {
 
 Json RarePathsJson(const FuzzBlock& block) {
   Json json = Json::array();
-  for (size_t i = 0; i < kRarePaths; ++i) {
-    if (block.rare_paths.test(i)) json.push_back(RarePathName(static_cast<RarePath>(i)));
+  for (size_t i = 0; i < kCount<RarePath>; ++i) {
+    if (block.rare_paths.test(i)) json.push_back(NameOf(static_cast<RarePath>(i)));
   }
   return json;
 }
@@ -146,8 +146,8 @@ Json RarePathsJson(const FuzzBlock& block) {
 void ReadRarePaths(const Json& json, FuzzBlock* block) {
   const auto names = json.find("rare_paths");
   if (names == json.end() || !names->is_array()) return;
-  for (size_t i = 0; i < kRarePaths; ++i) {
-    const Json name = RarePathName(static_cast<RarePath>(i));
+  for (size_t i = 0; i < kCount<RarePath>; ++i) {
+    const Json name = NameOf(static_cast<RarePath>(i));
     block->rare_paths.set(i, std::find(names->begin(), names->end(), name) != names->end());
   }
 }
@@ -180,7 +180,7 @@ bool ReadFindings(const Json& json, std::map<std::string, Finding>* findings) {
     if (!good) return false;
     std::string damage;
     ReadField(one, "damage", &damage);
-    for (size_t i = 0; i < sim::kDamageKinds; ++i) {
+    for (size_t i = 0; i < kCount<sim::DamageKind>; ++i) {
       const auto kind = static_cast<sim::DamageKind>(i);
       if (damage == sim::WordsOf(kind).key) finding.damage = kind;
     }

@@ -36,16 +36,16 @@ void PrintShares(const FuzzPlan& plan, const FuzzBlock& found) {
 
 void PrintUnreachedPaths(const FuzzBlock& found, bool verbose) {
   if (found.rare_paths.none()) return;
-  std::printf("\n%zu of %zu rare paths were reached.", found.rare_paths.count(), kRarePaths);
+  std::printf("\n%zu of %zu rare paths were reached.", found.rare_paths.count(), kCount<RarePath>);
   if (!found.rare_paths.all())
     std::printf(" %s", verbose ? "No run reached these:" : "--verbose lists the others.");
   size_t listed = 0;
   const size_t columns = sim::ReportWidth() / 46;
-  for (size_t i = 0; verbose && i < kRarePaths; ++i) {
+  for (size_t i = 0; verbose && i < kCount<RarePath>; ++i) {
     if (found.rare_paths.test(i)) continue;
     std::printf("%s  %-*s", listed % columns == 0 ? "\n" : "",
                 listed % columns + 1 < columns ? 44 : 0,
-                std::string(RarePathName(static_cast<RarePath>(i))).c_str());
+                std::string(NameOf(static_cast<RarePath>(i))).c_str());
     ++listed;
   }
   std::printf("\n");

@@ -221,12 +221,13 @@ class Remover {
   }
 
   bool RefuseUnobserved(const std::string& event) {
-    return RefuseInGroupIf(!std::ranges::contains(kEventsOfGroups, event, EventTypeName),
-                           "the event " + Quoted(event),
-                           "a group has these: " + JoinedOf(kEventsOfGroups, EventTypeName)) ||
-           RefuseIf(std::ranges::count(kObservedEvents, event, EventTypeName) == 0,
+    return RefuseInGroupIf(
+               !std::ranges::contains(kEventsOfGroups, event, NameOf<'-', EventType>),
+               "the event " + Quoted(event),
+               "a group has these: " + JoinedOf(kEventsOfGroups, NameOf<'-', EventType>)) ||
+           RefuseIf(std::ranges::count(kObservedEvents, event, NameOf<'-', EventType>) == 0,
                     "the event " + Quoted(event),
-                    "these can be observed: " + JoinedOf(kObservedEvents, EventTypeName));
+                    "these can be observed: " + JoinedOf(kObservedEvents, NameOf<'-', EventType>));
   }
 
   const BinarySet& binaries_;

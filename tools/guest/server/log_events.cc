@@ -129,7 +129,7 @@ void ReadDetails(std::string_view text, LoggedEvent* logged) {
     }
     for (const StateReason reason :
          {StateReason::kNoLease, StateReason::kDataCheck, StateReason::kMinority}) {
-      if (token == StateReasonName(reason)) event.reason = reason;
+      if (token == NameOf(reason)) event.reason = reason;
     }
     previous = token;
   }

@@ -3,6 +3,8 @@
 #include <iterator>
 #include <utility>
 
+#include "core/base/enum_names.h"
+
 namespace gossamer::sim::audit {
 
 std::string_view ClaimText(Claim claim) {
@@ -26,7 +28,7 @@ std::string_view ClaimText(Claim claim) {
       "no two nodes share append-only files",
       "no two nodes share a configuration file",
       "no included file or command line defines a user or loads a module"};
-  static_assert(std::size(kTexts) == std::to_underlying(Claim::kNoIncludedDefinitions) + 1);
+  static_assert(std::size(kTexts) == kCount<Claim>);
   return kTexts[std::to_underlying(claim)];
 }
 

@@ -132,7 +132,7 @@ constexpr RemedyRow kRemedies[] = {
      .destroys = "",
      .preconditions = {NoReplicaIsAhead}},
 };
-static_assert(std::size(kRemedies) == static_cast<size_t>(Remedy::Kind::kCommands) + 1);
+static_assert(std::size(kRemedies) == kCount<Remedy::Kind>);
 
 const RemedyRow& RowOf(const Remedy& remedy) { return kRemedies[static_cast<size_t>(remedy.kind)]; }
 

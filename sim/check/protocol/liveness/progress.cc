@@ -101,7 +101,7 @@ void ServiceProgress::Judge(Instant at) {
     judged_change_ = kNever;
     return;
   }
-  const std::string reason(StateReasonName(probe().state_reason(node)));
+  const std::string reason(NameOf(probe().state_reason(node)));
   ReportOutage(at, node, "a sound node does not serve: " + reason, NodeText(node), world);
 }
 

@@ -25,7 +25,7 @@ ClusterSetup With(Bug bug) {
 
 TEST(BugsTest, EachHasANameOfItsOwnAndSaysWhatGoesWrong) {
   std::set<std::string_view> names;
-  for (size_t i = 0; i < kBugs; ++i) {
+  for (size_t i = 0; i < kCount<Bug>; ++i) {
     const Bug bug = static_cast<Bug>(i);
     const BugInfo& info = InfoOf(bug);
     EXPECT_TRUE(names.insert(info.name).second) << info.name;
@@ -40,13 +40,13 @@ TEST(BugsTest, EachHasANameOfItsOwnAndSaysWhatGoesWrong) {
 
 TEST(BugsTest, NobodyHasAnyUntilItIsPlantedButRedisItsOwn) {
   for (const std::string_view name : RuleNames()) {
-    for (size_t i = 0; i < kBugs; ++i) {
+    for (size_t i = 0; i < kCount<Bug>; ++i) {
       const Bug bug = static_cast<Bug>(i);
       Rules rules = RulesNamed(name);
       const bool released = InfoOf(bug).name[0] == 'R' || InfoOf(bug).name[0] == 'V';
       EXPECT_TRUE(!rules.bugs.Has(bug) || (name.starts_with("redis") && released))
           << InfoOf(bug).name;
-      const Bug next = static_cast<Bug>((i + 1) % kBugs);
+      const Bug next = static_cast<Bug>((i + 1) % kCount<Bug>);
       const bool had_next = rules.bugs.Has(next);
       Plant(bug, &rules);
       EXPECT_TRUE(rules.bugs.Has(bug));

@@ -17,10 +17,10 @@ std::string NameOf(NodeKey key) { return key == kSubject ? "the-subject" : "the-
 
 TEST(EventTextTest, EveryTypeHasItsOwnSentence) {
   std::set<std::string> texts;
-  for (size_t i = 0; i < kEventTypes; ++i) {
+  for (size_t i = 0; i < kCount<EventType>; ++i) {
     const auto type = static_cast<EventType>(i);
     const std::string text = EventText({.type = type, .subject = kSubject}, NameOf);
-    EXPECT_FALSE(text.empty()) << EventTypeName(type);
+    EXPECT_FALSE(text.empty()) << NameOf(type);
     EXPECT_TRUE(texts.insert(text).second) << text;
   }
 }

@@ -45,7 +45,7 @@ class MirrorTest : public testing::Test {
     Mirror(ParseView(WithIds(text)).value(), 0, &s_, &events);
     s_.peers.CheckInvariants();
     std::vector<std::string_view> names(events.size());
-    std::ranges::transform(events, names.begin(), EventTypeName, &Event::type);
+    std::ranges::transform(events, names.begin(), NameOf<'-', EventType>, &Event::type);
     return names;
   }
 
