@@ -4,7 +4,7 @@
 #include <utility>
 
 #include "core/base/integer_text.h"
-#include "core/base/sha256.h"
+#include "core/base/sha.h"
 #include "core/base/strings.h"
 #include "core/bus/types.h"
 #include "core/cluster/text/ip_literal.h"

@@ -6,7 +6,7 @@
 #include <utility>
 
 #include "core/base/check.h"
-#include "core/base/sha1.h"
+#include "core/base/sha.h"
 #include "core/resp/double_text.h"
 #include "core/scripting/lua_state.h"
 #include "core/scripting/replies.h"

@@ -5,7 +5,7 @@
 
 #include "absl/strings/str_cat.h"
 #include "core/base/integer_text.h"
-#include "core/base/sha1.h"
+#include "core/base/sha.h"
 #include "core/base/strings.h"
 #include "core/storage/append_only_file.h"
 #include "core/storage/snapshot_header.h"

@@ -4,7 +4,7 @@
 #include <span>
 
 #include "core/base/integer_text.h"
-#include "core/base/sha1.h"
+#include "core/base/sha.h"
 #include "core/persistence/rdb_file.h"
 
 namespace gossamer {

@@ -8,7 +8,7 @@
 #include <utility>
 #include <vector>
 
-#include "core/base/sha256.h"
+#include "core/base/sha.h"
 #include "core/reconcile/job.h"
 #include "tools/gossamer_reconcile/connections.h"
 #include "tools/gossamer_reconcile/pod_api.h"

@@ -113,7 +113,7 @@ MAX_FOLDER_FILES = 48
 FOREIGN_CORE = ("absl/",)
 FOREIGN_SIM = FOREIGN_CORE + ("yaml-cpp/", "nlohmann/", "google/protobuf/")
 # Headers that one folder alone may include.
-FOREIGN_ALONE = {"core/scripting": ("lua5.1/",), "core/persistence": ("lz4frame.h", "zstd.h")}
+FOREIGN_ALONE = {"core/base": ("openssl/sha.h",), "core/scripting": ("lua5.1/",), "core/persistence": ("lz4frame.h", "zstd.h")}
 # Part of the C++ library for our purposes.
 STANDARD_WITH_EXTENSION = ("immintrin.h", "xmmintrin.h", "emmintrin.h", "nmmintrin.h", "arm_neon.h")
 

@@ -6,7 +6,7 @@
 #include "absl/strings/escaping.h"
 #include "core/base/check.h"
 #include "core/base/quoted_words.h"
-#include "core/base/sha256.h"
+#include "core/base/sha.h"
 #include "core/base/strings.h"
 #include "core/base/words.h"
 

@@ -4,7 +4,7 @@
 #include <span>
 #include <string>
 
-#include "core/base/sha1.h"
+#include "core/base/sha.h"
 #include "core/base/strings.h"
 #include "core/commands/dispatch/call.h"
 #include "core/commands/dispatch/help.h"

@@ -6,7 +6,7 @@
 #ifndef GOSSAMER_CORE_COMMANDS_UTIL_DATA_DIGEST_H_
 #define GOSSAMER_CORE_COMMANDS_UTIL_DATA_DIGEST_H_
 
-#include "core/base/sha1.h"
+#include "core/base/sha.h"
 #include "core/keyspace/keyspace.h"
 
 namespace gossamer {

@@ -2,7 +2,7 @@
 
 #include <utility>
 
-#include "core/base/sha1.h"
+#include "core/base/sha.h"
 #include "core/storage/snapshot_header.h"
 
 namespace gossamer::sim {

@@ -3,7 +3,7 @@
 #include <string_view>
 #include <vector>
 
-#include "core/base/sha256.h"
+#include "core/base/sha.h"
 #include "core/base/strings.h"
 #include "gmock/gmock.h"
 #include "gtest/gtest.h"

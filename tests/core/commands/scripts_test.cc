@@ -5,7 +5,7 @@
 #include <vector>
 
 #include "core/base/quoted_words.h"
-#include "core/base/sha1.h"
+#include "core/base/sha.h"
 #include "core/commands/dispatch/dump_loader.h"
 #include "core/commands/state/script_cache.h"
 #include "tests/core/commands/command_rig.h"

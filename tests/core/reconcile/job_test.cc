@@ -6,7 +6,7 @@
 #include <optional>
 #include <string>
 
-#include "core/base/sha256.h"
+#include "core/base/sha.h"
 #include "tests/core/reconcile/three_shards.h"
 
 namespace gossamer::reconcile {

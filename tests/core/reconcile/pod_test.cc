@@ -8,7 +8,7 @@
 #include <string>
 #include <vector>
 
-#include "core/base/sha256.h"
+#include "core/base/sha.h"
 #include "tests/core/reconcile/three_shards.h"
 
 namespace gossamer::reconcile {

@@ -4,7 +4,7 @@
 #include <memory>
 #include <utility>
 
-#include "core/base/sha256.h"
+#include "core/base/sha.h"
 #include "sim/inventory/describe/node_contents.h"
 
 namespace gossamer::tool {

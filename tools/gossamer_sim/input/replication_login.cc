@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-#include "core/base/sha256.h"
+#include "core/base/sha.h"
 #include "sim/inventory/describe/node_report.h"
 
 namespace gossamer::tool {

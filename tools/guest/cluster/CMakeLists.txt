@@ -33,7 +33,7 @@ if(TARGET gossamer_guest)
     stored_values.cc stored_values.h
     unsupported.cc unsupported.h
     programs.cc)
-  target_link_libraries(gossamer_guest_cluster PUBLIC gossamer_guest PRIVATE OpenSSL::Crypto)
+  target_link_libraries(gossamer_guest_cluster PUBLIC gossamer_guest)
 else()
   target_sources(gossamer_guest_cluster PRIVATE no_programs.cc)
 endif()

@@ -1,7 +1,5 @@
 #include "tools/guest/cluster/binary.h"
 
-#include <openssl/sha.h>
-
 #include <algorithm>
 #include <cstddef>
 #include <filesystem>
@@ -9,7 +7,7 @@
 #include <sstream>
 #include <utility>
 
-#include "absl/strings/escaping.h"
+#include "core/base/sha.h"
 #include "core/base/strings.h"
 #include "core/base/words.h"
 #include "core/config/directives.h"
@@ -20,13 +18,6 @@
 
 namespace gossamer::guest {
 namespace {
-
-std::string Sha256(const std::string& bytes) {
-  std::string hash(SHA256_DIGEST_LENGTH, '\0');
-  SHA256(reinterpret_cast<const unsigned char*>(bytes.data()), bytes.size(),
-         reinterpret_cast<unsigned char*>(hash.data()));
-  return absl::BytesToHexString(hash);
-}
 
 // A linker may store a string as the end of a longer one.
 std::string ConstantsIn(std::string_view bytes) {
@@ -54,7 +45,7 @@ absl::StatusOr<Binary> LoadBinary(const real::Program& program) {
   if (!(bytes << std::ifstream(file, std::ios::binary).rdbuf())) {
     return absl::InvalidArgumentError("cannot read " + file);
   }
-  return Binary{program, *executable, file, ConstantsIn(bytes.str()), Sha256(bytes.str())};
+  return Binary{program, *executable, file, ConstantsIn(bytes.str()), Sha256Text(bytes.str())};
 }
 
 }  // namespace
