@@ -3,6 +3,10 @@
 // A control byte n below 32 is followed by n + 1 literal bytes. Any other starts a back reference:
 // 3 bits of the length minus 2, and 5 bits of the distance minus 1. SOURCE: Valkey 9.1, lzf_d.c
 // lzf_decompress(). Thread safety: pure functions.
+//
+// This is not Debian's liblzf 3.6, which expands more slowly: JSON of 1 kB takes 1.5 times as long,
+// and of 64 kB 1.9 times (g++ -O3, x86-64). Its compressor is mostly faster, but reads an
+// uninitialized table, so that a simulation might not repeat.
 #ifndef GOSSAMER_CORE_PERSISTENCE_LZF_H_
 #define GOSSAMER_CORE_PERSISTENCE_LZF_H_
 

@@ -1,5 +1,6 @@
-// Searches the index that MkDocs has written. MkDocs' own search needs a web server, and splits
-// names such as sync-restart-alone into words.
+// Searches the index that MkDocs has written. MkDocs' own search needs a web server: it starts a
+// Worker and fetches the index, and Chromium allows neither to a page that was opened from a file.
+// It also splits names such as sync-restart-alone into words.
 "use strict";
 
 const MAX_RESULTS = 30;
