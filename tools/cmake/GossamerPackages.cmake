@@ -33,7 +33,7 @@ set(CPACK_DEBIAN_DEVELOPMENT_PACKAGE_SECTION libdevel)
 set(CPACK_DEBIAN_DEVELOPMENT_DESCRIPTION "Valkey-compatible cluster core and simulator, libraries and headers
  For find_package(gossamer): the layers of the cluster core and of the simulator as static libraries.")
 set(CPACK_DEBIAN_DEVELOPMENT_PACKAGE_DEPENDS
-  "libabsl-dev, liblua5.1-0-dev, liblz4-dev, nlohmann-json3-dev, libyaml-cpp-dev, libzstd-dev")
+  "libabsl-dev, liblua5.1-0-dev, liblz4-dev, libssl-dev, nlohmann-json3-dev, libyaml-cpp-dev, libzstd-dev")
 set(CPACK_DEBIAN_SERVER_PACKAGE_NAME gossamer-server)
 set(CPACK_DEBIAN_SERVER_PACKAGE_SECTION database)
 set(CPACK_DEBIAN_SERVER_DESCRIPTION "Valkey-compatible in-memory data store, standalone or clustered
