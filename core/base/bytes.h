@@ -5,6 +5,7 @@
 #ifndef GOSSAMER_CORE_BASE_BYTES_H_
 #define GOSSAMER_CORE_BASE_BYTES_H_
 
+#include <bit>
 #include <cstddef>
 #include <cstdint>
 #include <cstring>
@@ -25,23 +26,23 @@ inline uint16_t LoadBig16(const uint8_t* p) { return static_cast<uint16_t>((p[0]
 inline uint32_t LoadBig32(const uint8_t* p) {
   uint32_t v;
   std::memcpy(&v, p, 4);
-  return __builtin_bswap32(v);
+  return std::byteswap(v);
 }
 inline uint64_t LoadBig64(const uint8_t* p) {
   uint64_t v;
   std::memcpy(&v, p, 8);
-  return __builtin_bswap64(v);
+  return std::byteswap(v);
 }
 inline void StoreBig16(uint8_t* p, uint16_t v) {
   p[0] = static_cast<uint8_t>(v >> 8);
   p[1] = static_cast<uint8_t>(v);
 }
 inline void StoreBig32(uint8_t* p, uint32_t v) {
-  v = __builtin_bswap32(v);
+  v = std::byteswap(v);
   std::memcpy(p, &v, 4);
 }
 inline void StoreBig64(uint8_t* p, uint64_t v) {
-  v = __builtin_bswap64(v);
+  v = std::byteswap(v);
   std::memcpy(p, &v, 8);
 }
 

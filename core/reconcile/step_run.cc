@@ -14,10 +14,6 @@ constexpr int kPromotionPolls = 60;
 constexpr Duration kMigrateTimeout = Seconds(60);
 constexpr int64_t kOptionalAttempts = 3;
 
-bool Mentions(std::string_view text, std::string_view part) {
-  return text.find(part) != std::string_view::npos;
-}
-
 // The values may ask for a single copy or a small cluster. SOURCE: tools/manual/server/cluster.md.
 bool IsWantedRisk(std::string_view reason) {
   // Release 0.5.0 has no codes, and its wording can no longer change.
@@ -38,13 +34,13 @@ bool IsHarmless(const Command& command, const std::string& error) {
 // Returns why a reply that is no error ends the command's sequence, or an empty string.
 std::string Objection(const Command& command, const resp::Reply& reply) {
   if (command.kind == Command::Kind::kCheckNoWrites &&
-      !Mentions(reply.text, "rdb_changes_since_last_save:0\r"))
+      !reply.text.contains("rdb_changes_since_last_save:0\r"))
     return "has accepted a write";
   if (command.kind == Command::Kind::kCheckStaying && !reply.items.empty() &&
       reply.items.back().text == kTerminatingPriority)
     return "its pod is terminating";
   if (command.kind == Command::Kind::kCheckForgotten &&
-      Mentions("\n" + reply.text, "\n" + command.arguments[0]))
+      ("\n" + reply.text).contains("\n" + command.arguments[0]))
     return "still knows " + command.arguments[0];
   return "";
 }

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <array>
+#include <chrono>
 #include <utility>
 
 #include "absl/strings/str_cat.h"
@@ -19,39 +20,16 @@ using absl::StrCat;
 // So much text waits for one node before it is handed over.
 constexpr size_t kMaxText = 16 << 10;
 
-struct Date {
-  int64_t year = 0;
-  int month = 0;  // from 0
-  int day = 0;
-};
-
-bool IsLeap(int64_t year) { return (year % 4 == 0 && year % 100 != 0) || year % 400 == 0; }
-
-// Returns the date `days` after 1970-01-01. It counts from there: runs are short and the epoch is
-// near.
-Date DateOf(int64_t days) {
-  constexpr std::array<int, 12> kDays = {31, 28, 31, 30, 31, 30, 31, 31, 30, 31, 30, 31};
-  Date date{1970, 0, 0};
-  while (days >= (IsLeap(date.year) ? 366 : 365)) days -= IsLeap(date.year++) ? 366 : 365;
-  for (;; ++date.month) {
-    const int length =
-        kDays[static_cast<size_t>(date.month)] + (date.month == 1 && IsLeap(date.year) ? 1 : 0);
-    if (days < length) break;
-    days -= length;
-  }
-  date.day = static_cast<int>(days) + 1;
-  return date;
-}
-
 // Returns "01 Jan 2026 00:00:15.712".
 std::string TimeOf(Instant at) {
   constexpr std::array<const char*, 12> kMonths = {"Jan", "Feb", "Mar", "Apr", "May", "Jun",
                                                    "Jul", "Aug", "Sep", "Oct", "Nov", "Dec"};
   const int64_t ms = (kWallEpoch.us + at.us) / 1000;
   const int64_t seconds = ms / 1000;
-  const Date date = DateOf(seconds / 86400);
-  return absl::StrFormat("%02d %s %d %02d:%02d:%02d.%03d", date.day,
-                         kMonths[static_cast<size_t>(date.month)], date.year, seconds / 3600 % 24,
+  const std::chrono::year_month_day date =
+      std::chrono::sys_days(std::chrono::days(seconds / 86400));
+  return absl::StrFormat("%02d %s %d %02d:%02d:%02d.%03d", unsigned{date.day()},
+                         kMonths[unsigned{date.month()} - 1], int{date.year()}, seconds / 3600 % 24,
                          seconds / 60 % 60, seconds % 60, ms % 1000);
 }
 

@@ -9,26 +9,15 @@
 #include "sim/scenario/types/moment_names.h"
 
 namespace gossamer::tool {
-namespace {
-
-bool EndsWith(std::string_view text, std::string_view end) {
-  return text.size() >= end.size() && text.substr(text.size() - end.size()) == end;
-}
-
-bool Has(std::string_view text, std::string_view part) {
-  return text.find(part) != std::string_view::npos;
-}
-
-}  // namespace
 
 FigureUnit UnitOf(std::string_view name) {
-  if (EndsWith(name, "_us")) return FigureUnit::kMicros;
-  if (Has(name, "percent")) return FigureUnit::kPercent;
-  return Has(name, "_per_s") ? FigureUnit::kRate : FigureUnit::kCount;
+  if (name.ends_with("_us")) return FigureUnit::kMicros;
+  if (name.contains("percent")) return FigureUnit::kPercent;
+  return name.contains("_per_s") ? FigureUnit::kRate : FigureUnit::kCount;
 }
 
 std::string_view WithoutUnit(std::string_view name) {
-  return EndsWith(name, "_us") ? name.substr(0, name.size() - 3) : name;
+  return name.ends_with("_us") ? name.substr(0, name.size() - 3) : name;
 }
 
 namespace {
@@ -98,7 +87,7 @@ std::string SweepFigure::UnitText() const {
     case FigureUnit::kPercent:
       return "%";
     case FigureUnit::kRate:
-      return Has(first, "bytes") ? "bytes/s" : Has(first, "messages") ? "messages/s" : "/s";
+      return first.contains("bytes") ? "bytes/s" : first.contains("messages") ? "messages/s" : "/s";
     case FigureUnit::kCount:
       break;
   }

@@ -2,6 +2,7 @@
 // keysCommand().
 #include <algorithm>
 #include <array>
+#include <bit>
 #include <memory>
 #include <optional>
 #include <string>
@@ -31,7 +32,7 @@ uint64_t ReverseBits(uint64_t bits) {
   bits = (bits & 0x5555555555555555u) << 1 | (bits >> 1 & 0x5555555555555555u);
   bits = (bits & 0x3333333333333333u) << 2 | (bits >> 2 & 0x3333333333333333u);
   bits = (bits & 0x0f0f0f0f0f0f0f0fu) << 4 | (bits >> 4 & 0x0f0f0f0f0f0f0f0fu);
-  return __builtin_bswap64(bits);
+  return std::byteswap(bits);
 }
 
 uint64_t CursorOf(const Keyspace& keys, KeyPosition position) {

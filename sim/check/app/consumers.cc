@@ -215,18 +215,14 @@ class SubscriptionJudge {
   const Circumstances& run_;
 };
 
-void Append(const std::vector<Instant>& from, std::vector<Instant>* to) {
-  to->insert(to->end(), from.begin(), from.end());
-}
-
 }  // namespace
 
 Messages::Messages(std::span<const CopyLog> copies) {
   for (const CopyLog& copy : copies) {
     for (const Source& one : copy.sources) {
       Source& all = sources_[one.key];
-      Append(one.added, &all.added);
-      if (!one.key.is_subscription()) Append(one.received, &all.received);
+      all.added.append_range(one.added);
+      if (!one.key.is_subscription()) all.received.append_range(one.received);
       all.scripted_at = std::max(all.scripted_at, one.scripted_at);
       all.changed_at = std::max(all.changed_at, one.changed_at);
     }
@@ -243,7 +239,7 @@ Source Messages::For(const SourceKey& key) const {
   for (auto one = sources_.lower_bound({Kind::kChannel, ""});
        key.kind == Kind::kPattern && one != sources_.end() && one->first.kind == Kind::kChannel;
        ++one) {
-    if (GlobMatches(key.name, one->first.name)) Append(one->second.added, &found.added);
+    if (GlobMatches(key.name, one->first.name)) found.added.append_range(one->second.added);
   }
   std::ranges::sort(found.added);
   std::ranges::sort(found.received);

@@ -41,20 +41,20 @@ class CheckReader {
 
   void Run(const Lines& lines) {
     for (const NumberedLine& line : lines) {
-      if (Contains(line.text, "Performing Cluster Check")) {
+      if (line.text.contains("Performing Cluster Check")) {
         EndCheck();
         has_heading_ = true;
       }
-      if (Contains(line.text, " has slots in ")) {
+      if (line.text.contains(" has slots in ")) {
         ReadWarning(line);
-      } else if (!ended_ || Contains(line.text, "M: ") || Contains(line.text, "S: ")) {
+      } else if (!ended_ || line.text.contains("M: ") || line.text.contains("S: ")) {
         ReadEntries(line);
       }
-      if (Contains(line.text, " agree about ")) shows_end_ = true;
-      if (!ended_ && Contains(line.text, "ll 16384 slots")) {
+      if (line.text.contains(" agree about ")) shows_end_ = true;
+      if (!ended_ && line.text.contains("ll 16384 slots")) {
         check_.last_line = line.number;
         ended_ = shows_end_ = true;
-        covered_ = !Contains(line.text, "Not all");
+        covered_ = !line.text.contains("Not all");
       }
     }
     EndCheck();
@@ -69,7 +69,7 @@ class CheckReader {
       if (IsOneOf(words[i], {"M:", "S:"}) && !next.empty()) {
         const std::string_view address =
             i + 2 < words.size() && !words[i + 2].starts_with("slots:") ? words[i + 2] : "";
-        if (!Contains(address, ":") && !NodeName::Parse(next) && !next.ends_with("...")) continue;
+        if (!address.contains(":") && !NodeName::Parse(next) && !next.ends_with("...")) continue;
         AddEntry(line.number, words[i] == "M:", next, IsEllipsis(address) ? "" : address);
       } else if (check_.nodes.empty() || ended_) {
         continue;
@@ -133,7 +133,7 @@ class CheckReader {
     const std::string_view text = line.text;
     const std::string_view before = text.substr(0, text.find(" has slots in "));
     const std::string_view after = text.substr(before.size());
-    const std::string warning(text.substr(Contains(before, "[WARN") ? before.find("[WARN") : 0));
+    const std::string warning(text.substr(before.contains("[WARN") ? before.find("[WARN") : 0));
     const auto node = by_address_.find(before.substr(before.rfind(' ') + 1));
     const bool known = node != by_address_.end() && node->second.size() == 1;
     const bool importing = after.starts_with(" has slots in importing");

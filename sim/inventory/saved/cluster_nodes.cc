@@ -67,7 +67,7 @@ size_t FindLinkField(Fields words) {
   bool elided = false;
   for (size_t i = kPrimaryField + 1; i < std::min(words.size(), kLinkField + 1); ++i) {
     if (IsLinkState(words[i])) {
-      const bool addressed = Contains(words[1], ":") || IsNumber(words[i - 1]);
+      const bool addressed = words[1].contains(":") || IsNumber(words[i - 1]);
       return addressed && (i == kLinkField || elided) ? i : 0;
     }
     elided |= IsEllipsis(words[i]);
@@ -111,9 +111,9 @@ ListedNode TakeNode(size_t link, Fields* words) {
   node.link = all[link];
   for (*words = all.subspan(link + 1); !words->empty(); *words = words->subspan(1)) {
     const std::string_view word = words->front();
-    const bool open = Contains(word, "->-") || Contains(word, "-<-");
+    const bool open = word.contains("->-") || word.contains("-<-");
     const std::string_view slots = open ? word : Trim(word, "[])};");
-    const bool numeric = IsNumber(slots.substr(0, 1)) && !Contains(word, ":");
+    const bool numeric = IsNumber(slots.substr(0, 1)) && !word.contains(":");
     if ((!open && !numeric) || FindLinkField(*words) != 0 || BeginsLikeNode(*words, false)) break;
     node.slots.emplace_back(slots);
   }
@@ -131,7 +131,7 @@ ListedNode ShortenedNode(Fields words) {
   for (const std::string_view word : rest) {
     if (IsLinkState(word)) node.link = word;
     // A single number could also be a time or an epoch.
-    if (!IsReplica(node) && Contains(word, "-") && IsSlotRange(word)) node.slots.emplace_back(word);
+    if (!IsReplica(node) && word.contains("-") && IsSlotRange(word)) node.slots.emplace_back(word);
   }
   return node;
 }
@@ -144,7 +144,7 @@ Refusal InvalidLine(size_t number, Fields words) {
 
 // Gives a blank ID to a node line whose poster has removed that column.
 Words WithIdColumn(Words words) {
-  if (words.size() < 2 || !Contains(words[0], ":") || !IsFlagList(words[1])) return words;
+  if (words.size() < 2 || !words[0].contains(":") || !IsFlagList(words[1])) return words;
   words.insert(words.begin(), "x");
   if (FindLinkField(words) == 0) words.erase(words.begin());
   return words;

@@ -43,17 +43,17 @@ ServerFields InfoFieldsOf(std::string_view line) {
     if (name.empty()) continue;
     // A bullet or the prefix of a log does not end like a word of a sentence.
     const bool leads = i == 0 || words[i - 1].ends_with(':') || IsOneOf(words[i - 1], {"|", "#"}) ||
-                       (Contains(name, "_") && !absl::ascii_islower(words[i - 1].back()));
+                       (name.contains("_") && !absl::ascii_islower(words[i - 1].back()));
     // Markdown joins the lines of a reply, but a sentence that quotes one field is no reply.
     const bool joined =
-        !fields.empty() || (i + 1 < words.size() && Contains(InfoFieldName(words[i + 1]), "_"));
+        !fields.empty() || (i + 1 < words.size() && InfoFieldName(words[i + 1]).contains("_"));
     if (!leads && !joined) continue;
     std::string value(words[i].substr(name.size() + 1));
     if (name.starts_with("cluster_")) {
-      const bool spaced = value.empty() && i + 1 < words.size() && !Contains(words[i + 1], ":");
+      const bool spaced = value.empty() && i + 1 < words.size() && !words[i + 1].contains(":");
       value = std::string(Trim(spaced ? words[++i] : value, ".,;'`"));
     }
-    while (name == "os" && i + 1 < words.size() && !Contains(words[i + 1], ":")) {
+    while (name == "os" && i + 1 < words.size() && !words[i + 1].contains(":")) {
       value += " " + std::string(words[++i]);
     }
     AddInfoField(name, value, &fields);
@@ -154,7 +154,7 @@ size_t AddInfoReplies(const Lines& lines, const std::vector<Listing>& listings,
     const bool has_state =
         reply.fields.contains("cluster_state") || reply.fields.contains("cluster_slots_assigned");
     for (const auto& [name, value] : reply.fields) {
-      const bool of_cluster = has_state && Contains(name, "cluster_") &&
+      const bool of_cluster = has_state && name.contains("cluster_") &&
                               !IsOneOf(name, {"cluster_enabled", "cluster_connections"});
       (of_cluster ? cluster_info : info).emplace(name, value);
     }

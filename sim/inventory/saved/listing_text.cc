@@ -25,7 +25,7 @@ std::string ReadableHost(const AddressParts& parts) {
   }
   const bool fits = parts.host.size() < IpText::kBytes && IsPlainIp(parts.host);
   // A scenario would read the mask ${IP} as a variable.
-  return fits && !Contains(parts.host, "${") ? std::string(parts.host) : AsHostName(parts.host);
+  return fits && !parts.host.contains("${") ? std::string(parts.host) : AsHostName(parts.host);
 }
 
 std::string ReadableAddress(std::string_view address) {

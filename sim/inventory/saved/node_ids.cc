@@ -61,7 +61,7 @@ class IdTable {
 
   std::string Complete(const std::string& id) {
     if (NodeName::Parse(id)) {
-      if (Contains(id, "xxxx")) placeholders_.insert(id);
+      if (id.contains("xxxx")) placeholders_.insert(id);
       return id;
     }
     std::string longest = LongestForm(id);

@@ -19,8 +19,6 @@ uint64_t SlotCountOf(std::string_view range) {
 
 }  // namespace
 
-bool Contains(std::string_view text, std::string_view part) { return text.find(part) != text.npos; }
-
 bool IsOneOf(std::string_view word, std::initializer_list<std::string_view> words) {
   return std::ranges::find(words, word) != words.end();
 }
@@ -49,10 +47,10 @@ bool IsEllipsis(std::string_view word) { return word.size() > 2 && Trim(word, ".
 
 bool IsLoopback(std::string_view host) { return IsOneOf(host, {"127.0.0.1", "::1", "localhost"}); }
 
-bool IsMyself(const ListedNode& node) { return Contains(node.flags, "myself"); }
+bool IsMyself(const ListedNode& node) { return node.flags.contains("myself"); }
 
 bool IsReplica(const ListedNode& node) {
-  return Contains(node.flags, "slave") || Contains(node.flags, "replica");
+  return node.flags.contains("slave") || node.flags.contains("replica");
 }
 
 bool ListsAllSlots(const Listing& listing) {

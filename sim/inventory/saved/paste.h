@@ -59,7 +59,6 @@ struct Listing {
   std::vector<std::string> warnings;  // of a check; the nodes have them as open slots
 };
 
-bool Contains(std::string_view text, std::string_view part);
 bool IsOneOf(std::string_view word, std::initializer_list<std::string_view> words);
 std::string_view Trim(std::string_view text, std::string_view characters);
 bool IsNumber(std::string_view word);

@@ -17,7 +17,7 @@ bool IsNotice(std::string_view line) {
 bool TakeAddress(std::string_view word, Prompt* prompt) {
   const AddressParts parts = SplitAddress(Trim(word, ":>"));
   // The test of the host rules out times of day and the fields of INFO.
-  const bool named = word.ends_with('>') || word.ends_with(':') || Contains(parts.host, ".");
+  const bool named = word.ends_with('>') || word.ends_with(':') || parts.host.contains(".");
   if (!named || !IsNumber(parts.port) || Trim(parts.host, "0123456789:").empty()) return false;
   prompt->host = parts.host;
   prompt->port = parts.port;
@@ -45,11 +45,11 @@ Prompt ReadPrompt(std::string_view line) {
   constexpr size_t kMaxHeadingWords = 2;
   Prompt prompt;
   const Words words = SplitWords(line, " =#*|");
-  if (Contains(line, "-cli ")) {
+  if (line.contains("-cli ")) {
     prompt = ReadCommandLine(words);
   } else if (!words.empty() && words[0].ends_with('>')) {
     TakeAddress(words[0], &prompt);
-  } else if (!words.empty() && words.size() <= kMaxHeadingWords && !Contains(line, "_")) {
+  } else if (!words.empty() && words.size() <= kMaxHeadingWords && !line.contains("_")) {
     TakeAddress(words.back(), &prompt);
   }
   const size_t command = std::min(Lower(line).rfind("nodes"), line.size());

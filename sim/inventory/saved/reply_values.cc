@@ -40,7 +40,7 @@ bool ReplyValues::Fill(size_t ahead) {
   while (values_.size() <= ahead && next_line_ < lines_.size()) {
     const NumberedLine& line = lines_[next_line_++];
     // The slots at the end of a node line could pass for the beginning of CLUSTER SLOTS.
-    const bool other = Contains(line.text, "connected") || Contains(line.text, "-cli ");
+    const bool other = line.text.contains("connected") || line.text.contains("-cli ");
     for (const std::string_view text : other ? Words{kNoValue} : ValuesOfLine(line.text)) {
       values_.push_back({line.number, text});
     }

@@ -46,8 +46,9 @@ std::string WithoutBold(std::string_view line) {
       const char before = i == 0 ? ' ' : line[i - 1];
       const char after = i + 2 == line.size() ? ' ' : line[i + 2];
       const bool opens =
-          Contains(" :,", {&before, 1}) && (absl::ascii_isalnum(after) || after == '[');
-      const bool closes = Contains(" ,", {&after, 1}) && !Contains(" *.:", {&before, 1});
+          std::string_view(" :,").contains(before) && (absl::ascii_isalnum(after) || after == '[');
+      const bool closes =
+          std::string_view(" ,").contains(after) && !std::string_view(" *.:").contains(before);
       if (opens || closes) {
         ++i;
         continue;
@@ -91,7 +92,7 @@ std::string_view ErrorIn(std::string_view line) {
   for (const std::string_view reply :
        {"CLUSTERDOWN The cluster is down and only accepts read commands",
         "CLUSTERDOWN The cluster is down", "CLUSTERDOWN Hash slot not served"}) {
-    if (Contains(line, reply)) return reply;
+    if (line.contains(reply)) return reply;
   }
   const size_t begin = std::min(line.find("[ERR] "), line.find("Could not connect to "));
   return begin == line.npos ? "" : line.substr(begin, line.find('"', begin) - begin);
@@ -105,13 +106,13 @@ NumberedLine StopOfCreation(const Lines& lines) {
   for (const NumberedLine& line : lines) {
     const std::string& text = line.text;
     const size_t error = std::min(text.find("ERR "), text.find("*** Aborting"));
-    if (Contains(text, "hash slots allocation") || Contains(text, "Can I set the above")) {
+    if (text.contains("hash slots allocation") || text.contains("Can I set the above")) {
       stop = {0, ""};
       planned = true;
-    } else if (Contains(text, "Performing Cluster Check")) {
+    } else if (text.contains("Performing Cluster Check")) {
       stop = {0, ""};
       planned = false;
-    } else if (Contains(text, kJoining)) {
+    } else if (text.contains(kJoining)) {
       stop = {line.number, kJoining};
       planned = false;
     } else if (planned && error != text.npos) {
@@ -392,7 +393,7 @@ class OutputReader {
     };
     // The check before `--cluster rebalance` prints only its verdicts.
     const auto is_verdict = [](const NumberedLine& line) {
-      return Contains(line.text, "All 16384 slots covered");
+      return line.text.contains("All 16384 slots covered");
     };
     if (!sources_.anonymous_reports.empty() || std::ranges::any_of(lines_, is_verdict) ||
         std::ranges::any_of(sources_.reported_errors, of_cluster)) {
@@ -403,7 +404,7 @@ class OutputReader {
         "output of --cluster check";
     for (const NumberedLine& line : lines_) {
       // A command line is not the cause, and it can contain a password.
-      if (Contains(line.text, "-cli ") || Contains(line.text, "> ") ||
+      if (line.text.contains("-cli ") || line.text.contains("> ") ||
           line.text.starts_with("Warning:")) {
         continue;
       }

@@ -11,7 +11,7 @@ namespace {
 // No sum of such lengths overflows before the bytes that announce them would fill a disk.
 constexpr int64_t kMaxLength = int64_t{1} << 31;
 
-bool IsOneOf(char type, std::string_view types) { return types.find(type) != std::string::npos; }
+using std::literals::string_view_literals::operator""sv;
 
 }  // namespace
 
@@ -50,22 +50,22 @@ bool ReplyScanner::TakeLine() {
   const std::string_view rest = std::string_view(line_).substr(1);
   // Only the value that follows the attributes is left.
   if (reply_.type == 0 || (reply_.type == '|' && values_left_ == 1))
-    reply_ = {.type = type, .is_null = type == '_' || (IsOneOf(type, "$*") && rest == "-1")};
-  reply_.has_error = reply_.has_error || IsOneOf(type, "-!");
-  if (IsOneOf(type, "+-:_#,(")) {
+    reply_ = {.type = type, .is_null = type == '_' || ("$*"sv.contains(type) && rest == "-1")};
+  reply_.has_error = reply_.has_error || "-!"sv.contains(type);
+  if ("+-:_#,("sv.contains(type)) {
     Keep(rest);
     if (type != '_') ++reply_.values;
     --values_left_;
     return true;
   }
   const std::optional<int64_t> length = ParseInteger(rest);
-  if (!IsOneOf(type, "$=!*~>%|") || !length || *length < -1 || *length > kMaxLength) return false;
+  if (!"$=!*~>%|"sv.contains(type) || !length || *length < -1 || *length > kMaxLength) return false;
   const auto count = static_cast<uint64_t>(std::max<int64_t>(*length, 0));
-  if (IsOneOf(type, "$=!") && *length >= 0) {
+  if ("$=!"sv.contains(type) && *length >= 0) {
     string_bytes_left_ = count + 2;
     return true;
   }
-  values_left_ += IsOneOf(type, "%|") ? 2 * count : count;
+  values_left_ += "%|"sv.contains(type) ? 2 * count : count;
   // Attributes are no value of their own.
   if (type != '|') --values_left_;
   return true;

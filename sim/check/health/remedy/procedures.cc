@@ -16,13 +16,9 @@ namespace {
 
 constexpr char kMinimum[] = "min-replicas-to-write";
 
-void Append(const Script& lines, Script* script) {
-  script->insert(script->end(), lines.begin(), lines.end());
-}
-
 void AddRun(const Script& commands, Runbook* out, std::string text = "Run") {
   out->blocks.push_back({Block::Kind::kRun, std::move(text), commands});
-  Append(commands, &out->commands);
+  out->commands.append_range(commands);
 }
 
 void AddWait(const std::string& goal, Script commands, Runbook* out) {
@@ -62,7 +58,7 @@ Script UntilInSync(const ObservedCluster& cluster, Nodes replicas, size_t primar
            FieldText(SettingsOf(node), "sync-eligible") == "no";
   });
   if (cluster.nodes[primary].Info("sync_enabled") == "1" && !replicas.empty())
-    Append(UntilEach(cluster, replicas, "info", "sync_is_in_sync:1"), &script);
+    script.append_range(UntilEach(cluster, replicas, "info", "sync_is_in_sync:1"));
   return script;
 }
 
@@ -116,11 +112,11 @@ void SaveSnapshots(const ObservedCluster& cluster, const Remedy& remedy, Runbook
   Script waits;
   for (const size_t node : nodes) {
     commands.push_back(CommandOn(cluster, node, "bgsave schedule"));
-    Append(Until({absl::StrCat("[ \"$(", CommandOn(cluster, node, "lastsave"), ")\" -gt ",
-                               cluster.nodes[node].InfoNumber("rdb_last_save_time"), " ]")}),
-           &waits);
+    waits.append_range(
+        Until({absl::StrCat("[ \"$(", CommandOn(cluster, node, "lastsave"), ")\" -gt ",
+                            cluster.nodes[node].InfoNumber("rdb_last_save_time"), " ]")}));
   }
-  Append(UntilEach(cluster, nodes, "info persistence", "rdb_bgsave_in_progress:0"), &waits);
+  waits.append_range(UntilEach(cluster, nodes, "info persistence", "rdb_bgsave_in_progress:0"));
   AddRun(commands, out, "Run, and copy the snapshot to a safe place once it is written");
   AddWait("the snapshot is written", waits, out);
 }
@@ -163,10 +159,10 @@ void MeetNodes(const ObservedCluster& cluster, const Remedy& remedy, Runbook* ou
     commands.push_back(CommandAt(cluster, entry.host, entry.port,
                                  absl::StrCat("cluster meet ", ShellWord(host), " ", port,
                                               usual ? "" : absl::StrCat(" ", bus_port))));
-    Append(Until(Piped({CommandAt(cluster, entry.host, entry.port, "cluster nodes")},
-                       {"grep -vE 'handshake|disconnected'",
-                        "grep -qF " + ShellWord(absl::StrCat(" ", host, ":", port, "@"))})),
-           &waits);
+    waits.append_range(
+        Until(Piped({CommandAt(cluster, entry.host, entry.port, "cluster nodes")},
+                    {"grep -vE 'handshake|disconnected'",
+                     "grep -qF " + ShellWord(absl::StrCat(" ", host, ":", port, "@"))})));
   }
   AddRun(commands, out);
   AddWait("the nodes are connected", waits, out);
@@ -181,9 +177,8 @@ void ForgetNodes(const ObservedCluster& cluster, const Remedy& remedy, Runbook* 
   std::string patterns = "-F";
   for (const size_t node : NodesOfTargets(remedy)) {
     const std::string command = "cluster forget " + IdArgument(cluster, node);
-    Append(shortened ? Script{CommandOn(cluster, nodes.front(), command)}
-                     : CommandsOnAll(cluster, command),
-           &commands);
+    commands.append_range(shortened ? Script{CommandOn(cluster, nodes.front(), command)}
+                                    : CommandsOnAll(cluster, command));
     patterns += " -e " + IdArgument(cluster, node);
   }
   AddRun(commands, out,
@@ -198,8 +193,8 @@ void FinishMigrations(const ObservedCluster& cluster, const Remedy& remedy, Runb
   for (const Remedy::Target& target : remedy.targets) {
     const std::string open_slot = "-e '->-'" + IdArgument(cluster, target.node) + " -e '-<-'" +
                                   IdArgument(cluster, *target.primary);
-    Append(UntilEach(cluster, {*target.primary, target.node}, "cluster nodes", open_slot, 0),
-           &waits);
+    waits.append_range(
+        UntilEach(cluster, {*target.primary, target.node}, "cluster nodes", open_slot, 0));
   }
   AddWait("the slots are closed", waits, out);
 }
@@ -218,9 +213,8 @@ void ReassignSlots(const ObservedCluster& cluster, const Remedy& remedy, Runbook
   Script waits;
   for (const size_t node : remedy.claimants) {
     bumps.push_back(CommandOn(cluster, node, "cluster bumpepoch"));
-    Append(UntilEach(cluster, ReachableNodes(cluster), "cluster nodes",
-                     IdArgument(cluster, node) + "' .* connected [0-9]'"),
-           &waits);
+    waits.append_range(UntilEach(cluster, ReachableNodes(cluster), "cluster nodes",
+                                 IdArgument(cluster, node) + "' .* connected [0-9]'"));
   }
   AddRun(bumps, out);
   AddWait("all nodes list slots under the new ID", waits, out);
@@ -243,8 +237,9 @@ void FailOver(const ObservedCluster& cluster, const Remedy& remedy, Runbook* out
   Nodes replicas = target.siblings;
   replicas.push_back(*target.primary);
   Script waits;
-  for (const size_t replica : replicas) Append(UntilAllKnow(cluster, replica, target.node), &waits);
-  Append(UntilInSync(cluster, replicas, *target.primary), &waits);
+  for (const size_t replica : replicas)
+    waits.append_range(UntilAllKnow(cluster, replica, target.node));
+  waits.append_range(UntilInSync(cluster, replicas, *target.primary));
   AddWait("its shard follows it (if its log says that the failover timed out, run it again)", waits,
           out);
 }
@@ -263,8 +258,8 @@ void MoveReplicas(const ObservedCluster& cluster, const Remedy& remedy, Runbook*
     }
     commands.push_back(CommandOn(cluster, target.node,
                                  "cluster replicate " + IdArgument(cluster, *target.primary)));
-    Append(UntilInSync(cluster, {target.node}, *target.primary), &waits);
-    Append(UntilAllKnow(cluster, target.node, *target.primary), &waits);
+    waits.append_range(UntilInSync(cluster, {target.node}, *target.primary));
+    waits.append_range(UntilAllKnow(cluster, target.node, *target.primary));
   }
   if (!protect.empty())
     out->blocks.push_back({Block::Kind::kRun, "Prevent an election before the sync", protect});

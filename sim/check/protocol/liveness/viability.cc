@@ -16,10 +16,6 @@ namespace {
 // By then a primary has asked a new replica for a lease, without which that is not elected.
 constexpr Duration kLeastTimeInSync = Seconds(2);
 
-bool Includes(const std::vector<NodeIndex>& nodes, NodeIndex node) {
-  return std::ranges::find(nodes, node) != nodes.end();
-}
-
 bool KnowsAddress(const ClusterProbe& probe, NodeIndex observer, NodeIndex peer) {
   const PeerFacts& facts = probe.peers(observer)->facts(probe.peers(peer)->myself());
   return facts.address.endpoint.ip.view() == probe.info(peer)->ip;
@@ -148,7 +144,7 @@ std::vector<NodeKey> Viability::Owners(SlotSet* owned) const {
 
 bool Viability::IsSound(NodeIndex node) const {
   return probe_->live(node) && std::ranges::none_of(faults_, [node](const Incident* fault) {
-           return fault->sides.empty() && Includes(fault->victims, node);
+           return fault->sides.empty() && std::ranges::contains(fault->victims, node);
          });
 }
 
@@ -183,7 +179,7 @@ std::vector<NodeIndex> Viability::LargestGroup(const std::vector<NodeKey>& owner
   };
   std::vector<NodeIndex> best;
   for (const NodeIndex first : voters) {
-    if (Includes(best, first)) continue;
+    if (std::ranges::contains(best, first)) continue;
     std::vector<NodeIndex> group = {first};
     for (const NodeIndex voter : voters) join(voter, &group);
     if (group.size() > best.size()) best = std::move(group);
@@ -211,7 +207,8 @@ bool Viability::IsContested(NodeKey owner, const std::vector<NodeIndex>& group) 
   const Claim& claim = claims_.at(owner);
   return std::ranges::any_of(votes_, [&](const auto& entry) {
     const auto& [candidate, vote] = entry;
-    return vote.shard == claim.shard && vote.epoch >= claim.epoch && !Includes(group, candidate);
+    return vote.shard == claim.shard && vote.epoch >= claim.epoch &&
+           !std::ranges::contains(group, candidate);
   });
 }
 
@@ -238,7 +235,7 @@ Assessment Viability::Assess() const {
   result.group = LargestGroup(owners);
   size_t votes = 0;
   for (const NodeKey owner : owners) {
-    if (!Runs(owner) || !Includes(result.group, claims_.at(owner).node)) continue;
+    if (!Runs(owner) || !std::ranges::contains(result.group, claims_.at(owner).node)) continue;
     result.owners.push_back(claims_.at(owner).node);
     if (!IsContested(owner, result.group)) ++votes;
   }
@@ -255,7 +252,9 @@ Assessment Viability::Assess() const {
   }
   for (const auto& [key, claim] : claims_) {
     const NodeIndex node = claim.node;
-    if (!result.complete || !Runs(key) || !IsSound(node) || Includes(result.owners, node)) continue;
+    if (!result.complete || !Runs(key) || !IsSound(node) ||
+        std::ranges::contains(result.owners, node))
+      continue;
     const auto knows = [&](NodeIndex owner) {
       return KnowsPeer(*probe_->peers(node), probe_->peers(owner)->myself());
     };

@@ -11,12 +11,12 @@
 namespace gossamer::guest {
 namespace {
 
-bool IsOneOf(char c, std::string_view set) { return set.find(c) != std::string_view::npos; }
+using std::literals::string_view_literals::operator""sv;
 
 // Returns the longest name with which the text begins.
 std::string_view LeadingName(std::string_view text) {
   const auto is_part = [](unsigned char c) { return absl::ascii_isalnum(c) || c == '_'; };
-  if (text.empty() || IsOneOf(text[0], "0123456789")) return {};
+  if (text.empty() || "0123456789"sv.contains(text[0])) return {};
   return {text.begin(), std::ranges::find_if_not(text, is_part)};
 }
 
@@ -26,8 +26,8 @@ class Parser {
   Parser(std::string_view text, const Variables& variables) : rest_(text), variables_(variables) {}
 
   absl::StatusOr<ShellCommand> Run() {
-    if (IsOneOf('\0', rest_)) Fail("has a zero byte");
-    while (!rest_.empty() && IsOneOf(rest_.back(), "\n")) rest_.remove_suffix(1);
+    if (rest_.contains('\0')) Fail("has a zero byte");
+    while (!rest_.empty() && "\n"sv.contains(rest_.back())) rest_.remove_suffix(1);
     while (error_.empty() && !rest_.empty()) {
       if (!Skip(" ") && !Skip("\t") && !Skip("\\\n")) ReadWord();
     }
@@ -59,12 +59,12 @@ class Parser {
     has_word_ = true;
     for (const char c : text) {
       word_.text += c;
-      if (IsOneOf(c, "*?[]\\")) word_.pattern += '\\';
+      if ("*?[]\\"sv.contains(c)) word_.pattern += '\\';
       word_.pattern += c;
     }
   }
   void AddUnquoted(char c) {
-    if (!IsOneOf(c, "*?[]")) return AddQuoted({&c, 1});
+    if (!"*?[]"sv.contains(c)) return AddQuoted({&c, 1});
     has_word_ = has_wildcard_ = true;
     word_.text += c;
     word_.pattern += c;
@@ -79,7 +79,7 @@ class Parser {
     const std::string name(LeadingName(rest_));
     const bool assigns = command_.words.empty() && !name.empty() && Skip(name + "=");
     ReadTilde(assigns);
-    while (error_.empty() && !rest_.empty() && !IsOneOf(rest_.front(), " \t")) ReadPart(assigns);
+    while (error_.empty() && !rest_.empty() && !" \t"sv.contains(rest_.front())) ReadPart(assigns);
     if (!assigns) return EndWord();
     command_.assignments[name] = std::exchange(word_, {}).text;
     has_word_ = has_wildcard_ = false;
@@ -89,7 +89,8 @@ class Parser {
     if (Skip("\\\n")) return;
     const std::string_view before = rest_;
     const char c = Take();
-    if (IsOneOf(c, "|&;<>()`\n")) return NeedsShell(before.substr(0, before.find_first_not_of(c)));
+    if ("|&;<>()`\n"sv.contains(c))
+      return NeedsShell(before.substr(0, before.find_first_not_of(c)));
     if (c == '\'') return ReadSingleQuoted();
     if (c == '"') return ReadDoubleQuoted();
     if (c == '\\' && !rest_.empty()) return AddQuoted(std::string(1, Take()));
@@ -101,12 +102,12 @@ class Parser {
       return;
     }
     for (const char part : ReadExpansion(assigns))
-      !assigns&& IsOneOf(part, " \t\n") ? EndWord() : AddUnquoted(part);
+      !assigns && " \t\n"sv.contains(part) ? EndWord() : AddUnquoted(part);
   }
 
   void ReadTilde(bool assigns) {
     if (!Skip("~")) return;
-    if (!rest_.empty() && !IsOneOf(rest_.front(), assigns ? "/ \t:" : "/ \t"))
+    if (!rest_.empty() && !(assigns ? "/ \t:"sv : "/ \t"sv).contains(rest_.front()))
       return NeedsShell("~USER");
     AddQuoted(ValueOf("HOME", assigns));
   }
@@ -125,7 +126,7 @@ class Parser {
       if (Skip("\\\n")) continue;
       const char c = Take();
       if (c == '`') return NeedsShell("`");
-      const bool escapes = c == '\\' && !rest_.empty() && IsOneOf(rest_.front(), "$`\"\\");
+      const bool escapes = c == '\\' && !rest_.empty() && "$`\"\\"sv.contains(rest_.front());
       AddQuoted(c == '$' ? ReadExpansion(command_.words.empty())
                          : std::string(1, escapes ? Take() : c));
     }
@@ -139,7 +140,7 @@ class Parser {
     if (!name.empty() && (!has_braces || Skip("}"))) return ValueOf(name, assigns);
     if (has_braces) {
       NeedsShell("${" + name + std::string(rest_.substr(0, 1)));
-    } else if (!rest_.empty() && IsOneOf(rest_.front(), "(@*#?-$!0123456789")) {
+    } else if (!rest_.empty() && "(@*#?-$!0123456789"sv.contains(rest_.front())) {
       NeedsShell(std::string("$") + rest_.front());
     }
     return "$";
