@@ -21,17 +21,6 @@ size_t DecodeUtf8(std::string_view text, uint32_t* point) {
   return *point < kLeast[length] || *point > 0x10FFFF || surrogate ? 0 : length;
 }
 
-void AppendUtf8(uint32_t point, std::string* out) {
-  if (point < 0x80) {
-    *out += static_cast<char>(point);
-    return;
-  }
-  const int more = point < 0x800 ? 1 : point < 0x10000 ? 2 : 3;
-  const uint32_t lead = more == 1 ? 0xc0 : more == 2 ? 0xe0 : 0xf0;
-  *out += static_cast<char>(lead | point >> (6 * more));
-  for (int i = more - 1; i >= 0; --i) *out += static_cast<char>(0x80 | (point >> (6 * i) & 0x3f));
-}
-
 std::string EscapeBytes(std::string_view text) {
   constexpr char kHex[] = "0123456789abcdef";
   std::string out;

@@ -14,9 +14,6 @@ namespace gossamer {
 // `text` is not empty.
 size_t DecodeUtf8(std::string_view text, uint32_t* point);
 
-// Appends the bytes of a code point.
-void AppendUtf8(uint32_t point, std::string* out);
-
 // Returns the text with \xHH in place of each byte of a control character or of invalid UTF-8.
 std::string EscapeBytes(std::string_view text);
 

@@ -514,7 +514,7 @@ class Snapshot:
         self.path = (snapshots_in(path) or [path])[-1]
         place = self.path / MANIFEST
         try:
-            manifest = json.loads(place.read_text(encoding="utf-8-sig"))
+            manifest = json.loads(place.read_bytes())
             if manifest["version"] != MANIFEST_VERSION:
                 raise Failure(f"{place}: version {manifest['version']}; expected {MANIFEST_VERSION}")
             self.taken = datetime.datetime.fromisoformat(manifest["taken"])

@@ -9,6 +9,7 @@
 #include "core/base/strings.h"
 #include "core/base/words.h"
 #include "tools/gossamer_server/os/local_files.h"
+#include "tools/os/text_decoding.h"
 
 namespace gossamer::server {
 namespace {
@@ -65,8 +66,12 @@ absl::Status ApplyArguments(const std::vector<std::string>& words, HostConfig* c
 // `-` is standard input.
 absl::Status ReadConfigFile(const std::string& path, HostConfig* config) {
   if (path == "-") {
-    const std::string text{std::istreambuf_iterator<char>(std::cin), {}};
-    return ApplyConfigText(text, "standard input", LocalFiles(), config);
+    const auto text = DecodeText({std::istreambuf_iterator<char>(std::cin), {}});
+    if (!text.ok()) {
+      return absl::InvalidArgumentError("cannot read standard input: " +
+                                        std::string(text.status().message()));
+    }
+    return ApplyConfigText(*text, "standard input", LocalFiles(), config);
   }
   std::error_code ignored;
   config->file = std::filesystem::absolute(path, ignored).string();

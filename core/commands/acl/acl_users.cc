@@ -299,8 +299,6 @@ bool AclUsers::RemoveRole(std::string_view name) {
 // ---- Files ----
 
 std::string AclUsers::ReadFile(std::string_view text, std::string_view file) {
-  constexpr std::string_view kByteOrderMark = "\xef\xbb\xbf";
-  if (text.starts_with(kByteOrderMark)) text.remove_prefix(kByteOrderMark.size());
   const std::string error = ReadLines(text, file, /*of_roles=*/true);
   return error.empty() ? ReadLines(text, file, /*of_roles=*/false) : error;
 }

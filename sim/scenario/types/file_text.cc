@@ -4,32 +4,13 @@
 #include <cstddef>
 #include <utility>
 
-#include "core/base/utf8.h"
-
 namespace gossamer::sim {
 namespace {
 
-constexpr std::string_view kUtf8Mark = "\xef\xbb\xbf";
-constexpr std::string_view kLittleMark = "\xff\xfe";
-constexpr std::string_view kBigMark = "\xfe\xff";
 constexpr std::string_view kFence = "```";
-constexpr uint32_t kUnknown = 0xfffd;  // stands for half a pair
 
 uint32_t JoinedPair(uint32_t high, uint32_t low) {
   return 0x10000 + ((high - 0xd800) << 10) + (low - 0xdc00);
-}
-
-enum class Order : uint8_t { kNone, kLittle, kBig };
-
-// Tells the order of UTF-16 without a mark: such files begin with ASCII, of which every other byte
-// is zero.
-Order OrderOf(std::string_view bytes) {
-  if (bytes.starts_with(kLittleMark)) return Order::kLittle;
-  if (bytes.starts_with(kBigMark)) return Order::kBig;
-  if (bytes.size() < 4 || bytes.size() % 2 != 0) return Order::kNone;
-  if (bytes[0] != 0 && bytes[1] == 0 && bytes[2] != 0 && bytes[3] == 0) return Order::kLittle;
-  if (bytes[0] == 0 && bytes[1] != 0 && bytes[2] == 0 && bytes[3] != 0) return Order::kBig;
-  return Order::kNone;
 }
 
 // Returns the length of the character at the beginning of `text` if it is a blank (*blank) or
@@ -44,7 +25,7 @@ size_t Invisible(std::string_view text, bool* blank) {
   if (text.starts_with("\xe2\x80") && (third() <= 0x8a || third() == 0xaf)) return 3;
   *blank = false;
   // Joiners are kept: they make one character of several.
-  return text.starts_with("\xe2\x80\x8b") || text.starts_with(kUtf8Mark) ? 3 : 0;
+  return text.starts_with("\xe2\x80\x8b") || text.starts_with("\xef\xbb\xbf") ? 3 : 0;
 }
 
 std::string WithPlainBlanks(std::string_view text) {
@@ -72,26 +53,6 @@ void DropFence(std::string* text) {
   const size_t closing = text->find("\n" + std::string(kFence), end);
   if (closing != std::string::npos) text->resize(closing + 1);
   text->erase(begin, end - begin);
-}
-
-std::string FromUtf16(std::string_view bytes, Order order) {
-  std::string out;
-  const auto unit = [&](size_t at) {
-    const auto first = static_cast<unsigned char>(bytes[at]);
-    const auto second = static_cast<unsigned char>(bytes[at + 1]);
-    return order == Order::kBig ? uint32_t{first} << 8 | second : uint32_t{second} << 8 | first;
-  };
-  for (size_t at = 0; at + 1 < bytes.size(); at += 2) {
-    uint32_t code = unit(at);
-    if (code >= 0xd800 && code < 0xe000) {
-      const uint32_t low = at + 3 < bytes.size() ? unit(at + 2) : 0;
-      const bool pair = code < 0xdc00 && low >= 0xdc00 && low < 0xe000;
-      code = pair ? JoinedPair(code, low) : kUnknown;
-      if (pair) at += 2;
-    }
-    AppendUtf8(code, &out);
-  }
-  return out;
 }
 
 // Returns the code that "\\uXXXX" at the beginning of `text` stands for, or 0.
@@ -144,9 +105,7 @@ std::string WithYamlEscapes(std::string_view text) {
 }
 
 std::string WholeTextOfFile(std::string_view bytes) {
-  const Order order = OrderOf(bytes);
-  std::string text = order == Order::kNone ? std::string(bytes) : FromUtf16(bytes, order);
-  if (text.starts_with(kUtf8Mark)) text.erase(0, kUtf8Mark.size());
+  std::string text(bytes);
   if (text.find('\n') == std::string::npos) std::replace(text.begin(), text.end(), '\r', '\n');
   if (text.find_first_of(kLeads) != std::string::npos) text = WithPlainBlanks(text);
   return text;

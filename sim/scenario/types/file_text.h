@@ -1,6 +1,5 @@
-// TextOfFile() brings the text of a file, as editors, shells, web pages and Windows save it, into
-// the one form that the readers of scenarios and layouts take: UTF-8 without byte order mark, lines
-// that end in \n or \r\n, plain blanks.
+// TextOfFile() tidies UTF-8 text, as editors and web pages leave it, for the readers of scenarios
+// and layouts: lines end in \n or \r\n, and blanks are plain.
 //
 // Thread safety: pure functions. Errors: none; what is no text stays as it is, for the readers to
 // refuse.
@@ -13,10 +12,9 @@
 
 namespace gossamer::sim {
 
-// Returns `bytes` in that form, with the same lines. It reads UTF-8 and UTF-16 of either byte
-// order, with a byte order mark or (UTF-16) told by the zero bytes of its ASCII characters, and
-// lines that end in \r alone. The blanks of web pages (U+00A0 and its like) become blanks;
-// characters without a width are left out, and so is a fence of Markdown (```yaml) around the text.
+// Returns `bytes` in that form, with the same lines, which may also end in \r alone. The blanks of
+// web pages (U+00A0 and its like) become blanks; characters without a width are left out, and so is
+// a fence of Markdown (```yaml) around the text.
 std::string TextOfFile(std::string_view bytes);
 // The same, but it keeps fences and the text after them.
 std::string WholeTextOfFile(std::string_view bytes);

@@ -25,10 +25,12 @@ TEST(QuotedTest, CutsBetweenCharacters) {
   EXPECT_EQ(Quoted(std::string(59, 'x') + "\u00fcy"), "'" + std::string(59, 'x') + "\u00fc...'");
 }
 
-TEST(Utf8Test, ReadsWhatItWrites) {
-  for (const uint32_t point : {0x0u, 0x7fu, 0x80u, 0x7ffu, 0x800u, 0xffffu, 0x10000u, 0x10ffffu}) {
-    std::string text;
-    AppendUtf8(point, &text);
+TEST(Utf8Test, ReadsTheBoundsOfEachLength) {
+  const std::pair<uint32_t, std::string> characters[] = {
+      {0x0, std::string(1, '\0')}, {0x7f, "\x7f"},          {0x80, "\u0080"},
+      {0x7ff, "\u07ff"},           {0x800, "\u0800"},       {0xffff, "\uffff"},
+      {0x10000, "\U00010000"},     {0x10ffff, "\U0010ffff"}};
+  for (const auto& [point, text] : characters) {
     uint32_t read = 1;
     EXPECT_EQ(DecodeUtf8(text + "z", &read), text.size());
     EXPECT_EQ(read, point);

@@ -168,7 +168,7 @@ TEST(Acl, TheLogMergesRepeatedDenialsAndIsBounded) {
 TEST(Acl, AFileNamesTheLineOfAnErrorAndNoPassword) {
   const CommandTable table({});
   AclUsers users(&table);
-  EXPECT_EQ(users.ReadFile("\xef\xbb\xbfuser a on (+get ~x)\r\n\r\n# note\r\n", "f"), "");
+  EXPECT_EQ(users.ReadFile("user a on (+get ~x)\r\n\r\n# note\r\n", "f"), "");
   EXPECT_EQ(users.Find("a")->Line(), "user a on resetchannels -@all (~x resetchannels -@all +get)");
   EXPECT_THAT(users.ReadFile("user b\n\nuser b\n", "f"), HasSubstr("f:3: Duplicate user 'b'"));
   const std::string error = users.ReadFile("user c on s3cret\n", "f");

@@ -7,19 +7,10 @@
 namespace gossamer::sim {
 namespace {
 
-std::string Utf16(const std::string& ascii, bool big) {
-  std::string out;
-  for (const char c : ascii) out += big ? std::string{'\0', c} : std::string{c, '\0'};
-  return out;
-}
-
 TEST(FileTextTest, ReadsWhatEditorsAndShellsWrite) {
   const std::string text = "version: 1\nname: x\n";
   EXPECT_EQ(TextOfFile(text), text);
   EXPECT_EQ(TextOfFile("\xef\xbb\xbf" + text), text);
-  EXPECT_EQ(TextOfFile("\xff\xfe" + Utf16(text, false)), text);
-  EXPECT_EQ(TextOfFile("\xfe\xff" + Utf16(text, true)), text);
-  EXPECT_EQ(TextOfFile(Utf16(text + "\n", false)), text + "\n");
   EXPECT_EQ(TextOfFile("version: 1\rname: x\r"), text);
   EXPECT_EQ(TextOfFile("version:\xc2\xa0"
                        "1\n\xe2\x80\x8bname: x\n"),
@@ -34,8 +25,6 @@ TEST(FileTextTest, KeepsOtherCharactersAndWhatIsNoText) {
         "a\r\nb\rc", "\xf0\x9f\x91\xa8\xe2\x80\x8d\xf0\x9f\x94\xac"}) {
     EXPECT_EQ(TextOfFile(text), text);
   }
-  EXPECT_EQ(TextOfFile("\xff\xfe\x3d\xd8\x25\xdd"), "\xf0\x9f\x94\xa5");
-  EXPECT_EQ(TextOfFile("\xff\xfe\x3d\xd8"), "\xef\xbf\xbd") << "half a pair";
 }
 
 TEST(FileTextTest, JsonWritesOneCharacterAsTwoEscapes) {

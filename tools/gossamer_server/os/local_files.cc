@@ -6,8 +6,10 @@
 
 #include <cerrno>
 #include <filesystem>
+#include <utility>
 
 #include "tools/os/atomic_file.h"
+#include "tools/os/text_decoding.h"
 
 namespace gossamer::server {
 
@@ -18,7 +20,7 @@ absl::StatusOr<std::string> LocalFiles::Read(const std::string& path) const {
   const int error = ReadWhole(descriptor, &text) ? 0 : errno;
   ::close(descriptor);
   if (error != 0) return FileError(error);
-  return text;
+  return DecodeText(std::move(text));
 }
 
 std::vector<std::string> LocalFiles::Glob(const std::string& pattern) const {

@@ -1,4 +1,4 @@
-// LocalFiles reads the files of this machine. Thread safety: any thread.
+// LocalFiles reads the text files of this machine. Thread safety: any thread.
 #ifndef GOSSAMER_TOOLS_GOSSAMER_SERVER_OS_LOCAL_FILES_H_
 #define GOSSAMER_TOOLS_GOSSAMER_SERVER_OS_LOCAL_FILES_H_
 

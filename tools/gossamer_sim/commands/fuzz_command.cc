@@ -190,7 +190,7 @@ class Fuzz {
       return Fail(ExitCode::kEnvironment,
                   "cannot write " + path + ", or another campaign does; --out names another file");
     }
-    const std::optional<std::string> text = ReadWholeFile(path, kMaxResultsBytes);
+    const std::optional<std::string> text = ReadFileBytes(path, kMaxResultsBytes);
     if (!text) return ExitCode::kEnvironment;
     absl::StatusOr<FuzzFile> file = ReadFuzzText(*text, path);
     if (!file.ok()) {

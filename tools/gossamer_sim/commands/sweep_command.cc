@@ -223,7 +223,7 @@ class Sweep : public RunListener {
     }
     SweepFile file;
     if (there && !arguments_.sweep.fresh) {
-      const std::optional<std::string> text = ReadWholeFile(path_, kMaxSweepBytes);
+      const std::optional<std::string> text = ReadFileBytes(path_, kMaxSweepBytes);
       if (!text) return ExitCode::kEnvironment;
       absl::StatusOr<SweepFile> read = ReadSweepText(*text, path_);
       if (!read.ok()) {

@@ -9,11 +9,11 @@
 namespace gossamer::tool {
 
 std::optional<InputRing> ReadInputRing(const std::string& path) {
-  std::optional<std::string> segment = ReadWholeFile(path, kMaxInputLogBytes);
+  std::optional<std::string> segment = ReadFileBytes(path, kMaxInputLogBytes);
   if (!segment) return std::nullopt;
   const std::string before = PreviousSegment(path);
   std::optional<std::string> previous = std::string();
-  if (std::filesystem::exists(before)) previous = ReadWholeFile(before, kMaxInputLogBytes);
+  if (std::filesystem::exists(before)) previous = ReadFileBytes(before, kMaxInputLogBytes);
   if (!previous) return std::nullopt;
   return InputRing{*std::move(previous), *std::move(segment)};
 }

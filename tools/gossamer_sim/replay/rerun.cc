@@ -10,6 +10,7 @@
 
 #include "sim/scenario/types/diagnostics.h"
 #include "tools/gossamer_sim/run/scenario_file.h"
+#include "tools/os/text_decoding.h"
 
 namespace gossamer::tool {
 
@@ -33,8 +34,10 @@ void Witness::Take(std::string line) {
 
 std::optional<sim::Scenario> ScenarioOf(const sim::RecordedRun& run) {
   std::vector<sim::Diagnostic> diagnostics;
+  // Recordings of 0.6.0 and earlier hold the bytes of the scenario's file.
+  const std::string text = DecodeText(run.scenario_text).value_or(run.scenario_text);
   std::optional<sim::Scenario> scenario =
-      ParseScenario(run.scenario_text, run.scenario_path, &diagnostics, run.cell);
+      ParseScenario(text, run.scenario_path, &diagnostics, run.cell);
   if (!scenario) std::fputs(sim::Render(diagnostics, false).c_str(), stderr);
   return scenario;
 }

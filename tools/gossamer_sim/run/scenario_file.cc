@@ -14,6 +14,7 @@
 #include "sim/scenario/load/loader.h"
 #include "sim/scenario/schema/fault_table.h"
 #include "sim/scenario/types/program_keys.h"
+#include "tools/os/text_decoding.h"
 
 namespace gossamer::tool {
 namespace {
@@ -41,7 +42,7 @@ void RequireApplication(const sim::Scenario& scenario, sim::DiagnosticSink* sink
 
 }  // namespace
 
-std::optional<std::string> ReadWholeFile(const std::string& path, size_t most_bytes) {
+std::optional<std::string> ReadFileBytes(const std::string& path, size_t most_bytes) {
   std::FILE* file = path == "-" ? stdin : std::fopen(path.c_str(), "rb");
   std::string text;
   bool failed = file == nullptr;
@@ -63,6 +64,16 @@ std::optional<std::string> ReadWholeFile(const std::string& path, size_t most_by
   if (file != nullptr && file != stdin) std::fclose(file);
   if (failed || too_large) return std::nullopt;
   return text;
+}
+
+std::optional<std::string> ReadWholeFile(const std::string& path, size_t most_bytes) {
+  std::optional<std::string> bytes = ReadFileBytes(path, most_bytes);
+  if (!bytes) return std::nullopt;
+  absl::StatusOr<std::string> text = DecodeText(*std::move(bytes));
+  if (text.ok()) return *std::move(text);
+  std::fprintf(stderr, "gossamer-sim: cannot read %s: %s\n", path.c_str(),
+               std::string(text.status().message()).c_str());
+  return std::nullopt;
 }
 
 std::optional<sim::Scenario> ParseScenario(const std::string& text, const std::string& path,

@@ -18,13 +18,15 @@ namespace gossamer::tool {
 struct ScenarioFile {
   std::string path;
   std::string text;
-  std::string hash;                       // 16 hex digits over the bytes
+  std::string hash;                       // 16 hex digits over the text
   std::optional<sim::Scenario> scenario;  // empty: it has errors
   std::vector<sim::Diagnostic> diagnostics;
 };
 
 // Returns the beginning of `path` ("-": standard input), at most so much, or nothing, with a line
 // on stderr, when it cannot be read.
+std::optional<std::string> ReadFileBytes(const std::string& path, size_t most_bytes);
+// The same for a text, which it returns as UTF-8. A file that is to be continued is read as bytes.
 std::optional<std::string> ReadWholeFile(const std::string& path, size_t most_bytes);
 // This is larger than any scenario that the loader takes, and keeps a mistaken path to a huge file
 // from filling the memory.

@@ -14,6 +14,6 @@ add_library(gossamer_real_server STATIC
   program.cc program.h
   source_lines.cc source_lines.h)
 target_include_directories(gossamer_real_server PUBLIC "${PROJECT_SOURCE_DIR}")
-target_link_libraries(gossamer_real_server PUBLIC gossamer::sim gossamer::resp PRIVATE gossamer_flags absl::strings)
+target_link_libraries(gossamer_real_server PUBLIC gossamer::sim gossamer::resp PRIVATE gossamer_flags gossamer_os absl::strings)
 gossamer_reuse_pch(gossamer_real_server)
 gossamer_cold(gossamer_real_server ONCE)

@@ -23,6 +23,7 @@
 #include "sim/scenario/types/file_text.h"
 #include "sim/scenario/types/node_settings.h"
 #include "tools/guest/server/directives.h"
+#include "tools/os/text_decoding.h"
 
 namespace gossamer::real {
 namespace {
@@ -52,7 +53,7 @@ class ConfigReader {
 
   absl::Status ReadAll() {
     if (absl::Status added = Add(config_.path); !added.ok() || acl_path_.empty()) return added;
-    const absl::StatusOr<std::string> bytes = BytesOf(Resolved(acl_path_));
+    const absl::StatusOr<std::string> bytes = ContentOf(Resolved(acl_path_));
     if (bytes.ok()) config_.acl = sim::TextOfFile(*bytes);
     return bytes.status();
   }
@@ -64,7 +65,7 @@ class ConfigReader {
     return std::filesystem::is_directory(directory_, ignored) ? (directory_ / path).string() : path;
   }
 
-  absl::StatusOr<std::string> BytesOf(const std::string& path) {
+  absl::StatusOr<std::string> ContentOf(const std::string& path) {
     std::ifstream file(path, std::ios::binary);
     std::string bytes(bytes_left_ + 1, '\0');
     bytes.resize(static_cast<size_t>(file.read(bytes.data(), std::ssize(bytes)).gcount()));
@@ -77,11 +78,14 @@ class ConfigReader {
                                         "expected at most 1 MiB in 100 files");
     }
     bytes_left_ -= bytes.size();
-    return bytes;
+    absl::StatusOr<std::string> text = DecodeText(std::move(bytes));
+    if (text.ok()) return text;
+    return absl::InvalidArgumentError("cannot read " + path + ": " +
+                                      std::string(text.status().message()));
   }
 
   absl::Status Add(const std::string& path) {
-    const absl::StatusOr<std::string> bytes = BytesOf(path);
+    const absl::StatusOr<std::string> bytes = ContentOf(path);
     if (!bytes.ok()) return bytes.status();
     absl::StatusOr<std::vector<ConfigLine>> lines = ParseConfigLines(*bytes, path);
     if (!lines.ok()) return lines.status();
