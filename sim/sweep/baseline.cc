@@ -176,7 +176,8 @@ void JudgeIncomparable(std::span<const RunPair> pairs, std::vector<sim::SeedsCom
   if (figures.empty()) return;
   const bool may_hide_loss = std::ranges::any_of(pairs, [](const RunPair& pair) {
     return !pair.same_digest && (HasAny(pair.incomparable, "emptied_shards") ||
-                                 HasAny(pair.incomparable, "excess_loss"));
+                                 HasAny(pair.incomparable, "excess_loss") ||
+                                 HasAny(pair.incomparable, "client_lost_writes"));
   });
   all->push_back(
       {"not comparable", may_hide_loss ? sim::Verdict::kInconclusive : sim::Verdict::kPass,

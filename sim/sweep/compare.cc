@@ -225,15 +225,13 @@ RunPair PairOf(const SweepRun& a, const SweepRun& b) {
                   a.unserved_shards, b.unserved_shards, a.seed};
   // Runs without a hash were made without a digest.
   pair.same_digest = !a.hash.empty() && !a.digest.empty() && a.digest == b.digest;
-  std::vector<std::string> figures =
-      IncomparableFigures(a.figures, a.definitions, b.figures, b.definitions);
-  // Releases that recorded no definitions are known only from their notes. If the same run has two
-  // values, the definition has changed.
+  std::set<std::string> figures = IncomparableFigures(a, b);
+  // Where definitions are not recorded, two values for the same run also show a change.
   const bool same_run = pair.same_digest && a.hash == b.hash;
   if (same_run && a.build != b.build && (!a.definitions || !b.definitions)) {
     for (const auto& [figure, value] : a.figures) {
       const auto other = b.figures.find(figure);
-      if (other == b.figures.end() || other->second != value) figures.push_back(figure);
+      if (other == b.figures.end() || other->second != value) figures.insert(figure);
     }
   }
   for (const std::string& figure : figures) {

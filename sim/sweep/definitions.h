@@ -3,9 +3,8 @@
 #ifndef GOSSAMER_SIM_SWEEP_DEFINITIONS_H_
 #define GOSSAMER_SIM_SWEEP_DEFINITIONS_H_
 
-#include <optional>
+#include <set>
 #include <string>
-#include <vector>
 
 #include "sim/sweep/results.h"
 
@@ -14,13 +13,10 @@ namespace gossamer::tool {
 // Returns the definitions of this release.
 Definitions CurrentDefinitions();
 
-// Returns the figures whose values mean different things in two runs. A change of definition that
-// cannot have affected the newer run is ignored. A run without definitions is from release 0.5.0 or
-// earlier, and its figures show from which.
-std::vector<std::string> IncomparableFigures(const FigureValues& a,
-                                             const std::optional<Definitions>& definitions_a,
-                                             const FigureValues& b,
-                                             const std::optional<Definitions>& definitions_b);
+// Returns the figures whose values may mean different things in two runs. Results of releases
+// before 0.6.0 record no definitions. Beside a run of another build, they are trusted only for the
+// figures that they have, and whose definition has never changed.
+std::set<std::string> IncomparableFigures(const SweepRun& a, const SweepRun& b);
 
 }  // namespace gossamer::tool
 

@@ -3,7 +3,6 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
-#include <optional>
 #include <vector>
 
 #include "sim/sweep/baseline.h"
@@ -13,10 +12,8 @@
 namespace gossamer::tool {
 namespace {
 
-using ::testing::Contains;
 using ::testing::ElementsAre;
 using ::testing::IsEmpty;
-using ::testing::Not;
 
 TEST(DefinitionsTest, AreStoredWithEachResult) {
   const SweepLine line = LineOf(sim::RunReport(), "hash");
@@ -24,32 +21,33 @@ TEST(DefinitionsTest, AreStoredWithEachResult) {
 }
 
 TEST(DefinitionsTest, OfALaterReleaseAreNotComparable) {
-  const FigureValues run = {{"client_errors", kMillionths}};
-  Definitions later = CurrentDefinitions();
-  later["client_errors"] = 2;
-  EXPECT_THAT(IncomparableFigures(run, CurrentDefinitions(), run, CurrentDefinitions()), IsEmpty());
-  EXPECT_THAT(IncomparableFigures(run, later, run, CurrentDefinitions()),
-              ElementsAre("client_errors"));
+  const SweepRun today = {
+      .cell = {}, .figures = {{"client_errors", kMillionths}}, .definitions = CurrentDefinitions()};
+  SweepRun later = today;
+  later.definitions.emplace(CurrentDefinitions())["client_errors"] = 2;
+  EXPECT_THAT(IncomparableFigures(today, today), IsEmpty());
+  EXPECT_THAT(IncomparableFigures(later, today), ElementsAre("client_errors"));
+  EXPECT_THAT(IncomparableFigures(today, later), ElementsAre("client_errors"));
 }
 
-TEST(DefinitionsTest, ARevisionCountsOnlyForRunsThatItAffects) {
-  const FigureValues of_0_5_0 = {{"excess_loss", 0}, {"client_lost_writes", 9 * kMillionths}};
-  FigureValues today = {{"excess_loss", 0}, {"client_lost_writes", 0}};
-  EXPECT_THAT(IncomparableFigures(of_0_5_0, std::nullopt, today, CurrentDefinitions()),
-              Not(Contains("client_lost_writes")));
-  today["client_evicted_writes"] = 9 * kMillionths;
-  EXPECT_THAT(IncomparableFigures(of_0_5_0, std::nullopt, today, CurrentDefinitions()),
-              Contains("client_lost_writes"));
+TEST(DefinitionsTest, AResultWithoutThemIsTrustedOnlyForUnchangedFiguresThatItHas) {
+  const SweepRun old = {
+      .cell = {}, .figures = {{"covered_us", 1}, {"client_lost_writes", 1}}, .build = "old"};
+  SweepRun other = old;
+  other.figures = {{"covered_us", 2}, {"client_lost_writes", 2}, {"write_downtime_us", 2}};
+  const auto left_out = [&] { return IncomparableDifferences(std::vector{PairOf(old, other)}); };
+  EXPECT_THAT(left_out(), IsEmpty());
+  other.build = "other";
+  EXPECT_THAT(left_out(), ElementsAre("client_lost_writes", "write_downtime"));
+  other.definitions = CurrentDefinitions();
+  EXPECT_THAT(left_out(), ElementsAre("client_lost_writes", "write_downtime"));
 }
 
-// Release 0.4.0 did not count a shard as emptied if the scenario had a workload.
-std::vector<RunPair> EmptiedShardsAcrossReleases(const char* digest_today) {
-  const SweepRun old = {.cell = {},
-                        .figures = {{"emptied_shards", 0}, {"client_errors", 0}},
-                        .hash = "hash",
-                        .digest = "digest"};
+// The figure has risen from 0, but its definition has changed since the old release.
+std::vector<RunPair> LossAcrossReleases(const char* figure, const char* digest_today) {
+  const SweepRun old = {.cell = {}, .figures = {{figure, 0}}, .hash = "hash", .digest = "digest"};
   SweepRun today = old;
-  today.figures["emptied_shards"] = kMillionths;
+  today.figures[figure] = kMillionths;
   today.digest = digest_today;
   today.definitions = CurrentDefinitions();
   std::vector<RunPair> pairs(kFewestBaselineSeeds, PairOf(old, today));
@@ -57,7 +55,7 @@ std::vector<RunPair> EmptiedShardsAcrossReleases(const char* digest_today) {
 }
 
 TEST(DefinitionsTest, AnIdenticalRunPassesTheGateAndIsNoDifference) {
-  const std::vector<RunPair> pairs = EmptiedShardsAcrossReleases("digest");
+  const std::vector<RunPair> pairs = LossAcrossReleases("emptied_shards", "digest");
   EXPECT_THAT(IncomparableDifferences(pairs), ElementsAre("emptied_shards"));
   EXPECT_EQ(Judge(Compare(pairs, {})).status, "No difference");
   for (const sim::SeedsComparison& one : JudgeGate(pairs, {}))
@@ -65,8 +63,11 @@ TEST(DefinitionsTest, AnIdenticalRunPassesTheGateAndIsNoDifference) {
 }
 
 TEST(DefinitionsTest, AChangedRunThatMayHideALossIsInconclusive) {
-  EXPECT_EQ(JudgeGate(EmptiedShardsAcrossReleases("other"), {}).back().verdict,
-            sim::Verdict::kInconclusive);
+  for (const char* figure : {"emptied_shards", "excess_loss", "client_lost_writes"}) {
+    EXPECT_EQ(JudgeGate(LossAcrossReleases(figure, "other"), {}).back().verdict,
+              sim::Verdict::kInconclusive)
+        << figure;
+  }
 }
 
 }  // namespace
