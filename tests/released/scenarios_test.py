@@ -66,7 +66,7 @@ class Scenarios(unittest.TestCase):
         return done.stdout
 
     def test_every_release_has_scenarios(self):
-        self.assertEqual({name.split("/")[0] for name in self.released}, {file.parent.name for file in HERE.glob("*/flags.txt")})
+        self.assertEqual({name.split("/")[0] for name in self.released}, {folder.parent.name for folder in HERE.glob("*/stored")})
 
     def test_scenarios_pass(self):
         # A scenario that is still shipped has its own test.

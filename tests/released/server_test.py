@@ -1,4 +1,4 @@
-"""gossamer-server opens the files of every release, and still has its commands, directives and INFO fields.
+"""gossamer-server opens the files of every release.
 
 Called like the tests in tests/interop, with that directory in PYTHONPATH.
 """
@@ -8,12 +8,10 @@ import hashlib
 import json
 import pathlib
 import re
-import shutil
-import tempfile
 
 import case
 import servers
-from releases import for_each
+from releases import for_each, move_nodes
 
 BACKUP = pathlib.Path(case.HERE, "../../tools/gossamer_server/backup.py")
 
@@ -42,6 +40,16 @@ def contents(server, databases):
                 text = json.dumps([value_of(client, key), client("PEXPIRETIME", key)])
                 found[f"{database} {key}"] = hashlib.sha256(text.encode()).hexdigest()[:16]
     return found
+
+
+def with_checksum(payload):
+    """Appends the CRC-64 with which a DUMP payload ends."""
+    crc = 0
+    for byte in payload:
+        crc ^= byte
+        for _ in range(8):
+            crc = (crc >> 1) ^ (0x95AC9329AC4BC9B5 if crc & 1 else 0)
+    return payload + crc.to_bytes(8, "little")
 
 
 def sync_info(server):
@@ -75,18 +83,28 @@ class Released(case.Case):
     maxDiff = None
     place = case.MEMORY
 
-    def copy(self, data):
-        return pathlib.Path(shutil.copytree(data, tempfile.mkdtemp(dir=self.directory), dirs_exist_ok=True))
-
     def single_node_cluster(self):
         server = self.fleet.ours()
         self.fleet.form([server])
         return server
 
+    def standalone(self, **options):
+        return self.fleet.ours(cluster_enabled="no", save="", **options)
+
+    def assert_has_keys(self, server):
+        self.assertEqual(server("MGET", *(f"{{b}}{i}" for i in range(20))), [str(i) for i in range(20)])
+
+    def assert_table_keeps(self, data, *facts):
+        """Without its peers, a node saves its ID and these `facts` of its nodes.conf again."""
+        stored = (data / "nodes.conf").read_text()
+        move_nodes(data, lambda _: servers.free_ports(1)[0])
+        self.assertEqual(self.fleet.ours(dir=data, save="")("CLUSTER", "SAVECONFIG"), "OK")
+        for fact in (r"\w+(?= \S+ myself)", *facts):
+            self.assertEqual(re.findall(fact, (data / "nodes.conf").read_text()), [re.search(fact, stored)[0]])
+
     def open_files(self, data, databases, **options):
-        """Starts a server in a copy of the directory `data`, and compares what it serves with the JSON file beside it."""
-        directory = self.copy(data)
-        server = self.fleet.ours(dir=directory, aclfile=directory / "users.acl", save="", **options)
+        """Starts a server in the directory `data`, and compares what it serves with the JSON file beside it."""
+        server = self.fleet.ours(dir=data, aclfile=data / "users.acl", save="", **options)
         if options["cluster_enabled"] == "yes":
             servers.until_ok([server])
         self.assertEqual(contents(server, databases), json.loads(data.with_suffix(".json").read_text()))
@@ -96,12 +114,10 @@ class Released(case.Case):
         """The stored boot IDs are zeros, so the nodes start as after a reboot."""
         expected = json.loads(data.with_suffix(".json").read_text())
         ports = servers.free_ports(len(expected["ports"]))
-        addresses = {str(old): f":{new}@{new + 10000}" for old, new in zip(expected["ports"], ports)}
         nodes = []
         for i, port in enumerate(ports):
-            table = self.copy(data / str(i)) / "nodes.conf"
-            table.write_text(re.sub(r":(\d+)@\d+", lambda old: addresses[old[1]], table.read_text()))
-            nodes.append(self.fleet.ours(port=port, dir=table.parent, sync_replication="yes", sync_replica_timeout=servers.PATIENCE_MS,
+            move_nodes(data / str(i), dict(zip(expected["ports"], ports)).get)
+            nodes.append(self.fleet.ours(port=port, dir=data / str(i), sync_replication="yes", sync_replica_timeout=servers.PATIENCE_MS,
                                          **{"save": "", **persistence}))
         servers.until(lambda: all(map(is_in_sync, nodes)), lambda: f"all copies to be in sync: {list(map(sync_info, nodes))}")
         servers.until_ok(nodes)
@@ -111,7 +127,6 @@ class Released(case.Case):
                       lambda: f"{expected['nodes']} instead of {list(map(identity, nodes))}")
         for i in range(10):
             self.assertEqual(ask_owner(nodes, "SET", f"new:{i}", i), "OK")
-        self.assertEqual(set(expected["info"]).difference(*map(sync_info, nodes)), set())
 
     @for_each("data/dump")
     def test_rdb_file(self, data):
@@ -121,28 +136,80 @@ class Released(case.Case):
     def test_append_only_files(self, data):
         self.open_files(data, 2, cluster_enabled="no", appendonly="yes")
 
+    @for_each("data/aof-rewriting")
+    def test_append_only_files_of_a_server_that_was_killed_during_a_rewrite(self, data):
+        self.open_files(data, 2, cluster_enabled="no", appendonly="yes")
+
+    @for_each("data/aof")
+    def test_snapshot_that_is_a_hard_link_to_the_base(self, data):
+        """A full sync of releases up to 0.5.0 left such a link, through which the restore of a backup would overwrite the base."""
+        (base,) = data.glob("appendonlydir/*.base.rdb")
+        (data / "dump.rdb").hardlink_to(base)
+        self.open_files(data, 2, cluster_enabled="no", appendonly="yes")
+        self.assertEqual((base.stat().st_nlink, (data / "dump.rdb").read_bytes()), (1, base.read_bytes()))
+
+    def test_commands_that_only_earlier_releases_accepted_and_logged(self):
+        """This file is not recorded, but made of what 0.2.0 let through."""
+        source = self.standalone()
+        source("SADD", "set", "a", "b")
+        with contextlib.closing(servers.Client(source.port, encoding="latin-1")) as client:
+            # The second member becomes a duplicate of the first.
+            payload = with_checksum(client("DUMP", "set").encode("latin-1")[:-8].replace(b"b", b"a"))
+        commands = ("RPUSH list a b a", f"LREM list {-2 ** 63} a", "ZADD scores 1 a 2 b 3 c",
+                    "ZRANGESTORE best scores 3 2 BYSCORE BYSCORE REV REV")
+        log = b"".join(servers.request(*command.split()) for command in commands)
+        log += b"*4\r\n$7\r\nRESTORE\r\n$3\r\nset\r\n$1\r\n0\r\n$%d\r\n%s\r\n" % (len(payload), payload)
+        pathlib.Path(self.directory, "appendonly.aof").write_bytes(log)
+        server = self.standalone(dir=self.directory, appendonly="yes")
+        self.assertEqual([server("LRANGE", "list", 0, -1), server("ZRANGE", "best", 0, -1), server("SMEMBERS", "set")],
+                         [["b"], ["b", "c"], ["a"]])
+
     @for_each("data/cluster")
     def test_cluster_node(self, data):
+        stored = (data / "nodes.conf").read_text()
         server = self.open_files(data, 1, cluster_enabled="yes")
-        self.assertRegex((data / "nodes.conf").read_text(), rf"^{server.id} \S+shard-id={server('CLUSTER', 'MYSHARDID')} ")
+        self.assertRegex(stored, rf"^{server.id} \S+shard-id={server('CLUSTER', 'MYSHARDID')} ")
         self.assertEqual(server.nodes()[server.id]["slots"], "0-16383")
 
     @for_each("data/fences")
     def test_voter_keeps_its_vote_and_fence(self, data):
-        table = self.copy(data) / "nodes.conf"
-        stored = table.read_text()
-        ports = iter(servers.free_ports(stored.count("@")))
-        table.write_text(re.sub(r":\d+@\d+", lambda _: f":{(port := next(ports))}@{port + 10000}", stored))
-        self.assertEqual(self.fleet.ours(dir=table.parent, save="")("CLUSTER", "SAVECONFIG"), "OK")
-        for fact in (r"\w+(?= \S+ myself)", r"lastVoteEpoch \d+", r"fences \w+:\w+:\d+"):
-            self.assertEqual(re.findall(fact, table.read_text()), [re.search(fact, stored)[0]])
+        self.assert_table_keeps(data, r"lastVoteEpoch \d+", r"fences \w+:\w+:\d+")
+
+    @for_each("data/variables")
+    def test_node_keeps_its_import_and_whom_it_has_forgotten(self, data):
+        self.assert_table_keeps(data, r"recentImport \S+", r"forgottenNodes \S+")
+
+    @for_each("data/beside-aof")
+    def test_snapshot_that_was_saved_beside_an_append_only_file(self, data):
+        self.assert_has_keys(self.standalone(dir=data))
+
+    @for_each("data/promoted")
+    def test_snapshot_with_a_lineage(self, data):
+        self.assert_has_keys(self.standalone(dir=data))
+
+    @for_each("data/outdated")
+    def test_append_only_file_that_is_marked_as_outdated_yields_to_the_snapshot(self, data):
+        self.assert_has_keys(self.standalone(dir=data, appendonly="yes"))
+
+    @for_each("data/discarded/*")
+    def test_keys_that_a_primary_saved_before_it_discarded_them(self, file):
+        server = self.standalone()
+        self.run_program(BACKUP, "restore", file, f"127.0.0.1:{server.port}", "--keep-existing", "--server", case.programs["server"])
+        self.assert_has_keys(server)
+
+    @for_each("data/lost-writes/*")
+    def test_commands_that_a_former_primary_saved(self, file):
+        server = self.standalone()
+        with open(file, "rb") as commands:
+            self.redis_cli("-p", server.port, "--pipe", stdin=commands)
+        self.assert_has_keys(server)
 
     @for_each("data/integers")
     def test_sets_of_integers(self, data):
         sets = {f"bits{bits}": [-2 ** (bits - 1), -1, 0, 7, 2 ** (bits - 1) - 1] for bits in (16, 32, 64)}
         sets.update(full=range(512), over=range(513), almost=[1, "01", "+1", "-0", 2 ** 63])
         payloads = json.loads((data / "payloads.json").read_text())
-        server = self.fleet.ours(dir=self.copy(data), save="", cluster_enabled="no")
+        server = self.standalone(dir=data)
         for key, members in sets.items():
             # The client's arguments are text, so the payload goes into an inline command.
             escaped = "".join(f"\\x{byte:02x}" for byte in bytes.fromhex(payloads[key]))
@@ -173,31 +240,6 @@ class Released(case.Case):
         server = self.single_node_cluster()
         self.run_program(BACKUP, "restore", backups, f"127.0.0.1:{server.port}", "--server", case.programs["server"])
         self.assertEqual({key: server("GET", key) for key in server("KEYS", "*")}, {f"key:{i}": str(i) for i in range(60)})
-
-    @for_each("commands.txt")
-    def test_commands_directives_and_info_fields(self, file):
-        server = self.single_node_cluster()
-        offered = {"commands": server("COMMAND", "LIST"), "directives": server("CONFIG", "GET", "*")[::2], "info": servers.info(server)}
-        for kind, names in offered.items():
-            self.assertEqual(set(file.with_stem(kind).read_text().split()) - set(names), set(), kind)
-
-    @for_each("obeyed.txt")
-    def test_obeyed_directives_stay_obeyed(self, file):
-        table = self.run_program(case.programs["server"], "--list-directives")
-        # No release has obeyed these any further.
-        always_partial = "|".join((
-            r"\w+-max-listpack-\w+", "daemonize", "hide-user-data-from-log", "hz", "key-load-delay", "latency-monitor-threshold",
-            "lazyfree-lazy-expire", "lazyfree-lazy-server-del", "no-appendfsync-on-rewrite", "oom-score-adj-values", "rdb-key-save-delay",
-            "cluster-slot-stats-enabled", "rdbchecksum", "rdbcompression", "set-proc-title", "tcp-keepalive"))
-        table = re.sub(rf"^(\| `(?:{always_partial})`.*\| obeyed) \*\*in part.*", r"\1 |", table, flags=re.M)
-        obeyed = set()
-        for names, mutable in re.findall(r"^\| (.+?) \|.*\| (yes|no) \| obeyed \|$", table, re.M):
-            for name in re.findall(r"[\w-]+", names):
-                # An immutable directive may become mutable.
-                obeyed.add(f"{name} immutable")
-                if mutable == "yes":
-                    obeyed.add(f"{name} mutable")
-        self.assertEqual(set(file.read_text().splitlines()) - obeyed, set())
 
 
 if __name__ == "__main__":

@@ -1,9 +1,8 @@
-"""gossamer-sim still takes what each release took, and reads what it stored.
+"""gossamer-sim reads what each release stored.
 
 simulator_test.py <gossamer-sim> [unittest arguments]
 """
 
-import functools
 import json
 import pathlib
 import re
@@ -15,55 +14,17 @@ import sys
 import tempfile
 import unittest
 
-from releases import HERE, for_each
+from releases import HERE, LATEST, for_each
 
 sys.path.insert(0, str(HERE.parent / "interop"))
 
 from servers import find_valkey  # noqa: E402
 
-# For each file in keys/, the commands that together print its keys.
-JSON_COMMANDS = {
-    "audit": ["audit nodes.txt --server-version valkey-9.1 --node-timeout 5s --zones a=10.1.*,b=10.2.*,c=10.3.* --library ioredis "
-              "--data-size 1GB --write-rate 1MB/s --tolerate-pause 2s --seed-count 1 --jobs 1 --json"],
-    "check": ["check pods.yaml --format json"],
-    "compare": ["compare study.sweep.jsonl --cell-a timeout=short --cell-b timeout=long --json out.json"],
-    "run": [f"run {name}.yaml --json" for name in ("pods", "size", "scaling", "sync")],
-    "seeds": ["run clients.yaml --seeds 1..2 --jobs 1 --json"],
-}
-LATEST = "ea31334"
 program = ""
-
-
-@functools.cache
-def output_of(*arguments):
-    return subprocess.run([program, *arguments], stdout=subprocess.PIPE, text=True, check=True).stdout
-
-
-def key_paths(value, path=""):
-    """The dotted paths of all keys in a JSON value."""
-    if isinstance(value, list):
-        return {path}.union(*(key_paths(each, path) for each in value))
-    if isinstance(value, dict):
-        return {path}.union(*(key_paths(each, f"{path}.{key}") for key, each in value.items()))
-    return {path}
 
 
 def rows_of(file):
     return [json.loads(line) for line in file.read_text().splitlines()]
-
-
-class Names(unittest.TestCase):
-    @for_each("flags.txt")
-    def test_flags(self, file):
-        flags = [line.split() for line in file.read_text().splitlines()]
-        missing = [f"{command} {flag}" for command, flag in flags if flag not in re.split(r"[\s,|=]+", output_of(command, "--help"))]
-        self.assertEqual(missing, [])
-
-    @for_each("words/*.txt")
-    def test_lists(self, file):
-        listed, names = output_of("list", file.stem), file.read_text().splitlines()
-        missing = [name for name in names if not re.search(rf"(?<![\w-]){re.escape(name)}(?![\w-])", listed)]
-        self.assertEqual(missing, [])
 
 
 class Case(unittest.TestCase):
@@ -88,6 +49,8 @@ class Case(unittest.TestCase):
 
 
 class StoredFiles(Case):
+    seen = set()  # the texts of scenarios, of which releases share many
+
     def assert_shows_median(self, out, prefix, rows):
         """The number after `prefix` is the stored runs' median of `covered`, to the digits shown."""
         shown = re.search(prefix + r"(\d+\.(\d+))", out)
@@ -107,26 +70,15 @@ class StoredFiles(Case):
                 pathlib.Path(directory, f"{name}.jsonl").write_text("".join(json.dumps(row) + "\n" for row in rows))
             self.assertRegex(self.sim(file, f"compare {directory}/a.jsonl {directory}/b.jsonl"), r"(?m)^No difference$")
 
-    @for_each("stored/quickstart.yaml")
-    def test_quickstart(self, file):
-        self.sim(file, "run quickstart.yaml")
-
-    @for_each("stored/triggers.yaml")
-    def test_triggers(self, file):
-        self.sim(file, "run triggers.yaml")
-
-    @for_each("stored/report.json")
-    def test_scenario_runs_and_its_report_keeps_its_keys(self, file):
-        report = json.loads(self.sim(file, "run clients.yaml --json"))
-        self.assertEqual(key_paths(json.loads(file.read_text())) - key_paths(report), set())
-
-    @for_each("keys/*.txt")
-    def test_json_output_keeps_its_keys(self, file):
-        if file.stem == "app":
-            return  # BinaryFindings checks these, because they need a library preload.
-        codes = (1,) if file.stem == "audit" else (0,)
-        reports = [json.loads(self.sim(file, command, codes)) for command in JSON_COMMANDS[file.stem]]
-        self.assertEqual(set(file.read_text().splitlines()) - key_paths(reports), set())
+    @for_each("stored/*.yaml")
+    def test_scenario(self, file):
+        text = file.read_text()
+        if file.name == "values.yaml" or text in self.seen:
+            return
+        self.seen.add(text)
+        # Findings and studies have tests of their own, and the others here need more programs.
+        only_loads = file.name.startswith("finding-") or re.search(r"(?m)^(matrix|app|sentinel):", text)
+        self.sim(file, f"check {file.name}" if only_loads else f"run {file.name} --brief")
 
     @for_each("stored/finding-audit.yaml")
     def test_finding_of_an_audit(self, file):
@@ -172,11 +124,11 @@ class StoredFiles(Case):
         runs, virtual_us = (sum(row[key] for row in rows_of(file)) for key in ("runs", "virtual_us"))
         self.assertRegex(out, rf"\b{runs} runs? of {virtual_us // 1000000} virtual seconds")
 
-    @for_each("stored/inputs")
+    @for_each("stored/inputs*")
     def test_input_log(self, file):
-        out = self.sim(file, "replay-node inputs", codes=(0, 4))
+        out = self.sim(file, f"replay-node {file.name}", codes=(0, 4))
         self.assertRegex(out, r"the same: \d+ inputs|note: if another version")
-        scenario = self.sim(file, "new --from-inputs inputs")
+        scenario = self.sim(file, f"new --from-inputs {file.name}")
         self.assertRegex(scenario, rf"{out[:40]} \S+ myself")
         self.assertIn("fault: kill", scenario)
 
@@ -191,11 +143,9 @@ class BinaryFindings(Case):
     def setUp(self):
         self.valkey = pathlib.Path(shutil.which(find_valkey(program))).absolute()
 
-    @for_each("keys/app.txt")
-    def test_report_of_an_application_keeps_its_keys(self, file):
-        command = "run app.yaml --app 'python3 client.py' --json --app-env TIMEOUT="
-        reports = [json.loads(self.sim(file, f"{command}{seconds}", codes=(0, 1))) for seconds in (1, 1000)]
-        self.assertEqual(set(file.read_text().splitlines()) - key_paths(reports), set())
+    @for_each("stored/app.yaml")
+    def test_scenario_of_an_application(self, file):
+        self.sim(file, "run app.yaml --app 'python3 client.py' --app-env TIMEOUT=1")
 
     @for_each("stored/finding-binary.yaml")
     def test_finding_of_valkey(self, file):

@@ -1,7 +1,7 @@
-"""A cluster of release 0.5.0 is upgraded to this gossamer-server while clients write, with and without synchronous replication.
+"""A cluster of the latest release is upgraded to this gossamer-server while clients write, with and without synchronous replication.
 
-Called like the tests in tests/interop, with that directory in PYTHONPATH. GOSSAMER_RELEASED_SERVER names the server of 0.5.0. Without
-it, that server is built from the repository's history, once for each build directory.
+Called like the tests in tests/interop, with that directory in PYTHONPATH. GOSSAMER_RELEASED_SERVER names that release's server.
+Without it, that server is built from the repository's history, once for each build directory.
 """
 
 import fcntl
@@ -15,8 +15,8 @@ import case
 import servers
 from durable import checker, fixture
 from durable.workload import Behavior, Workload
+from releases import LATEST
 
-RELEASE = "ea31334"
 ROOT = pathlib.Path(__file__).resolve().parents[2]
 OLD, NEW = "released", "server"  # keys of case.programs
 APPEND_ONLY = {"appendonly": "yes"}
@@ -27,13 +27,12 @@ LOSSES = {"lost-write", "stale-read", "dirty-read", "wrong-length", "cycle", "no
 
 
 def build_release(program):
-    """Builds the server of RELEASE as `program`."""
-    if not shutil.which("git") or subprocess.run(["git", "-C", ROOT, "cat-file", "-e", RELEASE], capture_output=True).returncode != 0:
-        case.skip(f"needs commit {RELEASE} in the git history, or its gossamer-server in GOSSAMER_RELEASED_SERVER")
+    """Builds the server of LATEST as `program`."""
+    if not shutil.which("git") or subprocess.run(["git", "-C", ROOT, "cat-file", "-e", LATEST], capture_output=True).returncode != 0:
+        case.skip(f"needs commit {LATEST} in the git history, or its gossamer-server in GOSSAMER_RELEASED_SERVER")
     with tempfile.TemporaryDirectory(dir=program.parent) as source:
-        subprocess.run(["tar", "-x", "-C", source], input=subprocess.check_output(["git", "-C", ROOT, "archive", RELEASE]), check=True)
-        # That release needs Debian's compiler, and does not build with GCC 16.
-        for words in (["--preset", "release", "-DGOSSAMER_BENCH=OFF", "-DCMAKE_CXX_COMPILER=/usr/bin/g++"],
+        subprocess.run(["tar", "-x", "-C", source], input=subprocess.check_output(["git", "-C", ROOT, "archive", LATEST]), check=True)
+        for words in (["--preset", "release", "-DGOSSAMER_BENCH=OFF"],
                       ["--build", "--preset", "release", "--target", "gossamer-server", "-j", str(len(os.sched_getaffinity(0)))]):
             subprocess.run(["cmake", *words], cwd=source, check=True)
         pathlib.Path(source, "build/release/bin/gossamer-server").rename(program)
@@ -42,7 +41,7 @@ def build_release(program):
 def find_release():
     if "GOSSAMER_RELEASED_SERVER" in os.environ:
         return os.path.abspath(os.environ["GOSSAMER_RELEASED_SERVER"])
-    program = pathlib.Path(case.programs[NEW]).parents[1] / f"gossamer-server-{RELEASE}"
+    program = pathlib.Path(case.programs[NEW]).parents[1] / f"gossamer-server-{LATEST}"
     with open(f"{program}.lock", "w", encoding="ascii") as lock:
         fcntl.flock(lock, fcntl.LOCK_EX)
         if not program.exists():
