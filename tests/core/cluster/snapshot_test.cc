@@ -108,21 +108,38 @@ TEST(SnapshotErrors, TruncatedAndForeignBytesAreRefused) {
   EXPECT_EQ(RestoreNode(BytesOf(bytes + "x"), {}, *FindRules("gossamer"), &tables), nullptr);
 }
 
-// A snapshot of format 2 as the release that had it wrote it: of a replica in a cluster of six,
-// 20 s after it was formed. Logs of inputs that begin in the midst of a node's life hold such ones.
-TEST(OldSnapshots, AReleasedOneGoesOn) {
-  std::ifstream file(GOSSAMER_SOURCE_DIR "/tests/core/cluster/data/snapshot-2.bin",
+// Input logs that begin in the midst of a node's life hold snapshots. Each of these was written by
+// the release that had its format, of a node in a TwinCluster of six.
+struct OldSnapshot {
+  int format;
+  std::string_view rules;
+  int member;
+  bool is_primary;  // it has just replaced member 0
+};
+
+class OldSnapshots : public testing::TestWithParam<OldSnapshot> {};
+
+INSTANTIATE_TEST_SUITE_P(Formats, OldSnapshots,
+                         testing::Values(OldSnapshot{2, "valkey-9.1", 4, false},
+                                         OldSnapshot{6, "gossamer", 3, true},
+                                         OldSnapshot{8, "gossamer", 3, true},
+                                         OldSnapshot{9, "gossamer", 3, true}),
+                         [](const auto& info) { return std::to_string(info.param.format); });
+
+TEST_P(OldSnapshots, AReleasedOneGoesOn) {
+  std::ifstream file(GOSSAMER_SOURCE_DIR "/tests/core/cluster/data/snapshot-" +
+                         std::to_string(GetParam().format) + ".bin",
                      std::ios::binary);
   const std::string bytes{std::istreambuf_iterator<char>(file), {}};
   ASSERT_FALSE(bytes.empty());
-  const Rules rules = *FindRules("valkey-9.1");
-  const ClusterOptions options = TwinCluster(6, rules).OptionsOf(4);
+  const Rules rules = *FindRules(GetParam().rules);
+  const ClusterOptions options = TwinCluster(6, rules).OptionsOf(GetParam().member);
   HostTables tables;
   const std::unique_ptr<ClusterNode> node = RestoreNode(BytesOf(bytes), options, rules, &tables);
   ASSERT_NE(node, nullptr);
   const State& s = node->state();
   EXPECT_EQ(s.peers.size(), 6u);
-  EXPECT_FALSE(s.i_am_primary());
+  EXPECT_EQ(s.i_am_primary(), GetParam().is_primary);
   EXPECT_EQ(s.slots.assigned(), 16384u);
 
   // Written anew it has the format of today, and the same node comes of it.
