@@ -119,8 +119,8 @@ class StoredFiles(Case):
 
     @for_each("stored/fuzz*.jsonl")
     def test_fuzz_results(self, file):
-        # The campaigns with a suffix found planted bugs.
-        out = self.sim(file, f"merge {file.name} --out merged.jsonl", codes=(0,) if file.stem == "fuzz" else (1,))
+        has_findings = any(row["findings"] for row in rows_of(file))
+        out = self.sim(file, f"merge {file.name} --out merged.jsonl", codes=(int(has_findings),))
         runs, virtual_us = (sum(row[key] for row in rows_of(file)) for key in ("runs", "virtual_us"))
         self.assertRegex(out, rf"\b{runs} runs? of {virtual_us // 1000000} virtual seconds")
 
