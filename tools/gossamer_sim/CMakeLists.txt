@@ -9,6 +9,8 @@ add_custom_target(gossamer_build_id
 # What other programs and tests share with the command line: running many seeds, reading scenario files.
 add_library(gossamer_sim_tool STATIC
   "${build_id}"
+  run/arguments.cc
+  run/arguments.h
   run/build_info.cc
   run/build_info.h
   run/exit_code.cc
@@ -35,34 +37,37 @@ target_compile_definitions(gossamer_sim_tool PRIVATE "GOSSAMER_VERSION=\"${PROJE
 target_link_libraries(gossamer_sim_tool PUBLIC gossamer::sim Threads::Threads PRIVATE gossamer_flags)
 gossamer_reuse_pch(gossamer_sim_tool)
 
-# The command line. These are the only sources that include CLI11, so that it is compiled once.
-add_library(gossamer_sim_arguments STATIC
-  cli/arguments.cc cli/arguments.h
-  cli/audit_arguments.cc cli/audit_arguments.h
-  cli/app_arguments.cc
-  cli/app_arguments.h
-  cli/binary_arguments.cc
-  cli/binary_arguments.h
+# What `run` and the demo share besides: a series of runs, and its reports.
+add_library(gossamer_sim_series STATIC
+  output/file_spool.cc output/file_spool.h
+  output/guarded_main.cc output/guarded_main.h
+  output/report_files.cc output/report_files.h
+  output/run_and_report.cc output/run_and_report.h
+  run/seed_runs.cc run/seed_runs.h)
+target_link_libraries(gossamer_sim_series PUBLIC gossamer_sim_tool gossamer::sim_report PRIVATE gossamer_flags nlohmann_json::nlohmann_json)
+gossamer_reuse_pch(gossamer_sim_series)
+gossamer_cold(gossamer_sim_series ONCE)
+
+# All that `tools/dev demo` builds. Every library that it links makes a new user wait longer.
+gossamer_program(gossamer-demo SOURCES demo.cc DEPS gossamer_sim_series)
+gossamer_cold(gossamer-demo ONCE)
+gossamer_self_contained(gossamer-demo)
+
+add_library(gossamer_sim_cli STATIC
   cli/cluster_arguments.cc cli/cluster_arguments.h
+  cli/command.cc cli/command.h
+  cli/command_files.cc cli/command_files.h
   cli/command_line.cc cli/command_line.h
-  cli/completion.cc cli/completion.h
-  cli/fuzz_arguments.cc cli/fuzz_arguments.h
   cli/help.cc cli/help.h
-  cli/man_page.cc cli/man_page.h
-  cli/new_arguments.cc cli/new_arguments.h
-  cli/real_arguments.cc cli/real_arguments.h
-  cli/study_arguments.cc cli/study_arguments.h)
-target_link_libraries(gossamer_sim_arguments
-  PUBLIC gossamer_sim_tool gossamer::sim_audit_report gossamer::sim_export gossamer::sim_fuzz gossamer::sim_record gossamer::sim_sweep
-    gossamer_real_cluster gossamer_guest_app gossamer_guest_cluster
-  PRIVATE gossamer_flags CLI11::CLI11)
-gossamer_reuse_pch(gossamer_sim_arguments)
-gossamer_cold(gossamer_sim_arguments ONCE)
+  cli/program_options.cc cli/program_options.h
+  cli/shared_options.cc cli/shared_options.h)
+target_link_libraries(gossamer_sim_cli
+  PUBLIC gossamer_sim_tool gossamer_sweep gossamer_guest_app gossamer_guest_cluster PRIVATE gossamer_flags CLI11::CLI11)
+gossamer_reuse_pch(gossamer_sim_cli)
+gossamer_cold(gossamer_sim_cli ONCE)
 
 gossamer_program(gossamer-sim
   SOURCES
-    cli/command_files.cc
-    cli/command_files.h
     input/cluster_sources.cc
     input/cluster_sources.h
     input/connection_advice.cc
@@ -83,12 +88,8 @@ gossamer_program(gossamer-sim
     input/read_cluster.h
     input/replication_login.cc
     input/replication_login.h
-    output/file_spool.cc
-    output/file_spool.h
     output/load_errors.cc
     output/load_errors.h
-    output/report_files.cc
-    output/report_files.h
     output/run_outputs.cc
     output/run_outputs.h
     output/sweep_report.cc
@@ -123,27 +124,28 @@ gossamer_program(gossamer-sim
     commands/check_command.cc
     commands/commands.h
     commands/compare_command.cc
+    commands/completion_command.cc
     commands/diff_command.cc
     commands/digests_command.cc
     commands/explain_command.cc
     commands/fidelity_command.cc
     commands/fuzz_command.cc
     commands/list_command.cc
+    commands/man_command.cc
     commands/merge_command.cc
     commands/new_command.cc
     commands/plot_command.cc
     commands/real_command.cc
+    commands/real_command.h
     commands/replay_command.cc
     commands/replay_node_command.cc
     commands/run_command.cc
     commands/schema_command.cc
-    commands/seed_runs.cc
-    commands/seed_runs.h
     commands/shrink_command.cc
     commands/sweep_command.cc
     main.cc
-  DEPS gossamer_sim_arguments gossamer_sim_tool gossamer::sim_sweep gossamer_fidelity gossamer_real_cluster gossamer_input_log
-    gossamer_net gossamer_os absl::time nlohmann_json::nlohmann_json)
+  DEPS gossamer::sim gossamer_sim_cli gossamer_sim_series gossamer_sweep gossamer_fidelity gossamer_real_cluster gossamer_input_log
+    gossamer_net absl::time nlohmann_json::nlohmann_json)
 gossamer_cold(gossamer-sim ONCE)
 gossamer_self_contained(gossamer-sim)
 

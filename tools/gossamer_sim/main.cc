@@ -1,145 +1,47 @@
 // gossamer-sim simulates Valkey clusters from scenario files. See --help,
 // tools/manual/simulator/reports.md and tools/manual/simulator/scenarios.md.
 
-#include <sys/ioctl.h>
-#include <unistd.h>
-
-#include <csignal>
-#include <cstdio>
-#include <cstdlib>
-#include <exception>
-#include <new>
-#include <optional>
-#include <string_view>
-
-#include "sim/text/text_format.h"
-#include "tools/gossamer_sim/cli/arguments.h"
-#include "tools/gossamer_sim/cli/command_files.h"
+#include "tools/gossamer_sim/cli/command.h"
+#include "tools/gossamer_sim/cli/command_line.h"
 #include "tools/gossamer_sim/commands/commands.h"
-#include "tools/gossamer_sim/output/report_files.h"
-#include "tools/gossamer_sim/run/run_pool.h"
+#include "tools/gossamer_sim/output/guarded_main.h"
 
 namespace gossamer::tool {
 namespace {
 
-// Handles SIGABRT, which a failed CHECK raises after it has said what failed and where. The exit
-// code says that the fault is the simulator's.
-void OnAbort(int /*signal*/) {
-  const auto say = [](std::string_view text) {
-    const ssize_t written = write(STDERR_FILENO, text.data(), text.size());
-    (void)written;
-  };
-  ReportFiles::KeepAfterAbort();
-  say("gossamer-sim: internal error");
-  if (const std::string_view run = CurrentRun(); !run.empty()) {
-    say(" in ");
-    say(run);
-  }
-  const std::string_view scenario = CurrentScenarioText();
-  say(scenario.empty() ? "; please report it with the command line above\n"
-                       : "; please report it with this scenario, which reproduces it:\n");
-  say(scenario);
-  _exit(static_cast<int>(ExitCode::kInternal));
-}
-
-ExitCode Dispatch(const Arguments& arguments) {
-  switch (arguments.command) {
-    case Command::kRun:
-      return RunCommand(arguments);
-    case Command::kAudit:
-      return AuditCommand(arguments);
-    case Command::kNew:
-      return NewCommand(arguments);
-    case Command::kCheck:
-      return CheckCommand(arguments);
-    case Command::kList:
-      return ListCommand(arguments);
-    case Command::kReplay:
-      return ReplayCommand(arguments);
-    case Command::kReplayNode:
-      return ReplayNodeCommand(arguments);
-    case Command::kDiff:
-      return DiffCommand(arguments);
-    case Command::kExplain:
-      return ExplainCommand(arguments);
-    case Command::kFidelity:
-      return FidelityCommand(arguments);
-    case Command::kFuzz:
-      return FuzzCommand(arguments);
-    case Command::kShrink:
-      return ShrinkCommand(arguments);
-    case Command::kSweep:
-      return SweepCommand(arguments);
-    case Command::kCompare:
-      return CompareCommand(arguments);
-    case Command::kPlot:
-      return PlotCommand(arguments);
-    case Command::kMerge:
-      return MergeCommand(arguments);
-    case Command::kSchema:
-      return SchemaCommand(arguments);
-    case Command::kPrint:
-      std::fputs(arguments.text.c_str(), stdout);
-      return ExitCode::kPass;
-    case Command::kDigests:
-      break;
-  }
-  return DigestsCommand(arguments);
-}
-
-// An Abseil hash table cannot be destroyed after a failed allocation, so the stack is not unwound.
-[[noreturn]] void OnOutOfMemory() {
-  std::fprintf(stderr, "gossamer-sim: %s\n", OutOfMemoryText());
-  std::fflush(stdout);
-  ReportFiles::KeepAfterAbort();
-  std::_Exit(static_cast<int>(ExitCode::kEnvironment));
-}
-
-// Handles exceptions that nobody catches. Memory can run out where nothing may be thrown, and that
-// is no fault of the simulator.
-[[noreturn]] void OnTerminate() {
-  try {
-    if (const std::exception_ptr error = std::current_exception()) std::rethrow_exception(error);
-  } catch (const std::bad_alloc&) {
-    OnOutOfMemory();
-  } catch (...) {
-    std::fputs("gossamer-sim: internal error: an exception where none may be\n", stderr);
-  }
-  std::abort();
-}
-
 ExitCode Main(int argc, const char* const* argv) {
-  ExitCode code = ExitCode::kInternal;
-  if (winsize size{}; ioctl(STDOUT_FILENO, TIOCGWINSZ, &size) == 0 && size.ws_col > 0) {
-    sim::SetReportWidth(size.ws_col);
+  Command program("gossamer-sim",
+                  "Simulates outages of Valkey and Redis clusters, and reports what they cost", R"(
+  gossamer-sim new 10.0.0.1:6379 --out outage.yaml
+  gossamer-sim run outage.yaml --html report.html
+  gossamer-sim audit 10.0.0.1:6379
+  gossamer-sim run outage.yaml --seeds 1..20
+  gossamer-sim explain outage.yaml --seed 7 --node 1
+  gossamer-sim check outage.yaml
+  gossamer-sim list faults
+)");
+  // This is their order in the manual page.
+  for (const auto make :
+       {AuditCommand,    RunCommand,        NewCommand,        CheckCommand,   ListCommand,
+        SchemaCommand,   CompletionCommand, ManCommand,        DigestsCommand, SweepCommand,
+        FidelityCommand, CompareCommand,    PlotCommand,       MergeCommand,   FuzzCommand,
+        ShrinkCommand,   ReplayCommand,     ReplayNodeCommand, DiffCommand,    ExplainCommand}) {
+    program.AddCommand(make());
   }
-  try {
-    const std::optional<Arguments> arguments = ReadArguments(argc, argv, &code);
-    if (arguments) {
-      CatchInterrupts();
-      code = CheckCommandFiles(*arguments);
-      if (code == ExitCode::kPass) code = Dispatch(*arguments);
-    }
-  } catch (const std::bad_alloc&) {
-    std::fputs("gossamer-sim: out of memory\n", stderr);
-    code = ExitCode::kEnvironment;
-  } catch (const std::exception& error) {
-    std::fprintf(stderr, "gossamer-sim: internal error: %s\n", error.what());
-    code = ExitCode::kInternal;
-  }
-  if (std::fflush(stdout) != 0 || std::ferror(stdout) != 0) {
-    std::fputs("gossamer-sim: cannot write to standard output\n", stderr);
-    code = Worse(code, ExitCode::kEnvironment);
-  }
-  return code;
+  // A test requires every command to be in one section.
+  program.sections = {{"Simulate an outage", "new run explain", /*common=*/true},
+                      {"Improve a cluster", "audit compare sweep", /*common=*/true},
+                      {"Find bugs in a server or a client", "fuzz", /*common=*/true},
+                      {"Write scenarios", "check list schema"},
+                      {"Work with results", "plot merge shrink replay diff replay-node"},
+                      {"Set up a shell", "completion man"},
+                      {"Develop Gossamer", "digests fidelity"}};
+  return RunCommandLine(&program, argc, argv);
 }
 
 }  // namespace
 }  // namespace gossamer::tool
 
 int main(int argc, char** argv) {
-  std::signal(SIGABRT, gossamer::tool::OnAbort);
-  std::set_terminate(gossamer::tool::OnTerminate);
-  std::set_new_handler(gossamer::tool::OnOutOfMemory);
-  return static_cast<int>(gossamer::tool::Main(argc, argv));
+  return gossamer::tool::GuardedMain([=] { return gossamer::tool::Main(argc, argv); });
 }

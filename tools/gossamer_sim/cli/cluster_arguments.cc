@@ -6,17 +6,15 @@
 #include <system_error>
 #include <utility>
 
-#include "CLI/App.hpp"
-#include "CLI/Config.hpp"
-#include "CLI/Formatter.hpp"
 #include "core/base/strings.h"
 #include "core/base/words.h"
 #include "core/cluster/settings/config_options.h"
 #include "sim/inventory/describe/cluster_address.h"
 #include "sim/inventory/describe/node_report.h"
 #include "sim/scenario/schema/schema_data.h"
+#include "sim/scenario/types/releases.h"
 #include "sim/scenario/types/units.h"
-#include "tools/gossamer_sim/cli/command_line.h"
+#include "tools/gossamer_sim/cli/shared_options.h"
 
 namespace gossamer::tool {
 namespace {
@@ -24,27 +22,27 @@ namespace {
 // A scenario runs for ten node timeouts, which must stay a valid duration.
 constexpr Duration kLongestNodeTimeout = Seconds(2 * 86'400);
 
-void AddConnectionOptions(CLI::App* command, ClusterArguments* out) {
-  ConnectionArguments& connection = out->connection;
-  const auto add = [&](const char* name, auto& value, const char* about) {
-    return command->add_option(name, value, about)->group("Connection");
-  };
-  const auto flag = [&](const char* name, bool& value, const char* about) {
-    return command->add_flag(name, value, about)->group("Connection");
-  };
-  add("-u,--uri", out->typed.uri, "The URI of a node, instead of CLUSTER")->excludes("CLUSTER");
-  add("-a,--pass", connection.password, "The password; default: VALKEYCLI_AUTH or REDISCLI_AUTH");
-  flag("--askpass", connection.ask_password, "Read the password from standard input")
-      ->excludes("--pass");
-  add("--user", connection.user, "The ACL user");
-  flag("--tls", connection.tls, "Connect with TLS");
-  add("--cacert", connection.ca_file, "A file of trusted CA certificates; default: the system's");
-  add("--cacertdir", connection.ca_directory, "A directory of trusted CA certificates");
-  add("--cert", connection.certificate_file, "The client certificate")
-      ->needs(add("--key", connection.key_file, "The private key of the client certificate"));
-  command->get_option("--key")->needs("--cert");
-  add("--sni", connection.server_name, "The server name for TLS");
-  flag("--insecure", connection.insecure, "Do not verify the certificates of the nodes");
+void AddConnectionOptions(Command* command, ClusterArguments* out) {
+  ConnectionArguments& c = out->connection;
+  command->Group("Connection");
+  command->Add("-u,--uri URI", "The URI of a node, instead of CLUSTER", &out->typed.uri)
+      .Excludes({"CLUSTER"});
+  command->Add("-a,--pass PASSWORD", "The password; default: VALKEYCLI_AUTH or REDISCLI_AUTH",
+               &c.password);
+  command->Add("--askpass", "Read the password from standard input", &c.ask_password)
+      .Excludes({"--pass"});
+  command->Add("--user USER", "The ACL user", &c.user);
+  command->Add("--tls", "Connect with TLS", &c.tls);
+  command
+      ->Add("--cacert FILE", "A file of trusted CA certificates; default: the system's", &c.ca_file)
+      .Input();
+  command->Add("--cacertdir DIRECTORY", "A directory of trusted CA certificates", &c.ca_directory);
+  command->Add("--cert FILE", "The client certificate", &c.certificate_file).Input().Needs("--key");
+  command->Add("--key FILE", "The private key of the client certificate", &c.key_file)
+      .Input()
+      .Needs("--cert");
+  command->Add("--sni NAME", "The server name for TLS", &c.server_name);
+  command->Add("--insecure", "Do not verify the certificates of the nodes", &c.insecure);
 }
 
 // Reads "a=10.1.0.0/16,b=10.2.0.7,10.2.0.8" or "a,b,c". A word with '=' begins a zone or host that
@@ -75,13 +73,6 @@ std::vector<sim::ZoneMembers> ReadGroups(const std::string& option,
                      Quoted(groups.front().zone) + " lists its nodes; expected all or none");
   }
   return groups;
-}
-
-template <class T>
-T ValueOrUsageError(const std::string& option, const sim::Parsed<T>& parsed) {
-  if (parsed.ok()) return parsed.value();
-  const sim::UnitError& error = parsed.error();
-  throw UsageError(option + ": " + error.message + (error.help.empty() ? "" : "; " + error.help));
 }
 
 void ReadClusterSource(ClusterArguments* out) {
@@ -221,31 +212,43 @@ void CheckKubernetesFiles(const ClusterArguments& arguments) {
 
 }  // namespace
 
-void AddClusterOptions(CLI::App* command, ClusterArguments* out) {
+void AddClusterOptions(Command* command, ClusterArguments* out) {
   ClusterArguments::Typed& typed = out->typed;
-  command->add_option(
-      "CLUSTER", typed.cluster,
-      "HOST:PORT or URI of a node, or a file with CLUSTER NODES or nodes.conf (- is "
-      "standard input)");
-  const auto add = [&](const char* name, auto& value, const char* about) {
-    return command->add_option(name, value, about)->allow_extra_args(false)->group("The cluster");
-  };
-  add("--zones", typed.zones,
-      "The nodes of each zone: a=10.1.0.0/16,b=10.2.0.7,10.2.0.8; default: what the nodes "
-      "announce");
-  add("--hosts", typed.hosts, "The nodes of each host, as for --zones; default: by IP address");
-  add("--kubernetes", out->kubernetes_files,
-      "Take hosts and zones from a file with kubectl get pods,nodes -o json or -o wide");
-  add("--node-timeout", typed.node_timeout, "cluster-node-timeout; default: as read, or 15s");
-  add("--config", typed.config,
-      "Set a cluster option: cluster-require-full-coverage=no; repeatable");
-  add("--rules", typed.rules, "The rule set of your server (list rules)");
-  add("--server-version", typed.server_version,
-      "What your cluster runs, such as valkey-8.1 or redis-7.0.15; default: as read")
-      ->excludes("--rules");
-  add("--data-size", typed.data_size, "Data per shard, such as 4GB; default: as read, or none");
-  add("--write-rate", typed.write_rate,
-      "Writes per primary, such as 2MB/s; default: as read, or 0");
+  // The reader of a file that is missing adds that an address would do as well.
+  command
+      ->Add("CLUSTER",
+            "HOST:PORT or URI of a node, or a file with CLUSTER NODES or nodes.conf (- is "
+            "standard input)",
+            &typed.cluster)
+      .LateInput();
+  command->Group("The cluster");
+  command->Add("--zones ZONE=WHO,...",
+               "The nodes of each zone: a=10.1.0.0/16,b=10.2.0.7,10.2.0.8; default: what the nodes "
+               "announce",
+               &typed.zones);
+  command->Add("--hosts HOST=WHO,...",
+               "The nodes of each host, as for --zones; default: by IP address", &typed.hosts);
+  command
+      ->Add("--kubernetes FILE",
+            "Take hosts and zones from a file with kubectl get pods,nodes -o json or -o wide",
+            &out->kubernetes_files)
+      .Input();
+  command->Add("--node-timeout TIME", "cluster-node-timeout; default: as read, or 15s",
+               &typed.node_timeout);
+  command->Add("--config NAME=VALUE",
+               "Set a cluster option: cluster-require-full-coverage=no; repeatable", &typed.config);
+  command->Add("--rules RULES", "The rule set of your server (list rules)", &typed.rules)
+      .Words(sim::ReleaseNames());
+  command
+      ->Add("--server-version VERSION",
+            "What your cluster runs, such as valkey-8.1 or redis-7.0.15; default: as read",
+            &typed.server_version)
+      .Words(sim::ReleaseNames())
+      .Excludes({"--rules"});
+  command->Add("--data-size SIZE", "Data per shard, such as 4GB; default: as read, or none",
+               &typed.data_size);
+  command->Add("--write-rate RATE", "Writes per primary, such as 2MB/s; default: as read, or 0",
+               &typed.write_rate);
   AddConnectionOptions(command, out);
 }
 
@@ -262,15 +265,6 @@ void CheckCluster(ClusterArguments* arguments) {
   if (typed.server_version) {
     arguments->rules = ReadRuleSet("--server-version", *typed.server_version);
   }
-}
-
-std::vector<std::string> InputFiles(const ClusterArguments& arguments) {
-  const ConnectionArguments& connection = arguments.connection;
-  std::vector<std::string> files = {arguments.file, connection.ca_file, connection.certificate_file,
-                                    connection.key_file};
-  files.insert(files.end(), arguments.kubernetes_files.begin(), arguments.kubernetes_files.end());
-  std::erase(files, "");
-  return files;
 }
 
 std::vector<std::string> WithoutPasswords(std::vector<std::string> words) {

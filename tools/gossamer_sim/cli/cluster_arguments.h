@@ -13,10 +13,7 @@
 
 #include "core/base/time.h"
 #include "sim/scenario/layout/zones.h"
-
-namespace CLI {
-class App;
-}  // namespace CLI
+#include "tools/gossamer_sim/cli/command.h"
 
 namespace gossamer::tool {
 
@@ -72,14 +69,11 @@ struct ClusterArguments {
 
 // Adds the positional CLUSTER, which is optional, and the options in the groups "The cluster" and
 // "Connection". Besides long names they take -a and -u.
-void AddClusterOptions(CLI::App* command, ClusterArguments* out);
+void AddClusterOptions(Command* command, ClusterArguments* out);
 
 // Fills the other fields from `typed`. Throws UsageError for a value that is wrong and for an
 // option that would have no effect. A missing CLUSTER is no error: see given().
 void CheckCluster(ClusterArguments* arguments);
-
-// Returns the paths of all files that reading the cluster opens. REQUIRES: CheckCluster has run.
-std::vector<std::string> InputFiles(const ClusterArguments& arguments);
 
 // Returns the words of a command line with every password replaced by "***": the values of -a and
 // --pass, and the password in a URI. Use it on anything typed before printing or storing it.

@@ -4,11 +4,11 @@
 #ifndef GOSSAMER_TOOLS_GOSSAMER_SIM_CLI_COMMAND_FILES_H_
 #define GOSSAMER_TOOLS_GOSSAMER_SIM_CLI_COMMAND_FILES_H_
 
+#include <initializer_list>
 #include <string>
-#include <utility>
-#include <vector>
+#include <string_view>
 
-#include "tools/gossamer_sim/cli/arguments.h"
+#include "tools/gossamer_sim/cli/command.h"
 #include "tools/gossamer_sim/run/exit_code.h"
 
 namespace gossamer::tool {
@@ -17,13 +17,17 @@ namespace gossamer::tool {
 // any character.
 std::string FileNameOf(std::string name);
 
-// Returns the options that name a report of a run, with their paths; an empty path was not asked
-// for.
-std::vector<std::pair<const char*, const std::string*>> ReportsOf(const Arguments& arguments);
+// Throws UsageError unless each of these options that is given names a file of its own. Only
+// --events may name stdout.
+void CheckReportFiles(const Command& command, std::initializer_list<std::string_view> names);
 
 // Says on stderr which inputs cannot be read (kEnvironment) and which outputs would overwrite an
 // input (kUsage). Returns kPass when there are none.
-ExitCode CheckCommandFiles(const Arguments& arguments);
+ExitCode CheckCommandFiles(const Command& command);
+// These do the same for one input that no option names, and for one output.
+ExitCode CheckReadable(const std::string& input);
+ExitCode CheckNotOverwritten(const std::string& input, const std::string& option,
+                             const std::string& output);
 
 // Says whether both paths name the same file, which need not exist. An empty path names none.
 bool IsSamePath(const std::string& a, const std::string& b);

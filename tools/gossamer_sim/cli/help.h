@@ -10,29 +10,32 @@
 #include <string_view>
 #include <vector>
 
-#include "CLI/App.hpp"
-#include "CLI/Config.hpp"
-#include "CLI/Formatter.hpp"
+#include "tools/gossamer_sim/cli/command.h"
 
 namespace gossamer::tool {
 
 // Says whether the command line and the environment want colours on stdout, before anything is
 // parsed.
-bool HelpInColor(int argc, const char* const* argv);
+bool HelpInColor(const std::vector<std::string>& words);
 
-// Makes `app` and its commands print our help, painted or not. It is called when all is added.
-void SetHelp(CLI::App* app, bool color);
+// These return the texts of --help and of --help-all.
+std::string ShortHelp(const Command& command, bool color);
+std::string CompleteHelp(const Command& command, bool color);
 
-// Returns a command's options, positionals first, then those that every command takes.
-std::vector<const CLI::Option*> OptionsOf(const CLI::App& command);
+// Returns "gossamer-sim run", or "gossamer-sim" for the program.
+std::string FullName(const Command& command);
 
-// Returns what stands for an option's value: "A..B", "auto
-// plain
-// none"; nothing for a flag.
-std::string ValueName(const CLI::App& command, const CLI::Option& option);
+// Returns --help and --help-all.
+const std::vector<Option>& HelpOptions();
 
-// Returns lines of examples of a command, or of the program for "gossamer-sim".
-std::string_view ExamplesOf(std::string_view command);
+// Returns a command's own options, then those that every command takes.
+std::vector<const Option*> OptionsOf(const Command& command);
+
+// Returns the long spellings without their dashes.
+std::vector<std::string> LongNames(const Option& option);
+
+// Returns what stands for an option's value: "A..B", "auto|plain|none"; nothing for a flag.
+std::string ValueName(const Option& option);
 
 struct ExitCodeInfo {
   std::string_view code;

@@ -1,3 +1,4 @@
+// `check` validates scenario files without running them.
 #include <unistd.h>
 
 #include <algorithm>
@@ -10,7 +11,8 @@
 #include <vector>
 
 #include "nlohmann/json.hpp"
-#include "sim/inventory/describe/shard_spread.h"
+#include "sim/scenario/layout/shard_spread.h"
+#include "tools/gossamer_sim/cli/program_options.h"
 #include "tools/gossamer_sim/commands/commands.h"
 #include "tools/gossamer_sim/output/load_errors.h"
 #include "tools/gossamer_sim/run/progress.h"
@@ -18,6 +20,12 @@
 
 namespace gossamer::tool {
 namespace {
+
+enum class CheckFormat { kText, kJson, kGithub };
+
+struct CheckArguments : ProgramArguments {
+  CheckFormat format = CheckFormat::kText;
+};
 
 using Json = nlohmann::ordered_json;
 
@@ -131,11 +139,9 @@ void PrintText(const std::vector<CheckedFile>& files, bool color) {
   }
 }
 
-}  // namespace
-
-ExitCode CheckCommand(const Arguments& arguments) {
-  const std::vector<CheckedFile> files = ReadAll(arguments.files, arguments.programs());
-  switch (arguments.check_format) {
+ExitCode RunCheck(const CheckArguments& arguments) {
+  const std::vector<CheckedFile> files = ReadAll(arguments.files, arguments.programs);
+  switch (arguments.format) {
     case CheckFormat::kText:
       PrintText(files, WantsColor(arguments.color, STDERR_FILENO));
       break;
@@ -153,6 +159,27 @@ ExitCode CheckCommand(const Arguments& arguments) {
   const bool read = std::all_of(files.begin(), files.end(),
                                 [](const CheckedFile& file) { return file.was_read; });
   return good ? ExitCode::kPass : read ? ExitCode::kUsage : ExitCode::kEnvironment;
+}
+
+void LoadCheckedPrograms(const Command& command, CheckArguments* a) { LoadPrograms(command, a); }
+
+}  // namespace
+
+Command CheckCommand() {
+  Command command("check", "Validate scenario files", R"(
+  gossamer-sim check my-scenario.yaml
+  gossamer-sim check scenarios/*/*.yaml --format github
+)");
+  CheckArguments* const a = command.Calls(RunCheck, LoadCheckedPrograms);
+  command.AddFiles("FILE", "Scenario files", 1, Option::kMany).LateInput();
+  command.Group("Output");
+  command.AddChoice("--format", "Compiler-style text, JSON, or GitHub annotations",
+                    {"text", "json", "github"}, &a->format);
+  command.Group("Options");
+  command
+      .Add("--binary PROGRAM,...", "Accept the settings of this real server program", &a->binaries)
+      .Count(1, 1);
+  return command;
 }
 
 }  // namespace gossamer::tool

@@ -26,6 +26,8 @@
 #include "sim/sweep/sweep_line.h"
 #include "sim/text/paint.h"
 #include "tools/gossamer_sim/cli/command_files.h"
+#include "tools/gossamer_sim/cli/program_options.h"
+#include "tools/gossamer_sim/cli/shared_options.h"
 #include "tools/gossamer_sim/commands/commands.h"
 #include "tools/gossamer_sim/output/report_files.h"
 #include "tools/gossamer_sim/run/build_info.h"
@@ -35,6 +37,21 @@
 
 namespace gossamer::tool {
 namespace {
+
+struct CompareArguments : ProgramArguments {
+  // Each has two words, of A and of B, or none.
+  std::vector<std::string> rule_sets;
+  std::vector<std::string> cpus;
+  std::vector<std::string> configs;  // "name=value,..."
+
+  std::vector<std::string> cell_a;  // AXIS=LABEL
+  std::vector<std::string> cell_b;
+  std::vector<std::string> figures;  // empty: the default ones; {"all"}
+  std::vector<std::string> max_worse;
+  std::vector<WorseLimit> limits;  // of max_worse
+  std::string json;                // path, empty: none
+  std::string html;
+};
 
 constexpr uint64_t kDefaultSeeds = 20;
 
@@ -51,9 +68,9 @@ std::vector<std::string> DefaultsAmong(const std::vector<std::string>& known) {
 
 // Adds the figures that were asked for, or the default ones, to *out. Returns the error, or
 // nothing.
-std::string ReadFigures(const Arguments& arguments, const std::vector<std::string>& known,
+std::string ReadFigures(const CompareArguments& arguments, const std::vector<std::string>& known,
                         std::vector<SweepFigure>* out) {
-  const std::vector<std::string>& asked = arguments.study.figures;
+  const std::vector<std::string>& asked = arguments.figures;
   const bool all = asked == std::vector<std::string>{"all"};
   const bool named = !asked.empty() && !all;
   for (const std::string& text : all ? known : named ? asked : DefaultsAmong(known)) {
@@ -66,23 +83,22 @@ std::string ReadFigures(const Arguments& arguments, const std::vector<std::strin
 
 // Compares the figures that were asked for. To the default ones it adds those of harm that a run
 // has; adding all of them would weaken the test of each.
-Comparison CompareWithHarms(const Arguments& arguments, const std::vector<RunPair>& pairs,
+Comparison CompareWithHarms(const CompareArguments& arguments, const std::vector<RunPair>& pairs,
                             std::vector<SweepFigure> figures) {
   for (const char* name : {"emptied_shards", "needless_failovers", "client_waiting",
                            "app_recovery_us", "app_waiting", "app_unrecovered", "app_failures"}) {
     const bool any = std::any_of(pairs.begin(), pairs.end(), [&](const RunPair& pair) {
       return HasAny(pair.a, name) || HasAny(pair.b, name);
     });
-    if (any && arguments.study.figures.empty())
-      figures.push_back(*ResolveFigure(name, FigureKeys()));
+    if (any && arguments.figures.empty()) figures.push_back(*ResolveFigure(name, FigureKeys()));
   }
   return Compare(pairs, figures);
 }
 
 // Writes --json, and returns the exit code of the comparison.
-ExitCode FinishComparison(const Arguments& arguments, const Comparison& comparison,
+ExitCode FinishComparison(const CompareArguments& arguments, const Comparison& comparison,
                           const std::vector<sim::SeedsComparison>& gate) {
-  const std::string& path = arguments.study.json;
+  const std::string& path = arguments.json;
   ExitCode code = ExitCode::kPass;
   for (const NotPassed& runs : {comparison.not_passed_a, comparison.not_passed_b}) {
     if (runs.failed > 0) code = Worse(code, ExitCode::kFinding);
@@ -104,16 +120,12 @@ ExitCode FinishComparison(const Arguments& arguments, const Comparison& comparis
 }
 
 // Prints the comparison, and writes its page if one was asked for.
-ExitCode ReportComparison(const Arguments& arguments, const Comparison& comparison,
+ExitCode ReportComparison(const CompareArguments& arguments, const Comparison& comparison,
                           const std::vector<RunPair>& pairs, ComparePageOptions options,
                           ReportFiles* page) {
-  const std::vector<std::string>& figures = arguments.study.figures;
+  const std::vector<std::string>& figures = arguments.figures;
   options.chosen_figures = !figures.empty() && figures != std::vector<std::string>{"all"};
-  std::vector<WorseLimit> limits;
-  limits.reserve(arguments.baseline.max_worse.size());
-  for (const std::string& text : arguments.baseline.max_worse)
-    limits.push_back(*ParseWorseLimit(text));
-  if (!limits.empty()) options.gate = JudgeGate(pairs, limits);
+  if (!arguments.limits.empty()) options.gate = JudgeGate(pairs, arguments.limits);
   const sim::Paint paint(WantsColor(arguments.color, STDOUT_FILENO));
   std::fputs(CompareText(comparison, pairs, options, paint).c_str(), stdout);
   const ExitCode code = FinishComparison(arguments, comparison, options.gate);
@@ -157,8 +169,7 @@ std::vector<std::string> FiguresOfBoth(const SweepResults& a, const SweepResults
 }
 
 // Compares cells of one file of results, or equal cells of two.
-ExitCode CompareResults(const Arguments& arguments, ReportFiles* page) {
-  const StudyArguments& study = arguments.study;
+ExitCode CompareResults(const CompareArguments& arguments, ReportFiles* page) {
   std::optional<SweepResults> read[2];
   std::string error;
   for (size_t i = 0; i < arguments.files.size(); ++i) {
@@ -169,8 +180,8 @@ ExitCode CompareResults(const Arguments& arguments, ReportFiles* page) {
   const SweepResults& b = read[1] ? *read[1] : a;
   CellFilter filters[2];
   for (const auto& [option, words, results, filter] :
-       {std::tuple{"--cell-a: ", &study.cell_a, &a, &filters[0]},
-        std::tuple{"--cell-b: ", &study.cell_b, &b, &filters[1]}}) {
+       {std::tuple{"--cell-a: ", &arguments.cell_a, &a, &filters[0]},
+        std::tuple{"--cell-b: ", &arguments.cell_b, &b, &filters[1]}}) {
     for (const std::string& word : *words) {
       if (error = AddToFilter(word, *results, filter); !error.empty())
         return Fail(ExitCode::kUsage, option + error);
@@ -199,8 +210,8 @@ ExitCode CompareResults(const Arguments& arguments, ReportFiles* page) {
   const auto name = [](const std::string& path, const std::vector<std::string>& cells) {
     return cells.empty() ? path : path + ", " + Joined(cells, " ");
   };
-  comparison.name_a = name(arguments.files.front(), study.cell_a);
-  comparison.name_b = name(arguments.files.back(), study.cell_b);
+  comparison.name_a = name(arguments.files.front(), arguments.cell_a);
+  comparison.name_b = name(arguments.files.back(), arguments.cell_b);
   comparison.unpaired = unpaired;
   return ReportComparison(arguments, comparison, pairs, {}, page);
 }
@@ -245,42 +256,40 @@ std::string AddConfig(const std::string& text, sim::Scenario* scenario) {
   return "";
 }
 
-std::string MakeSide(const Arguments& arguments, const std::vector<ScenarioFile>& files,
+std::string MakeSide(const CompareArguments& arguments, const std::vector<ScenarioFile>& files,
                      size_t index, Side* side) {
-  const StudyArguments& study = arguments.study;
   const ScenarioFile& file = files.size() == 1 ? files.front() : files[index];
   side->name = file.path;
   side->scenario = *file.scenario;
   side->hash = file.hash;
-  if (!study.rules.empty()) {
-    const std::string& typed = study.rules[index];
+  if (!arguments.rule_sets.empty()) {
+    const std::string& typed = arguments.rule_sets[index];
     side->rules = sim::ParseRules(typed).value().rules;  // CheckCompare has read it
     side->name += ", rules " + *side->rules + (typed == *side->rules ? "" : " for " + typed);
   }
-  side->programs = arguments.programs(index);
+  side->programs = arguments.side(index);
   if (side->programs.servers != nullptr) {
     side->name += ", binary " + side->programs.servers->Text();
-  } else if (const auto& other = arguments.binary.loaded[1 - index]) {
+  } else if (const auto& other = arguments.side(1 - index).servers) {
     side->rules = other->NearestRules();
     side->name += ", rules " + *side->rules;
   }
   if (const auto& application = side->programs.application)
     side->name += ", app " + EscapeBytes(application->command());
-  if (!study.cpus.empty()) {
-    side->cpu = study.cpus[index];
+  if (!arguments.cpus.empty()) {
+    side->cpu = arguments.cpus[index];
     side->name += ", cpu " + *side->cpu;
   }
-  if (study.configs.empty()) return "";
-  side->name += ", " + study.configs[index];
-  return AddConfig(study.configs[index], &side->scenario);
+  if (arguments.configs.empty()) return "";
+  side->name += ", " + arguments.configs[index];
+  return AddConfig(arguments.configs[index], &side->scenario);
 }
 
-std::vector<RunRequest> RequestsOf(const Arguments& arguments, const Side (&sides)[2],
+std::vector<RunRequest> RequestsOf(const CompareArguments& arguments, const Side (&sides)[2],
                                    std::vector<std::string>* seeds) {
   std::vector<RunRequest> requests;
-  const uint64_t first = arguments.simulation.seed_range ? arguments.simulation.first_seed : 1;
-  const uint64_t last =
-      arguments.simulation.seed_range ? arguments.simulation.last_seed : kDefaultSeeds;
+  const uint64_t first = arguments.seed_range ? arguments.first_seed : 1;
+  const uint64_t last = arguments.seed_range ? arguments.last_seed : kDefaultSeeds;
   for (uint64_t seed = first;; ++seed) {
     for (const Side& side : sides) {
       RunRequest& request = requests.emplace_back();
@@ -323,10 +332,10 @@ class FigureListener : public RunListener {
   std::vector<std::optional<SweepLine>> lines_;
 };
 
-ExitCode CompareRuns(const Arguments& arguments, ReportFiles* page) {
+ExitCode CompareRuns(const CompareArguments& arguments, ReportFiles* page) {
   std::vector<ScenarioFile> files;
-  Programs of_both = arguments.programs();
-  if (arguments.binary.loaded[1] == nullptr) of_both.servers = nullptr;
+  Programs of_both = arguments.programs;
+  if (arguments.programs_b.servers == nullptr) of_both.servers = nullptr;
   const ExitCode read = ReadScenarioFiles(
       arguments.files, WantsColor(arguments.color, STDERR_FILENO), &files, "", of_both);
   if (read != ExitCode::kPass) return read;
@@ -374,16 +383,112 @@ ExitCode CompareRuns(const Arguments& arguments, ReportFiles* page) {
   return Interrupted() ? ExitCode::kInterrupted : printed;
 }
 
-}  // namespace
+// Decides by the name: results of `sweep` end in .jsonl.
+bool IsResultsFile(const std::string& path) { return path.ends_with(".jsonl"); }
 
-ExitCode CompareCommand(const Arguments& arguments) {
-  const bool results = !arguments.study.cell_a.empty() || IsResultsFile(arguments.files.front());
-  if (IsSamePath(arguments.reports.html, arguments.study.json)) {
+ExitCode RunCompare(const CompareArguments& arguments) {
+  const bool results = !arguments.cell_a.empty() || IsResultsFile(arguments.files.front());
+  if (IsSamePath(arguments.html, arguments.json)) {
     return Fail(ExitCode::kUsage, "--html and --json name the same file");
   }
   ReportFiles page;
-  if (!page.OpenPage(arguments.reports.html)) return ExitCode::kEnvironment;
+  if (!page.OpenPage(arguments.html)) return ExitCode::kEnvironment;
   return results ? CompareResults(arguments, &page) : CompareRuns(arguments, &page);
+}
+
+void CheckWhatDiffers(const CompareArguments& arguments) {
+  for (const std::string& word : arguments.rule_sets) ReadRuleSet("--rules", word);
+  for (const std::string& word : arguments.cpus) OneOf("--cpu", word, CpuWords());
+  const bool settings = !arguments.rule_sets.empty() || !arguments.cpus.empty() ||
+                        !arguments.configs.empty() || !arguments.binaries.empty() ||
+                        arguments.apps.size() > 1;
+  const bool cells = !arguments.cell_a.empty() || !arguments.cell_b.empty();
+  if (!cells && !settings && arguments.files.size() == 1) {
+    throw UsageError(
+        "compare: one file and nothing that differs; expected a second file, --rules A B, --cpu A "
+        "B, --config A B, --app A B, or --cell-a and --cell-b of results");
+  }
+  const auto results = std::count_if(arguments.files.begin(), arguments.files.end(), IsResultsFile);
+  if (arguments.files.size() == 2 && results == 1) {
+    throw UsageError(
+        "compare: one file is results (.jsonl) and the other is not; expected two of a kind");
+  }
+  if (!cells && results == 0) return;
+  if (cells && arguments.cell_a.empty()) throw UsageError("--cell-b without --cell-a");
+  if (cells && arguments.cell_b.empty()) throw UsageError("--cell-a without --cell-b");
+  if (cells && arguments.files.size() == 2 && results == 0) {
+    throw UsageError("--cell-a and --cell-b take cells of results (.jsonl), not of scenarios");
+  }
+  if (settings || !arguments.apps.empty() || arguments.seed_range) {
+    throw UsageError(
+        "compare: results of a sweep run nothing; expected no --rules, --cpu, "
+        "--config or --seeds");
+  }
+}
+
+void CheckCompare(const Command& command, CompareArguments* a) {
+  CheckReportFiles(command, {"--html"});
+  CheckWhatDiffers(*a);
+  a->limits = ReadWorseLimits(a->max_worse);
+  LoadPrograms(command, a);
+}
+
+}  // namespace
+
+Command CompareCommand() {
+  Command command("compare", "Compare two settings over the same seeds", R"(
+  gossamer-sim compare scenarios/quickstart.yaml --rules valkey-8.0 valkey-9.1
+  gossamer-sim compare scenarios/quickstart.yaml --rules valkey-9.1 gossamer --html compare.html
+  gossamer-sim compare before.yaml after.yaml --seeds 1..100 --jobs 2 --json difference.json
+  gossamer-sim compare results.jsonl --cell-a knob=default --cell-b knob=ring --figure promoted
+  gossamer-sim compare before.jsonl after.jsonl
+)");
+  command.common = "--rules --config --seeds --jobs --html";
+  CompareArguments* const a = command.Calls(RunCompare, CheckCompare);
+  a->sides = 2;
+  command.AddFiles("FILE", "One or two scenario files, or one or two sweep results (.jsonl)", 1, 2);
+  command.Group("What differs");
+  command.Add("--rules RULES", "The protocol rules of A and of B", &a->rule_sets)
+      .Count(2, 2)
+      .Greedy()
+      .Words(sim::ReleaseNames());
+  command.Add("--cpu PRESET", "The CPU presets of A and of B", &a->cpus)
+      .Count(2, 2)
+      .Greedy()
+      .Words(CpuWords());
+  command
+      .Add("--config NAME=VALUE", "The cluster-* options of A and of B, each as NAME=VALUE,...",
+           &a->configs)
+      .Count(2, 2)
+      .Greedy();
+  command
+      .Add("--cell-a AXIS=LABEL,...",
+           "With results: the cells of A, which have all these labels: a=1,b=2", &a->cell_a)
+      .Greedy();
+  command
+      .Add("--cell-b AXIS=LABEL,...",
+           "With results: the cells of B, which have all these labels: a=1,b=2", &a->cell_b)
+      .Greedy();
+  command.Group("What runs");
+  AddSeeds(&command, a, "Seed range; default: 1..20");
+  AddJobs(&command, a);
+  command.Group("Output");
+  command
+      .Add("--figure,--figures FIGURE",
+           "Only this figure, or a difference of two: covered-first_fail; may be repeated; "
+           "all: every one",
+           &a->figures)
+      .Greedy();
+  command.Add("--max-worse FIGURE=SHARE",
+              "Gate B against A as `run --baseline` does, with this limit: covered=10%",
+              &a->max_worse);
+  command.Add("--json FILE", "Write the comparison as JSON", &a->json).Output();
+  command.Add("--html FILE", "Write a page that says which is better, with plots", &a->html)
+      .Output();
+  command.Group("What differs");
+  AddBinaryOptions(&command, a);
+  AddAppOptions(&command, a);
+  return command;
 }
 
 }  // namespace gossamer::tool

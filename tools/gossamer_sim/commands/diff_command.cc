@@ -10,8 +10,11 @@
 #include <vector>
 
 #include "sim/measure/run_report.h"
+#include "sim/model/world.h"
 #include "sim/record/comparer.h"
 #include "sim/record/recording.h"
+#include "tools/gossamer_sim/cli/program_options.h"
+#include "tools/gossamer_sim/cli/shared_options.h"
 #include "tools/gossamer_sim/commands/commands.h"
 #include "tools/gossamer_sim/replay/rerun.h"
 #include "tools/gossamer_sim/run/build_info.h"
@@ -42,7 +45,7 @@ class RecordAt : public sim::TraceSink {
 };
 
 // Runs the scenario in the file and returns the recording, which stays in memory.
-std::optional<sim::Recording> Record(const std::string& path, const Arguments& arguments) {
+std::optional<sim::Recording> Record(const std::string& path, const ProgramArguments& arguments) {
   const std::optional<ScenarioFile> file = ReadScenarioFile(path, arguments.cell());
   if (!file) return std::nullopt;
   std::fputs(sim::Render(file->diagnostics, false).c_str(), stderr);
@@ -53,8 +56,8 @@ std::optional<sim::Recording> Record(const std::string& path, const Arguments& a
   run.scenario_path = path;
   run.scenario_text = file->text;
   run.cell = file->scenario->cell;
-  run.options = OptionsFor(arguments, *file->scenario,
-                           arguments.simulation.seed.value_or(file->scenario->seed));
+  run.options =
+      OptionsFor(arguments, *file->scenario, arguments.seed.value_or(file->scenario->seed));
   std::stringstream stream;
   sim::Recorder recorder(run, &stream);
   sim::RunOptions options = run.options;
@@ -67,7 +70,7 @@ std::optional<sim::Recording> Record(const std::string& path, const Arguments& a
 }
 
 // Reads a recording, or makes one if the file is a scenario.
-std::optional<sim::Recording> Obtain(const std::string& path, const Arguments& arguments) {
+std::optional<sim::Recording> Obtain(const std::string& path, const ProgramArguments& arguments) {
   const bool scenario =
       path.ends_with(".yaml") || path.ends_with(".yml") || path.ends_with(".json");
   return scenario ? Record(path, arguments) : ReadRecordingFile(path, false);
@@ -139,9 +142,7 @@ std::string AskedDifferently(const sim::RecordedRun& a, const sim::RecordedRun& 
   return text;
 }
 
-}  // namespace
-
-ExitCode DiffCommand(const Arguments& arguments) {
+ExitCode RunDiff(const ProgramArguments& arguments) {
   if (arguments.files[0] == arguments.files[1]) {
     std::fprintf(stderr,
                  "gossamer-sim: both sides are %s, with the same options\n"
@@ -178,6 +179,22 @@ ExitCode DiffCommand(const Arguments& arguments) {
   std::printf("the same: %llu records\n",
               static_cast<Count>(std::min(a->digests.size(), b->digests.size())));
   return ExitCode::kPass;
+}
+
+}  // namespace
+
+Command DiffCommand() {
+  Command command("diff", "Show where two runs diverge, and what followed in each", R"(
+  gossamer-sim diff monday.rec tuesday.rec
+  gossamer-sim diff run.rec scenarios/quickstart.yaml --seed 1
+)");
+  ProgramArguments* const a = command.Calls(RunDiff, LoadPrograms);
+  command.AddFiles("FILE", "Two recordings or scenario files", 2, 2);
+  AddCell(&command, a, "For scenario files with a matrix: victims=100,knob=ping_2s");
+  AddSeed(&command, a, "Seed for scenario files; default: the scenario's own");
+  AddRules(&command, a, "Rule set for scenario files");
+  AddBugs(&command, a, "Bugs to inject, for scenario files");
+  return command;
 }
 
 }  // namespace gossamer::tool

@@ -15,6 +15,7 @@
 #include <vector>
 
 #include "core/base/strings.h"
+#include "tools/gossamer_sim/cli/shared_options.h"
 #include "tools/gossamer_sim/commands/commands.h"
 #include "tools/gossamer_sim/run/progress.h"
 #include "tools/gossamer_sim/run/run_pool.h"
@@ -22,6 +23,15 @@
 
 namespace gossamer::tool {
 namespace {
+
+struct DigestsArguments : SimulationArguments {
+  std::string file;
+  bool update = false;
+  uint64_t min_nodes = 0;
+  uint64_t max_nodes = UINT64_MAX;
+  uint64_t min_seed = 1;
+  uint64_t max_seed = UINT64_MAX;
+};
 
 namespace fs = std::filesystem;
 
@@ -94,15 +104,15 @@ bool HasNoDigest(const fs::path& path) {
   return study && (!study->axes.empty() || study->cells.front().scenario.group);
 }
 
-ExitCode ReadWork(const Arguments& arguments, const fs::path& directory, Work* work) {
+ExitCode ReadWork(const DigestsArguments& arguments, const fs::path& directory, Work* work) {
   ExitCode code = ExitCode::kPass;
   for (const std::string& name : ScenariosBelow(directory)) {
     if (HasNoDigest(directory / name)) continue;
     std::vector<ScenarioFile> files;
     code = Worse(code, ReadScenarioFiles({(directory / name).string()}, false, &files));
     if (files.empty() || !files.front().scenario) continue;
-    const int64_t nodes = files.front().scenario->node_count();
-    if (nodes < arguments.digests.min_nodes || nodes > arguments.digests.max_nodes) continue;
+    const auto nodes = static_cast<uint64_t>(files.front().scenario->node_count());
+    if (nodes < arguments.min_nodes || nodes > arguments.max_nodes) continue;
     work->names.push_back(name);
     work->files.push_back(std::move(files.front()));
   }
@@ -152,33 +162,31 @@ ExitCode CheckGone(const Digests& known, const fs::path& directory) {
 
 // Returns a request for each scenario and seed, with the scenario's name in *names, and adds up
 // their virtual time.
-std::vector<RunRequest> MakeRequests(const Arguments& arguments, const Work& work,
+std::vector<RunRequest> MakeRequests(const DigestsArguments& arguments, const Work& work,
                                      std::vector<std::string>* names, int64_t* total_us) {
   std::vector<RunRequest> requests;
   for (size_t i = 0; i < work.files.size(); ++i) {
     const ScenarioFile& file = work.files[i];
-    const uint64_t last = std::min(SeedsOf(*file.scenario), arguments.digests.max_seed);
-    for (uint64_t seed = std::max<uint64_t>(arguments.digests.min_seed, 1); seed <= last; ++seed) {
+    const uint64_t last = std::min(SeedsOf(*file.scenario), arguments.max_seed);
+    for (uint64_t seed = std::max<uint64_t>(arguments.min_seed, 1); seed <= last; ++seed) {
       names->push_back(work.names[i]);
       RunRequest& request = requests.emplace_back();
       request.scenario = &*file.scenario;
       request.scenario_hash = file.hash;
       request.options.seed = seed;
       request.threads = arguments.threads.value_or(1);
-      request.options.transport = arguments.simulation.transport;
+      request.options.transport = arguments.transport;
       *total_us += file.scenario->duration.us;
     }
   }
   return requests;
 }
 
-}  // namespace
-
-ExitCode DigestsCommand(const Arguments& arguments) {
-  const fs::path path(arguments.digests.file);
+ExitCode RunDigests(const DigestsArguments& arguments) {
+  const fs::path path(arguments.file);
   const fs::path directory = path.has_parent_path() ? path.parent_path() : fs::path(".");
   Digests known;
-  if (!(arguments.digests.update && !fs::exists(path)) && !ReadDigests(path.string(), &known)) {
+  if (!(arguments.update && !fs::exists(path)) && !ReadDigests(path.string(), &known)) {
     return ExitCode::kUsage;
   }
   Work work;
@@ -187,7 +195,7 @@ ExitCode DigestsCommand(const Arguments& arguments) {
   int64_t total_us = 0;
   std::vector<std::string> names;
   const std::vector<RunRequest> requests = MakeRequests(arguments, work, &names, &total_us);
-  if (requests.empty() && !known.empty() && !arguments.digests.update) {
+  if (requests.empty() && !known.empty() && !arguments.update) {
     std::fprintf(
         stderr,
         "gossamer-sim: nothing to check: no scenario is within the limits on nodes and seeds\n");
@@ -206,7 +214,7 @@ ExitCode DigestsCommand(const Arguments& arguments) {
     found[{names[i], requests[i].options.seed}] =
         sim::DigestText(outcomes[i].report->result.digest);
   }
-  if (!arguments.digests.update) {
+  if (!arguments.update) {
     return Worse(CheckGone(known, directory), Compare(known, found, path.string()));
   }
   // Lines that the limits on nodes and seeds have left out stay as they were. Only those of
@@ -216,6 +224,31 @@ ExitCode DigestsCommand(const Arguments& arguments) {
   }
   for (const auto& [key, digest] : found) known[key] = digest;
   return WriteDigests(path.string(), known) ? ExitCode::kPass : ExitCode::kEnvironment;
+}
+
+}  // namespace
+
+Command DigestsCommand() {
+  Command command("digests", "Check the stored digests of the shipped scenarios", R"(
+  gossamer-sim digests --check scenarios/digests.txt --transport wire --max-nodes 300
+)");
+  DigestsArguments* const a = command.Calls(RunDigests);
+  command.Add("--check FILE", "The file, with a scenario, a seed and a digest per line", &a->file)
+      .Required();
+  command.Add(
+      "--update",
+      "Rewrite the file: seeds 1 to 3 of each scenario in its tree, seed 1 above 1000 nodes",
+      &a->update);
+  AddTransport(&command, a, "typed, wire or shadow");
+  AddJobs(&command, a);
+  AddThreads(&command, a, "Threads per run; default: 1");
+  AddNumber(&command, "--min-nodes N", "Only scenarios with at least this many nodes",
+            &a->min_nodes);
+  AddNumber(&command, "--max-nodes N", "Only scenarios with at most this many nodes",
+            &a->max_nodes);
+  AddNumber(&command, "--min-seed N", "Only seeds from this one on", &a->min_seed);
+  AddNumber(&command, "--max-seed N", "Only seeds up to this one", &a->max_seed);
+  return command;
 }
 
 }  // namespace gossamer::tool

@@ -4,9 +4,11 @@
 #include <cinttypes>
 #include <cstdio>
 #include <deque>
+#include <filesystem>
 #include <fstream>
 #include <optional>
 #include <string>
+#include <system_error>
 #include <utility>
 #include <vector>
 
@@ -17,12 +19,21 @@
 #include "tools/fidelity/fidelity.h"
 #include "tools/fidelity/measured.h"
 #include "tools/fidelity/rates.h"
+#include "tools/gossamer_sim/cli/command_files.h"
+#include "tools/gossamer_sim/cli/shared_options.h"
 #include "tools/gossamer_sim/commands/commands.h"
 #include "tools/gossamer_sim/run/progress.h"
 #include "tools/gossamer_sim/run/run_pool.h"
 
 namespace gossamer::tool {
 namespace {
+
+struct FidelityArguments : SimulationArguments {
+  uint64_t runs = 0;      // simulated, a row
+  std::string only_rows;  // part of a row's name, empty: all
+  std::string samples;    // path, empty: none
+  bool saturated = false;
+};
 
 // With fewer runs a row the simulated distributions are too coarse for verdicts.
 constexpr uint64_t kFewestRuns = 100;
@@ -63,10 +74,10 @@ sim::Ppm BackgroundOf(const sim::RunReport& alone, const sim::CpuSpec& cpu, int6
 // A Study simulates each measured cluster once for all of its rows.
 class Study {
  public:
-  Study(const Arguments& arguments, std::vector<MeasuredRow> rows)
+  Study(const FidelityArguments& arguments, std::vector<MeasuredRow> rows)
       : arguments_(arguments),
         rows_(std::move(rows)),
-        series_((arguments.fidelity.runs + kTurns - 1) / kTurns),
+        series_((arguments.runs + kTurns - 1) / kTurns),
         samples_(rows_.size()) {
     for (const MeasuredRow& row : rows_) {
       const bool counts = !RunsOf(row).empty();
@@ -106,7 +117,7 @@ class Study {
 
  private:
   const MeasuredRuns& RunsOf(const MeasuredRow& row) const {
-    return arguments_.fidelity.saturated ? row.saturated : row.runs;
+    return arguments_.saturated ? row.saturated : row.runs;
   }
 
   bool AddBackground(const MeasuredCluster& cluster, sim::CpuSpec* cpu) const {
@@ -160,7 +171,7 @@ class Study {
     return false;
   }
 
-  const Arguments& arguments_;
+  const FidelityArguments& arguments_;
   std::vector<MeasuredRow> rows_;
   std::vector<MeasuredCluster> clusters_;
   uint64_t series_;  // of each cluster
@@ -189,7 +200,7 @@ ExitCode Ended() { return Interrupted() ? ExitCode::kInterrupted : ExitCode::kIn
 
 // Simulates each row's cluster at rest, in one run. Returns false when that was interrupted or a
 // run failed.
-bool SimulateRates(const Arguments& arguments, const Calibration& machine,
+bool SimulateRates(const FidelityArguments& arguments, const Calibration& machine,
                    std::vector<Rates>* rates) {
   std::deque<sim::Scenario> scenarios;
   std::vector<RunRequest> requests;
@@ -210,7 +221,7 @@ bool SimulateRates(const Arguments& arguments, const Calibration& machine,
   return true;
 }
 
-ExitCode CompareRates(const Arguments& arguments, const Calibration& machine) {
+ExitCode CompareRates(const FidelityArguments& arguments, const Calibration& machine) {
   std::vector<Rates> simulated;
   if (!SimulateRates(arguments, machine, &simulated)) return Ended();
   std::printf("\nTraffic at rest, one simulated run a row\n\n%s",
@@ -236,57 +247,103 @@ absl::StatusOr<std::vector<MeasuredRow>> ReadRows(const std::string& path,
 
 // Compares detection and failover times with the measured ones and prints the result. `path` says
 // where the rows are from.
-ExitCode CompareTimes(const Arguments& arguments, const std::string& path,
+ExitCode CompareTimes(const FidelityArguments& arguments, const std::string& path,
                       std::vector<MeasuredRow> rows, const Calibration& machine) {
   Study study(arguments, std::move(rows));
   if (!study.Simulate(machine)) return Ended();
-  if (!arguments.fidelity.samples.empty() &&
-      !WriteSamples(arguments.fidelity.samples, study.rows(), study.samples())) {
-    std::fprintf(stderr, "gossamer-sim: cannot write %s\n", arguments.fidelity.samples.c_str());
+  if (!arguments.samples.empty() &&
+      !WriteSamples(arguments.samples, study.rows(), study.samples())) {
+    std::fprintf(stderr, "gossamer-sim: cannot write %s\n", arguments.samples.c_str());
     return ExitCode::kEnvironment;
   }
-  const Fit fit = Judge(study.rows(), arguments.fidelity.saturated, study.samples());
+  const Fit fit = Judge(study.rows(), arguments.saturated, study.samples());
   std::printf("%" PRIu64
               " simulated runs a row, rules by server, cpu %s, %s runs of %s\n"
               "The preset's costs are scaled to each cluster's measured processor time at rest.\n"
               "\n%s",
-              arguments.fidelity.runs, machine.preset.preset.c_str(),
-              arguments.fidelity.saturated ? "saturated" : "unsaturated", path.c_str(),
+              arguments.runs, machine.preset.preset.c_str(),
+              arguments.saturated ? "saturated" : "unsaturated", path.c_str(),
               FitText(fit).c_str());
-  if (arguments.fidelity.runs < kFewestRuns) {
+  if (arguments.runs < kFewestRuns) {
     std::printf("%" PRIu64 " runs a row are too few to decide anything; the default is 1000.\n",
-                arguments.fidelity.runs);
+                arguments.runs);
     return ExitCode::kInconclusive;
   }
   if (fit.runs == 0) {
     std::printf("No row has such runs%s.\n",
-                arguments.fidelity.saturated ? "" : "; --saturated takes the others");
+                arguments.saturated ? "" : "; --saturated takes the others");
     return ExitCode::kInconclusive;
   }
   return fit.fits() ? ExitCode::kPass : ExitCode::kFinding;
 }
 
-}  // namespace
+// Returns the directory of the measurements: below the working directory, or else where a package,
+// the archive or a clone has it, seen from this program.
+std::string MeasurementsDirectory() {
+  constexpr const char* kInSources = "tests/fidelity";
+  std::error_code ignored;
+  const std::filesystem::path prefix =
+      std::filesystem::read_symlink("/proc/self/exe", ignored).parent_path().parent_path();
+  for (const std::filesystem::path& directory :
+       {std::filesystem::path(kInSources), prefix / "share/gossamer/fidelity", prefix / kInSources,
+        prefix.parent_path().parent_path() / kInSources}) {
+    if (std::filesystem::exists(directory / "runs.csv", ignored)) return directory;
+  }
+  return kInSources;
+}
 
-ExitCode FidelityCommand(const Arguments& arguments) {
-  const std::string& directory = arguments.files[0];
+ExitCode RunFidelity(const FidelityArguments& arguments) {
+  const std::string directory =
+      arguments.files.empty() ? MeasurementsDirectory() : arguments.files[0];
   const std::string path = directory + "/runs.csv";
-  auto rows = ReadRows(path, arguments.fidelity.only_rows);
+  ExitCode files = ExitCode::kPass;
+  for (const std::string& input : {path, directory + "/rates.csv"}) {
+    files = Worse(files, CheckReadable(input));
+    files = Worse(files, CheckNotOverwritten(input, "--samples", arguments.samples));
+  }
+  if (files != ExitCode::kPass) return files;
+  auto rows = ReadRows(path, arguments.only_rows);
   if (!rows.ok()) return Fail(ExitCode::kUsage, std::string(rows.status().message()));
   auto rates = ReadRates(directory + "/rates.csv");
   if (!rates.ok()) return Fail(ExitCode::kUsage, std::string(rates.status().message()));
   Calibration machine;
-  machine.preset.preset = arguments.simulation.cpu.value_or("redis-7-debug");
+  machine.preset.preset = arguments.cpu.value_or("redis-7-debug");
   machine.rows = std::move(*rates);
   std::vector<Rates> unscaled;
   if (!SimulateRates(arguments, machine, &unscaled)) return Ended();
   machine.unscaled = std::move(unscaled);
   const ExitCode times = CompareTimes(arguments, path, std::move(*rows), machine);
-  const bool all = arguments.fidelity.only_rows.empty() && !arguments.fidelity.saturated;
+  const bool all = arguments.only_rows.empty() && !arguments.saturated;
   const bool ran =
       times == ExitCode::kPass || times == ExitCode::kFinding || times == ExitCode::kInconclusive;
   if (!all || !ran) return times;
   return Worse(times, CompareRates(arguments, machine));
+}
+
+}  // namespace
+
+Command FidelityCommand() {
+  Command command("fidelity", "Compare simulated times with those of real clusters", R"(
+  gossamer-sim fidelity --jobs 2
+  gossamer-sim fidelity --rows valkey-30-5000 --runs 200
+)");
+  FidelityArguments* const a = command.Calls(RunFidelity);
+  command
+      .Add("DIR", "Directory with runs.csv and rates.csv; default: the shipped measurements",
+           &a->files)
+      .Count(0, 1)
+      .Greedy();
+  const auto read_runs = [a](const std::string& text) {
+    a->runs = ReadCount("--runs", text, 100000);
+  };
+  command.Add("--runs N", "Simulated runs per row; default: 1000", read_runs).Default("1000");
+  command.Add("--rows TEXT", "Only rows whose name contains this: 30-5000", &a->only_rows);
+  command.Add("--saturated", "Use the measurements from a saturated machine", &a->saturated);
+  AddJobs(&command, a);
+  AddCpu(&command, a, "CPU preset; default: redis-7-debug");
+  command.Group("Output");
+  command.Add("--samples FILE", "Write every simulated value as CSV", &a->samples);
+  return command;
 }
 
 }  // namespace gossamer::tool

@@ -1,3 +1,4 @@
+// `list` prints the names that scenarios and options accept, with what they mean.
 #include <unistd.h>
 
 #include <algorithm>
@@ -23,6 +24,10 @@
 
 namespace gossamer::tool {
 namespace {
+
+struct ListArguments : CommonArguments {
+  std::string what;
+};
 
 using Rows = std::vector<std::pair<std::string, std::string>>;
 
@@ -128,6 +133,12 @@ Rows FigureRows() {
   return rows;
 }
 
+std::vector<std::string_view> ListWords() {
+  return {"rules",        "bugs",   "faults",  "actions", "targets",
+          "expectations", "events", "metrics", "figures", "states",
+          "invariants",   "starts", "options", "cpus",    "reference"};
+}
+
 Rows RowsOf(std::string_view what) {
   using sim::Section;
   if (what == "rules") return RulesRows();
@@ -147,16 +158,27 @@ Rows RowsOf(std::string_view what) {
   return WordRows(Section::kCpu, "preset");
 }
 
-}  // namespace
-
-ExitCode ListCommand(const Arguments& arguments) {
-  const std::string& what = arguments.files.front();
+ExitCode RunList(const ListArguments& arguments) {
+  const std::string& what = arguments.what;
+  OneOf("list", what, ListWords());
   if (what == "reference") {
     std::fputs(sim::LanguageReference().c_str(), stdout);
   } else {
     Print(RowsOf(what));
   }
   return ExitCode::kPass;
+}
+
+}  // namespace
+
+Command ListCommand() {
+  Command command("list", "List the names that scenarios and options accept", R"(
+  gossamer-sim list faults
+  gossamer-sim list metrics
+)");
+  ListArguments* const a = command.Calls(RunList);
+  command.Add("WHAT", Joined(ListWords()), &a->what).Words(ListWords()).Required();
+  return command;
 }
 
 }  // namespace gossamer::tool

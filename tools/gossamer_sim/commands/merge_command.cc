@@ -21,6 +21,13 @@
 namespace gossamer::tool {
 namespace {
 
+struct MergeArguments : CommonArguments {
+  std::string out;
+  std::vector<std::string> figures;
+  bool verbose = false;
+  std::string findings = "findings";  // a directory
+};
+
 // Says whether the file has the results of a shard, which are not to be overwritten: an --out
 // before a pattern of names takes the first of them.
 bool HoldsShard(const std::string& path) {
@@ -93,9 +100,9 @@ ExitCode Write(const std::string& path, const std::vector<std::string>& lines,
   return ExitCode::kPass;
 }
 
-ExitCode MergeSweepTexts(const Arguments& arguments, const std::vector<std::string>& texts) {
+ExitCode MergeSweepTexts(const MergeArguments& arguments, const std::vector<std::string>& texts) {
   std::vector<SweepFigure> figures;
-  const std::string error = ReadTableFigures(arguments.sweep.figures, &figures);
+  const std::string error = ReadTableFigures(arguments.figures, &figures);
   if (!error.empty()) return Fail(ExitCode::kUsage, error);
   std::vector<NamedSweepFile> files;
   for (size_t i = 0; i < texts.size(); ++i) {
@@ -112,14 +119,14 @@ ExitCode MergeSweepTexts(const Arguments& arguments, const std::vector<std::stri
   }
   std::vector<std::string> lines;
   for (const SweepLine& line : merged->lines) lines.push_back(WriteLine(line));
-  const std::string& path = arguments.sweep.file;
+  const std::string& path = arguments.out;
   ExitCode code = Write(path, lines, merged->twice, BuildsText(BuildsOf(merged->lines)));
-  code = Worse(code, ReportSweep(path, *merged, figures, arguments.reports.verbose));
+  code = Worse(code, ReportSweep(path, *merged, figures, arguments.verbose));
   if (merged->missing.empty()) return code;
   return Worse(code, Fail(ExitCode::kInconclusive, merged->missing));
 }
 
-ExitCode MergeFuzzTexts(const Arguments& arguments, const std::vector<std::string>& texts) {
+ExitCode MergeFuzzTexts(const MergeArguments& arguments, const std::vector<std::string>& texts) {
   std::vector<NamedFuzzFile> files;
   for (size_t i = 0; i < texts.size(); ++i) {
     const std::string& path = arguments.files[i];
@@ -141,18 +148,16 @@ ExitCode MergeFuzzTexts(const Arguments& arguments, const std::vector<std::strin
     builds[line.build] += line.block.runs;
     found.Add(line.block);
   }
-  ExitCode code = Write(arguments.sweep.file, lines, merged->twice, BuildsText(builds));
-  code = Worse(code, PrintFuzzReport(merged->lines.front().plan, found, arguments.fuzz.findings,
-                                     arguments.quiet, /*complete=*/merged->missing.empty(),
-                                     arguments.reports.verbose));
+  ExitCode code = Write(arguments.out, lines, merged->twice, BuildsText(builds));
+  code = Worse(
+      code, PrintFuzzReport(merged->lines.front().plan, found, arguments.findings, arguments.quiet,
+                            /*complete=*/merged->missing.empty(), arguments.verbose));
   if (merged->missing.empty()) return code;
   return Worse(code, Fail(ExitCode::kInconclusive, merged->missing));
 }
 
-}  // namespace
-
-ExitCode MergeCommand(const Arguments& arguments) {
-  const std::string& path = arguments.sweep.file;
+ExitCode RunMerge(const MergeArguments& arguments) {
+  const std::string& path = arguments.out;
   if (HoldsShard(path)) {
     return Fail(ExitCode::kUsage, "--out " + path +
                                       " has the results of a shard, which would be lost; " +
@@ -167,6 +172,26 @@ ExitCode MergeCommand(const Arguments& arguments) {
     texts.push_back(*std::move(text));
   }
   return fuzz ? MergeFuzzTexts(arguments, texts) : MergeSweepTexts(arguments, texts);
+}
+
+}  // namespace
+
+Command MergeCommand() {
+  Command command("merge", "Merge the results of shards and print the report", R"(
+  gossamer-sim sweep study.yaml --shard 1/2 --out 1.jsonl    # on one machine
+  gossamer-sim sweep study.yaml --shard 2/2 --out 2.jsonl    # on the other one
+  gossamer-sim merge 1.jsonl 2.jsonl --out study.sweep.jsonl
+)");
+  MergeArguments* const a = command.Calls(RunMerge);
+  command.AddFiles("RESULTS", "Files from sweep or fuzz with --shard", 1, Option::kMany);
+  command.Add("--out FILE", "The merged results", &a->out).Required().Output();
+  command.Add("--figure FIGURE", "For a sweep: a figure to show", &a->figures);
+  command.Add("-v,--verbose",
+              "Add a sweep's spreads and protocol figures, or the rare paths that fuzz missed",
+              &a->verbose);
+  command.Add("--findings DIRECTORY", "For fuzz: the directory for findings; default: findings",
+              &a->findings);
+  return command;
 }
 
 }  // namespace gossamer::tool

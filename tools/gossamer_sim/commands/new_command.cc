@@ -5,12 +5,16 @@
 #include <filesystem>
 #include <optional>
 #include <string>
+#include <string_view>
 #include <utility>
 #include <vector>
 
-#include "sim/inventory/describe/new_scenario.h"
+#include "core/base/words.h"
+#include "sim/scenario/generate/new_scenario.h"
 #include "sim/scenario/schema/schema_table.h"
+#include "sim/scenario/types/units.h"
 #include "sim/text/escape.h"
+#include "tools/gossamer_sim/cli/cluster_arguments.h"
 #include "tools/gossamer_sim/commands/commands.h"
 #include "tools/gossamer_sim/input/cluster_sources.h"
 #include "tools/gossamer_sim/replay/incident_scenario.h"
@@ -21,22 +25,33 @@
 namespace gossamer::tool {
 namespace {
 
+struct NewArguments : CommonArguments {
+  ClusterArguments cluster;
+  std::string lose;
+  std::string inputs;  // path of a server's input log
+  std::string out;     // path, empty: stdout
+  bool force = false;
+  int64_t shards = 3;
+  int64_t replicas = 1;
+};
+
 constexpr size_t kLongestName = 100;  // of a scenario
 
 // Writes the scenario to a file. It replaces an existing file only with --force.
-ExitCode Write(const std::string& text, const NewArguments& wanted) {
-  std::FILE* file = std::fopen(wanted.out.c_str(), wanted.force ? "wb" : "wbx");
+ExitCode Write(const std::string& text, const NewArguments& arguments) {
+  std::FILE* file = std::fopen(arguments.out.c_str(), arguments.force ? "wb" : "wbx");
   if (file == nullptr && errno == EEXIST) {
-    return Fail(ExitCode::kUsage, wanted.out + " exists; --force replaces it");
+    return Fail(ExitCode::kUsage, arguments.out + " exists; --force replaces it");
   }
   bool good = file != nullptr && std::fwrite(text.data(), 1, text.size(), file) == text.size();
   if (file != nullptr) good = std::fclose(file) == 0 && good;
   if (good) return ExitCode::kPass;
-  return Fail(ExitCode::kEnvironment, "cannot write " + wanted.out + ": " + std::strerror(errno));
+  return Fail(ExitCode::kEnvironment,
+              "cannot write " + arguments.out + ": " + std::strerror(errno));
 }
 
-std::string NameOf(const Arguments& arguments) {
-  const std::string& path = arguments.new_scenario.out;
+std::string NameOf(const NewArguments& arguments) {
+  const std::string& path = arguments.out;
   const std::string stem = std::filesystem::path(path).stem().string();
   const bool usable =
       !stem.empty() && stem.size() <= kLongestName && stem.find("${") == std::string::npos;
@@ -76,11 +91,11 @@ ExitCode TakeIncident(const std::string& path, sim::NewScenario* scenario) {
   return ExitCode::kPass;
 }
 
-sim::NewScenario FromOptionsAlone(const NewArguments& wanted) {
-  const ClusterArguments& cluster = wanted.cluster;
+sim::NewScenario FromOptionsAlone(const NewArguments& arguments) {
+  const ClusterArguments& cluster = arguments.cluster;
   sim::NewScenario scenario;
-  scenario.shards = wanted.shards;
-  scenario.replicas_per_shard = wanted.replicas;
+  scenario.shards = arguments.shards;
+  scenario.replicas_per_shard = arguments.replicas;
   scenario.zones = cluster.zones;
   scenario.hosts = cluster.hosts;
   scenario.rules = cluster.rules.value_or("");
@@ -90,8 +105,8 @@ sim::NewScenario FromOptionsAlone(const NewArguments& wanted) {
   return scenario;
 }
 
-void SayWhatIsNext(const Arguments& arguments) {
-  const std::string& path = arguments.new_scenario.out;
+void SayWhatIsNext(const NewArguments& arguments) {
+  const std::string& path = arguments.out;
   if (!path.empty()) {
     std::fprintf(stderr, "next: gossamer-sim run %s --seeds 1..20\n", sim::ShellWord(path).c_str());
     return;
@@ -102,33 +117,30 @@ void SayWhatIsNext(const Arguments& arguments) {
       stderr);
 }
 
-}  // namespace
-
-ExitCode NewCommand(const Arguments& arguments) {
-  const NewArguments& wanted = arguments.new_scenario;
+ExitCode RunNew(const NewArguments& arguments) {
   sim::ClusterDescription description;
   sim::NewScenario& scenario = description.scenario;
-  if (wanted.cluster.given()) {
-    const ExitCode code = ReadDescription(wanted.cluster, &description);
+  if (arguments.cluster.given()) {
+    const ExitCode code = ReadDescription(arguments.cluster, &description);
     if (code != ExitCode::kPass) return code;
   } else {
-    scenario = FromOptionsAlone(wanted);
+    scenario = FromOptionsAlone(arguments);
   }
   scenario.name = NameOf(arguments);
   // The scenario of an incident passes if it reproduces what was seen, however harmful that was.
-  if (wanted.inputs.empty()) scenario.version = sim::kLatestScenarioVersion;
-  scenario.lose = wanted.lose;
-  if (!wanted.inputs.empty()) {
-    const ExitCode code = TakeIncident(wanted.inputs, &scenario);
+  if (arguments.inputs.empty()) scenario.version = sim::kLatestScenarioVersion;
+  scenario.lose = arguments.lose;
+  if (!arguments.inputs.empty()) {
+    const ExitCode code = TakeIncident(arguments.inputs, &scenario);
     if (code != ExitCode::kPass) return code;
   }
   const auto made = sim::WriteNewScenario(scenario);
   if (!made.ok()) return FailWith(made.error());
   if (!CheckNewScenario(made.value())) return ExitCode::kUsage;
-  if (wanted.out.empty()) {
+  if (arguments.out.empty()) {
     std::fputs(made.value().text.c_str(), stdout);
     std::fflush(stdout);
-  } else if (const ExitCode code = Write(made.value().text, wanted); code != ExitCode::kPass) {
+  } else if (const ExitCode code = Write(made.value().text, arguments); code != ExitCode::kPass) {
     return code;
   }
   for (const std::string& assumption : description.assumptions) {
@@ -139,6 +151,62 @@ ExitCode NewCommand(const Arguments& arguments) {
     std::fprintf(stderr, "warning: %s\n", made.value().warning.c_str());
   if (!arguments.quiet) SayWhatIsNext(arguments);
   return ExitCode::kPass;
+}
+
+int64_t ReadSize(std::string_view option, const std::string& text, int64_t least) {
+  const sim::Parsed<int64_t> count = sim::ParseInteger(text);
+  if (!count.ok() || count.value() < least) {
+    throw UsageError(std::string(option) + ": " + Quoted(text) + " is no number from " +
+                     std::to_string(least));
+  }
+  return count.value();
+}
+
+void CheckNew(const Command& command, NewArguments* a) {
+  CheckCluster(&a->cluster);
+  if (a->cluster.given() && !command.FirstGiven({"--shards", "--replicas"}).empty()) {
+    throw UsageError("--shards and --replicas beside " + a->cluster.file + a->cluster.host +
+                     ", which says how many nodes there are");
+  }
+}
+
+}  // namespace
+
+Command NewCommand() {
+  Command command("new", "Write a first scenario, for your own cluster or one of any size", R"(
+  gossamer-sim new 10.0.0.7:6379 --out primary.yaml
+  gossamer-sim new nodes.txt --server-version redis-7.0.15 --lose host=10.0.0.7 --out host.yaml
+  gossamer-sim new --shards 30 --replicas 1 --lose 10% --out storm.yaml
+  redis-cli cluster nodes > nodes.txt
+  gossamer-sim new nodes.txt --lose zone=a --zones a=10.1.0.0/16,b=10.2.0.0/16 --out zone_a.yaml
+  gossamer-sim new 10.0.0.7:6379 --kubernetes pods.json --lose host=worker-2
+  gossamer-sim new --from-inputs node.log --out incident.yaml
+)");
+  command.common = "--lose --out --server-version --zones --shards --user --askpass --tls";
+  NewArguments* const a = command.Calls(RunNew, CheckNew);
+  AddClusterOptions(&command, &a->cluster);
+  command.Group("What happens");
+  command.Add("--lose WHAT",
+              "The nodes to lose: zone=a, host=NAME or IP, node=10.0.0.7:6379, shard=3, 10% or a "
+              "number of nodes; default: one primary",
+              &a->lose);
+  command.Group("The cluster");
+  command.Add("--shards N", "Without CLUSTER: the number of shards, in --zones a,b,c; default: 3",
+              [a](const std::string& text) { a->shards = ReadSize("--shards", text, 1); });
+  command.Add("--replicas N", "Replicas per shard; default: 1",
+              [a](const std::string& text) { a->replicas = ReadSize("--replicas", text, 0); });
+  command.Group("What happens");
+  command
+      .Add("--from-inputs FILE",
+           "Take the cluster and its faults from a server's --gossamer-record-inputs file",
+           &a->inputs)
+      .Input()
+      .Excludes(
+          {"CLUSTER", "--uri", "--lose", "--node-timeout", "--config", "--shards", "--replicas"});
+  command.Group("Output");
+  command.Add("--out FILE", "Write to this file instead of stdout", &a->out).Output();
+  command.Add("--force", "Replace the file if it exists", &a->force);
+  return command;
 }
 
 }  // namespace gossamer::tool

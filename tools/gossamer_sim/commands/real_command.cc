@@ -1,5 +1,7 @@
 // `run --real` runs one scenario on real servers and in the simulator, and puts both into one
 // table.
+#include "tools/gossamer_sim/commands/real_command.h"
+
 #include <unistd.h>
 
 #include <algorithm>
@@ -16,7 +18,7 @@
 #include "core/cluster/settings/rules.h"
 #include "nlohmann/json.hpp"
 #include "sim/text/text_format.h"
-#include "tools/gossamer_sim/commands/commands.h"
+#include "tools/gossamer_sim/cli/shared_options.h"
 #include "tools/gossamer_sim/run/build_info.h"
 #include "tools/gossamer_sim/run/progress.h"
 #include "tools/gossamer_sim/run/run_pool.h"
@@ -97,7 +99,7 @@ class RealDirectory {
 // Returns the scenario as real servers run it on one machine: loopback without losses, all nodes on
 // the machine's cores, no `write_rate`, and each node by the rules nearest to its program.
 sim::Scenario Twin(const sim::Scenario& scenario, const std::vector<Program>& programs,
-                   const Arguments& arguments) {
+                   const RealArguments& arguments) {
   sim::Scenario twin = scenario;
   twin.latency.quantiles = {{500'000, kLoopback}};
   twin.between_zones.reset();
@@ -109,7 +111,7 @@ sim::Scenario Twin(const sim::Scenario& scenario, const std::vector<Program>& pr
     twin.workload->server.emplace("repl-diskless-sync-delay", "0");
   }
   if (twin.cpu.preset == "none") twin.cpu.preset = DefaultCpu(real::WithReplicas(programs));
-  if (arguments.simulation.cpu) twin.cpu.preset = *arguments.simulation.cpu;
+  if (arguments.cpu) twin.cpu.preset = *arguments.cpu;
   if (twin.cpu.preset != "none") {
     twin.cpu.cores_per_machine = std::max(1u, std::thread::hardware_concurrency());
     twin.cpu.nodes_per_machine = static_cast<uint32_t>(twin.node_count());
@@ -118,7 +120,7 @@ sim::Scenario Twin(const sim::Scenario& scenario, const std::vector<Program>& pr
   for (int64_t shard = 0; shard < twin.shards; ++shard) {
     for (const bool primary : {true, false}) {
       const Program& program = real::ProgramOfNode(programs, shard, primary);
-      if (program.ours() || arguments.simulation.rules) continue;
+      if (program.ours() || arguments.rules) continue;
       sim::NodeOverride& entry = twin.overrides.emplace_back();
       entry.target.shards = {shard};
       entry.target.role = primary ? sim::Target::Role::kPrimary : sim::Target::Role::kReplica;
@@ -131,8 +133,8 @@ sim::Scenario Twin(const sim::Scenario& scenario, const std::vector<Program>& pr
 // Returns "redis-7 (nearest to redis-server 7.0.15), gossamer (the scenario's, for gossamer-server
 // 0.3.0)".
 std::string RulesText(const sim::Scenario& scenario, const std::vector<Program>& programs,
-                      const Arguments& arguments) {
-  if (arguments.simulation.rules) return *arguments.simulation.rules + " (--rules)";
+                      const RealArguments& arguments) {
+  if (arguments.rules) return *arguments.rules + " (--rules)";
   std::string text;
   std::set<std::string> told;
   for (const Program& program : real::WithReplicas(programs)) {
@@ -146,7 +148,7 @@ std::string RulesText(const sim::Scenario& scenario, const std::vector<Program>&
 }
 
 real::ComparisonHead HeadOf(const sim::Scenario& scenario, const sim::Scenario& twin,
-                            const std::vector<Program>& programs, const Arguments& arguments) {
+                            const std::vector<Program>& programs, const RealArguments& arguments) {
   real::ComparisonHead head;
   for (const Program& program : programs) {
     head.programs.push_back(program.Text());
@@ -159,20 +161,20 @@ real::ComparisonHead HeadOf(const sim::Scenario& scenario, const sim::Scenario& 
   head.cpu = sim::CpuText(twin.cpu);
   head.simulated = "rules " + head.rules + "; cpu " + head.cpu +
                    "; latency 50 us as on loopback; " + "seeds 1 to " +
-                   std::to_string(arguments.real.simulated_seeds);
-  head.settle = arguments.real.settle;
+                   std::to_string(arguments.simulated_seeds);
+  head.settle = arguments.settle;
   head.passed_over = real::PassedOver(scenario);
   return head;
 }
 
-std::vector<sim::RunReport> Simulate(const sim::Scenario& twin, const Arguments& arguments) {
+std::vector<sim::RunReport> Simulate(const sim::Scenario& twin, const RealArguments& arguments) {
   std::vector<RunRequest> requests;
-  for (uint64_t seed = 1; seed <= arguments.real.simulated_seeds; ++seed) {
+  for (uint64_t seed = 1; seed <= arguments.simulated_seeds; ++seed) {
     RunRequest& request = requests.emplace_back();
     request.scenario = &twin;
     request.options.seed = seed;
-    request.options.rules = arguments.simulation.rules;
-    request.options.stop_at = arguments.simulation.stop_at;
+    request.options.rules = arguments.rules;
+    request.options.stop_at = arguments.stop_at;
   }
   const auto total = static_cast<int64_t>(requests.size()) * twin.duration.us;
   Progress progress(arguments.progress, arguments.quiet, requests.size(), total);
@@ -195,16 +197,16 @@ bool CanRun(const ScenarioFile& file, bool color) {
 }
 
 ExitCode RunAllReal(const sim::Scenario& scenario, const std::vector<Program>& programs,
-                    const std::vector<uint64_t>& seeds, const Arguments& arguments,
+                    const std::vector<uint64_t>& seeds, const RealArguments& arguments,
                     RealDirectory* directory, std::vector<real::RealResult>* results) {
   for (const uint64_t seed : seeds) {
     real::RealSpec spec;
     spec.scenario = &scenario;
     spec.programs = &programs;
-    spec.rules = arguments.simulation.rules;
+    spec.rules = arguments.rules;
     spec.seed = seed;
-    spec.settle = arguments.real.settle;
-    spec.stop_at = arguments.simulation.stop_at;
+    spec.settle = arguments.settle;
+    spec.stop_at = arguments.stop_at;
     spec.directory = directory->Make(seed);
     spec.interrupted = Interrupted;
     const bool tells = !arguments.quiet && arguments.progress != ProgressMode::kNone;
@@ -229,17 +231,67 @@ ExitCode RunAllReal(const sim::Scenario& scenario, const std::vector<Program>& p
 
 }  // namespace
 
-ExitCode RealCommand(const Arguments& arguments, const ScenarioFile& file,
-                     const std::vector<uint64_t>& seeds) {
+void AddRealOptions(Command* run, RealArguments* out) {
+  run->Group("Real servers");
+  run->Add("--real",
+           "Run the timeline against real processes too, and compare: redis-server, "
+           "valkey-server, gossamer-server or paths; A,B: alternating by shard; A+B: primaries "
+           "run A, replicas B",
+           &out->real_programs)
+      .Words({"redis-server", "valkey-server", "gossamer-server"});
+  const auto read_settle = [out](const std::string& text) {
+    const sim::Parsed<Duration> settle = sim::ParseDuration(text);
+    if (!settle.ok()) throw UsageError("--settle: " + settle.error().message);
+    out->settle = settle.value();
+  };
+  run->Add("--settle TIME",
+           "With --real: time from readiness to the first fault; default: the scenario's",
+           read_settle);
+  const auto read_seeds = [out](const std::string& text) {
+    out->simulated_seeds = ReadCount("--simulated-seeds", text, 100'000);
+  };
+  run->Add("--simulated-seeds N", "With --real: compare with seeds 1 to N; default: 200",
+           read_seeds)
+      .Default("200");
+  run->Add("--real-dir DIRECTORY",
+           "With --real: a directory for the nodes' files and logs, which are kept",
+           &out->real_directory);
+}
+
+void CheckRealOptions(const Command& run, const RealArguments& arguments) {
+  constexpr uint64_t kMostRealSeeds = 1000;
+  if (arguments.real_programs.empty()) {
+    const std::string unused = run.FirstGiven({"--settle", "--real-dir", "--simulated-seeds"});
+    if (!unused.empty()) throw UsageError(unused + " without --real");
+    return;
+  }
+  if (arguments.files.size() > 1) throw UsageError("--real takes one scenario");
+  std::string simulated = run.FirstGiven({"--events",      "--record",     "--perfetto",
+                                          "--pcap",        "--node-log",   "--junit",
+                                          "--markdown",    "--csv",        "--html",
+                                          "--prometheus",  "--verbose",    "--brief",
+                                          "--digest-only", "--fail-fast",  "--save-baseline",
+                                          "--baseline",    "--max-events", "--end-when-settled",
+                                          "--bugs",        "--transport"});
+  if (*run.Find("--annotations")->text == "github") simulated = "--annotations";
+  if (!simulated.empty())
+    throw UsageError(simulated + " beside --real: it concerns simulated runs alone");
+  if (arguments.seed_range && arguments.last_seed - arguments.first_seed >= kMostRealSeeds) {
+    throw UsageError("--seeds: with --real at most " + std::to_string(kMostRealSeeds));
+  }
+}
+
+ExitCode RunOnRealServers(const RealArguments& arguments, const ScenarioFile& file,
+                          const std::vector<uint64_t>& seeds, bool json) {
   const sim::Scenario& scenario = *file.scenario;
   if (!CanRun(file, WantsColor(arguments.color, STDERR_FILENO))) return ExitCode::kUsage;
-  const auto programs = real::FindPrograms(arguments.real.programs);
+  const auto programs = real::FindPrograms(arguments.real_programs);
   if (!programs.ok()) {
     std::fprintf(stderr, "gossamer-sim: --real: %s\n",
                  std::string(programs.status().message()).c_str());
     return ExitCode::kUsage;
   }
-  RealDirectory directory(arguments.real.directory);
+  RealDirectory directory(arguments.real_directory);
   if (!directory.Open()) return ExitCode::kEnvironment;
   std::vector<real::RealResult> results;
   ExitCode code = RunAllReal(scenario, *programs, seeds, arguments, &directory, &results);
@@ -249,7 +301,7 @@ ExitCode RealCommand(const Arguments& arguments, const ScenarioFile& file,
   const std::vector<sim::RunReport> simulated = Simulate(twin, arguments);
   if (Interrupted()) code = ExitCode::kInterrupted;
   const real::ComparisonHead head = HeadOf(scenario, twin, *programs, arguments);
-  if (arguments.reports.json) {
+  if (json) {
     std::puts(real::ComparisonJson(head, results, simulated).dump(2).c_str());
   } else {
     std::fputs(real::ComparisonText(head, results, simulated).c_str(), stdout);

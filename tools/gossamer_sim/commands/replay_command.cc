@@ -7,6 +7,7 @@
 #include <vector>
 
 #include "sim/measure/run_report.h"
+#include "sim/model/world.h"
 #include "sim/record/comparer.h"
 #include "sim/record/recording.h"
 #include "sim/report/common/run_command.h"
@@ -63,9 +64,7 @@ ExitCode Different(const sim::RecordedRun& run) {
   return ExitCode::kNonDeterminism;
 }
 
-}  // namespace
-
-ExitCode ReplayCommand(const Arguments& arguments) {
+ExitCode RunReplay(const CommonArguments& arguments) {
   const std::string& path = arguments.files.front();
   const std::optional<sim::Recording> recording = ReadRecordingFile(path, false);
   if (!recording) return ExitCode::kUsage;
@@ -109,6 +108,17 @@ ExitCode ReplayCommand(const Arguments& arguments) {
               static_cast<Count>(comparer.compared()), TimeText(result.ended_at).c_str(),
               digest.c_str());
   return ExitCode::kPass;
+}
+
+}  // namespace
+
+Command ReplayCommand() {
+  Command command("replay", "Replay a recording and check that the run is identical", R"(
+  gossamer-sim run scenarios/quickstart.yaml --record run.rec && gossamer-sim replay run.rec
+)");
+  command.Calls(RunReplay);
+  command.AddFiles("FILE", "A file from run --record", 1, 1);
+  return command;
 }
 
 }  // namespace gossamer::tool

@@ -12,6 +12,10 @@
 namespace gossamer::tool {
 namespace {
 
+struct ReplayNodeArguments : CommonArguments {
+  bool show_events = false;
+};
+
 using Count = unsigned long long;  // NOLINT(google-runtime-int): what printf takes
 
 double SecondsOf(Duration d) { return static_cast<double>(d.us) / 1e6; }
@@ -30,9 +34,7 @@ void PrintDifference(const ReplayedNode& node) {
       "      replay it with the gossamer-sim of that version");
 }
 
-}  // namespace
-
-ExitCode ReplayNodeCommand(const Arguments& arguments) {
+ExitCode RunReplayNode(const ReplayNodeArguments& arguments) {
   const std::string& path = arguments.files.front();
   const std::optional<InputRing> ring = ReadInputRing(path);
   if (!ring) return ExitCode::kUsage;
@@ -65,6 +67,20 @@ ExitCode ReplayNodeCommand(const Arguments& arguments) {
               SecondsOf(node->end - node->begin), node->from_start ? "the start" : "a snapshot",
               node->complete ? "" : "; there the log breaks off");
   return ExitCode::kPass;
+}
+
+}  // namespace
+
+Command ReplayNodeCommand() {
+  Command command("replay-node",
+                  "Replay a server's input log and check that the node behaves the same", R"(
+  gossamer-server --port 7004 --gossamer-record-inputs node.log
+  gossamer-sim replay-node node.log --events
+)");
+  ReplayNodeArguments* const a = command.Calls(RunReplayNode);
+  command.AddFiles("FILE", "A file from gossamer-server --gossamer-record-inputs", 1, 1);
+  command.Add("--events", "Print the node's events with their times", &a->show_events);
+  return command;
 }
 
 }  // namespace gossamer::tool

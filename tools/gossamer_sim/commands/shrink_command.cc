@@ -22,6 +22,8 @@
 #include "sim/scenario/generate/scenario_text.h"
 #include "sim/text/escape.h"
 #include "sim/text/text_format.h"
+#include "tools/gossamer_sim/cli/program_options.h"
+#include "tools/gossamer_sim/cli/shared_options.h"
 #include "tools/gossamer_sim/commands/commands.h"
 #include "tools/gossamer_sim/fuzz/base_program.h"
 #include "tools/gossamer_sim/fuzz/second_opinion.h"
@@ -32,15 +34,19 @@
 namespace gossamer::tool {
 namespace {
 
+struct ShrinkArguments : ProgramArguments {
+  std::string out;  // empty: <name>_small.yaml
+};
+
 // A smaller cluster draws other names and times, so that a symptom may need another seed.
 constexpr uint64_t kSeedsTried = 4;
 
-RunOutcome RunWithOwnSeed(const Arguments& arguments, const sim::Scenario& scenario,
+RunOutcome RunWithOwnSeed(const ShrinkArguments& arguments, const sim::Scenario& scenario,
                           std::vector<sim::Observer*> extras = {}) {
   RunRequest request;
   request.scenario = &scenario;
   request.options.seed = scenario.seed;
-  arguments.programs().AddTo(&request.options);
+  arguments.programs.AddTo(&request.options);
   request.extras = std::move(extras);
   return std::move(RunAll({request}, 1, nullptr).front());
 }
@@ -82,7 +88,7 @@ std::vector<sim::Symptom> NotOnBase(const BaseProgram& base, const sim::Scenario
 
 class Search {
  public:
-  Search(const Arguments& arguments, const BaseProgram* base, sim::Scenario scenario,
+  Search(const ShrinkArguments& arguments, const BaseProgram* base, sim::Scenario scenario,
          sim::Symptom symptom, std::string comment)
       : arguments_(arguments),
         base_(base),
@@ -122,10 +128,10 @@ class Search {
   bool ControlPasses(const sim::Scenario& scenario) const {
     if (base_ != nullptr)
       return !NotOnBase(*base_, scenario, {symptom_}, 1, arguments_.jobs).empty();
-    const std::string& against = arguments_.fuzz.against;
+    const std::string& against = arguments_.against;
     if (!against.empty()) return OtherRulesPass(scenario, symptom_, against, arguments_.jobs);
     const std::optional<sim::Scenario> control = sim::ControlOf(scenario);
-    if (!control || arguments_.programs().any()) return false;
+    if (!control || arguments_.programs.any()) return false;
     const RunOutcome outcome = RunWithOwnSeed(arguments_, *control);
     return outcome.report != nullptr && !sim::SymptomOf(*outcome.report);
   }
@@ -149,7 +155,7 @@ class Search {
     std::vector<RunRequest> requests;
     for (size_t i = begin; i < end; ++i) {
       for (uint64_t more = 0; more < seeds_; ++more) {
-        RunRequest request = SearchRequest(candidates[i], arguments_.programs());
+        RunRequest request = SearchRequest(candidates[i], arguments_.programs);
         request.options.seed += more;
         request.checks_repeatability = false;
         requests.push_back(std::move(request));
@@ -187,11 +193,11 @@ class Search {
                  sim::Plural(runs_, "run").c_str());
   }
 
-  const Arguments& arguments_;
+  const ShrinkArguments& arguments_;
   // A line that is rewritten would clutter a log.
   const bool shows_ = !arguments_.quiet && IsTerminal(STDERR_FILENO);
   // A run of real programs is too costly to be repeated for luck.
-  const uint64_t seeds_ = arguments_.programs().any() ? 1 : kSeedsTried;
+  const uint64_t seeds_ = arguments_.programs.any() ? 1 : kSeedsTried;
   const BaseProgram* const base_;
   sim::Scenario best_;
   sim::Symptom symptom_;
@@ -211,7 +217,7 @@ std::optional<sim::NodeIndex> NodeIn(const std::string& text) {
 }
 
 // Returns what happened to the node that the symptom names.
-std::string Causes(const Arguments& arguments, const sim::Scenario& scenario,
+std::string Causes(const ShrinkArguments& arguments, const sim::Scenario& scenario,
                    const sim::Symptom& symptom) {
   const std::optional<sim::NodeIndex> node = NodeIn(symptom.text);
   if (!node || node->value >= static_cast<uint64_t>(scenario.node_count())) return "";
@@ -241,19 +247,19 @@ std::string Commented(const std::string& text) {
   return out;
 }
 
-ExitCode WriteResult(const Arguments& arguments, const sim::Scenario& scenario,
+ExitCode WriteResult(const ShrinkArguments& arguments, const sim::Scenario& scenario,
                      const Search& search) {
-  const sim::GuestPrograms* const programs = arguments.binary.programs();
+  const sim::GuestPrograms* const programs = arguments.programs.servers.get();
   sim::Scenario best = search.best();
   best.about = search.symptom().rule + ": " + search.symptom().text;
   const std::string path =
-      arguments.fuzz.shrunk.empty()
+      arguments.out.empty()
           ? std::filesystem::path(arguments.files.front()).stem().string() + "_small.yaml"
-          : arguments.fuzz.shrunk;
+          : arguments.out;
   std::ofstream out(path, std::ios::trunc);
   const std::string text = sim::ScenarioText(best);
   const std::string causes =
-      Causes(arguments, best, search.symptom()) + Remarks(search, arguments.fuzz.against);
+      Causes(arguments, best, search.symptom()) + Remarks(search, arguments.against);
   out << search.comment() << Commented(causes) << text;
   if (!out.flush()) {
     std::fprintf(stderr, "gossamer-sim: cannot write %s\n", path.c_str());
@@ -261,9 +267,9 @@ ExitCode WriteResult(const Arguments& arguments, const sim::Scenario& scenario,
   }
   std::string command = sim::ShellWord(path);
   if (programs != nullptr) command += " --binary " + sim::ShellWord(programs->Argument());
-  if (!arguments.binary.config_path.empty())
-    command += " --config-file " + sim::ShellWord(arguments.binary.config_path);
-  if (const auto& application = arguments.app.loaded[0])
+  if (!arguments.config_path.empty())
+    command += " --config-file " + sim::ShellWord(arguments.config_path);
+  if (const auto& application = arguments.programs.application)
     command += sim::ApplicationOptionsText(*application);
   std::printf("%s\n%s\nFrom %s and %s to %s and %s, in %s.\n  gossamer-sim run %s\n", text.c_str(),
               causes.c_str(),
@@ -275,21 +281,18 @@ ExitCode WriteResult(const Arguments& arguments, const sim::Scenario& scenario,
   return Interrupted() ? ExitCode::kInterrupted : ExitCode::kFinding;
 }
 
-}  // namespace
-
-ExitCode ShrinkCommand(const Arguments& arguments) {
+ExitCode RunShrink(const ShrinkArguments& arguments) {
   std::vector<ScenarioFile> files;
   const ExitCode read =
       ReadScenarioFiles(arguments.files, WantsColor(arguments.color, STDERR_FILENO), &files,
-                        arguments.cell(), arguments.programs());
+                        arguments.cell(), arguments.programs);
   if (read != ExitCode::kPass) return read;
   sim::Scenario scenario = *files.front().scenario;
-  scenario.seed = arguments.simulation.seed.value_or(scenario.seed);
-  if (arguments.simulation.rules) scenario.rules = *arguments.simulation.rules;
-  scenario.bugs.insert(scenario.bugs.end(), arguments.simulation.bugs.begin(),
-                       arguments.simulation.bugs.end());
-  const sim::GuestPrograms* const programs = arguments.binary.programs();
-  if (!CheckPrograms(arguments.programs(), files.front(), scenario,
+  scenario.seed = arguments.seed.value_or(scenario.seed);
+  if (arguments.rules) scenario.rules = *arguments.rules;
+  scenario.bugs.insert(scenario.bugs.end(), arguments.bugs.begin(), arguments.bugs.end());
+  const sim::GuestPrograms* const programs = arguments.programs.servers.get();
+  if (!CheckPrograms(arguments.programs, files.front(), scenario,
                      WantsColor(arguments.color, STDERR_FILENO)))
     return ExitCode::kUsage;
   const RunOutcome first = RunWithOwnSeed(arguments, scenario);
@@ -303,22 +306,51 @@ ExitCode ShrinkCommand(const Arguments& arguments) {
   }
   const std::string rule = symptoms.front().rule;
   std::optional<BaseProgram> base;
-  if (arguments.binary.base) {
+  if (arguments.base) {
     std::vector<std::string> crashes;
-    base.emplace(arguments.binary.base, programs->DiscoverSettings(&crashes));
+    base.emplace(arguments.base, programs->DiscoverSettings(&crashes));
     symptoms = NotOnBase(*base, scenario, symptoms, kSeedsTried, arguments.jobs);
     if (symptoms.empty())
       return Fail(ExitCode::kInconclusive,
-                  rule + " does not pass on " + arguments.binary.base_text + " either");
+                  rule + " does not pass on " + arguments.base_text + " either");
   }
   Search search(arguments, base ? &*base : nullptr, scenario, symptoms.front(),
                 ProgramsComment(*first.report));
-  const std::string& against = arguments.fuzz.against;
+  const std::string& against = arguments.against;
   if (!against.empty() && !search.controlled()) {
     return Fail(ExitCode::kInconclusive, rule + " also fails under " + against);
   }
   search.Run();
   return WriteResult(arguments, scenario, search);
+}
+
+void CheckShrink(const Command& command, ShrinkArguments* a) {
+  ReadAgainst(a);
+  LoadPrograms(command, a);
+}
+
+}  // namespace
+
+Command ShrinkCommand() {
+  Command command("shrink", "Reduce a failing scenario to a minimal one that fails the same way",
+                  R"(
+  gossamer-sim shrink findings/vote_once_102.yaml
+)");
+  command.common = "--seed --rules --binary --out";
+  ShrinkArguments* const a = command.Calls(RunShrink, CheckShrink);
+  command.AddFiles("FILE", "A scenario that fails", 1, 1);
+  command.Group("What runs");
+  AddSeed(&command, a);
+  AddRules(&command, a, "Protocol rules instead of the scenario's (list rules)");
+  AddBugs(&command, a);
+  AddAgainst(&command, a, "Keep only scenarios that pass under these rules, or on this program");
+  AddJobsForAllCores(&command, a);
+  command.Group("Output");
+  command.Add("--out FILE", "The smaller scenario; default: NAME_small.yaml", &a->out);
+  command.Group("What runs");
+  AddBinaryOptions(&command, a);
+  AddAppOptions(&command, a);
+  return command;
 }
 
 }  // namespace gossamer::tool

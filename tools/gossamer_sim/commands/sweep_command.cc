@@ -29,6 +29,8 @@
 #include "sim/sweep/sweep_file.h"
 #include "sim/text/text_format.h"
 #include "tools/gossamer_sim/cli/command_files.h"
+#include "tools/gossamer_sim/cli/program_options.h"
+#include "tools/gossamer_sim/cli/shared_options.h"
 #include "tools/gossamer_sim/commands/commands.h"
 #include "tools/gossamer_sim/output/report_files.h"
 #include "tools/gossamer_sim/output/sweep_report.h"
@@ -41,6 +43,20 @@
 
 namespace gossamer::tool {
 namespace {
+
+struct SweepArguments : ProgramArguments {
+  std::string until;
+  uint64_t min_seeds = 5;
+  bool end_when_covered = false;
+  std::optional<Shard> shard;  // the part that this machine runs
+  std::string file;            // empty: <name>.sweep.jsonl
+  std::string html;
+  bool verbose = false;
+  std::string failures;  // a directory; empty: none
+  bool fresh = false;
+  bool report_only = false;
+  std::vector<std::string> figures;
+};
 
 constexpr size_t kMaxSweepBytes = size_t{1} << 30;
 
@@ -64,7 +80,7 @@ std::vector<size_t> RankCells(const sim::Study& study, const std::vector<bool>& 
 
 class Sweep : public RunListener {
  public:
-  explicit Sweep(const Arguments& arguments) : arguments_(arguments) {}
+  explicit Sweep(const SweepArguments& arguments) : arguments_(arguments) {}
 
   ExitCode Run() {
     for (const auto step : {&Sweep::ReadOptions, &Sweep::ReadStudy, &Sweep::IdentifyApplication,
@@ -72,7 +88,7 @@ class Sweep : public RunListener {
       const ExitCode code = (this->*step)();
       if (code != ExitCode::kPass) return code;
     }
-    const ExitCode ran = arguments_.sweep.report_only ? ExitCode::kPass : RunMissing();
+    const ExitCode ran = arguments_.report_only ? ExitCode::kPass : RunMissing();
     return Worse(ran, Report());
   }
 
@@ -98,15 +114,15 @@ class Sweep : public RunListener {
   const sim::StudyCell& CellOf(size_t cell) const { return study_.cells[cell]; }
 
   ExitCode ReadOptions() {
-    const std::string error = ReadTableFigures(arguments_.sweep.figures, &figures_);
+    const std::string error = ReadTableFigures(arguments_.figures, &figures_);
     if (!error.empty()) return Fail(ExitCode::kUsage, error);
-    if (arguments_.sweep.until.empty()) return ExitCode::kPass;
-    absl::StatusOr<UntilRule> rule = ParseUntil(arguments_.sweep.until);
+    if (arguments_.until.empty()) return ExitCode::kPass;
+    absl::StatusOr<UntilRule> rule = ParseUntil(arguments_.until);
     if (!rule.ok()) {
       return Fail(ExitCode::kUsage, "--until: " + std::string(rule.status().message()));
     }
     rule_ = *std::move(rule);
-    rule_->min_seeds = static_cast<size_t>(arguments_.sweep.min_seeds);
+    rule_->min_seeds = static_cast<size_t>(arguments_.min_seeds);
     return ExitCode::kPass;
   }
 
@@ -115,7 +131,7 @@ class Sweep : public RunListener {
     const std::optional<std::string> text = ReadWholeFile(path, kMaxScenarioBytes);
     if (!text) return ExitCode::kEnvironment;
     std::vector<sim::Diagnostic> diagnostics;
-    std::optional<sim::Study> study = ParseStudy(*text, path, &diagnostics, arguments_.programs());
+    std::optional<sim::Study> study = ParseStudy(*text, path, &diagnostics, arguments_.programs);
     std::fputs(sim::Render(diagnostics, WantsColor(arguments_.color, STDERR_FILENO)).c_str(),
                stderr);
     if (!study) return ExitCode::kUsage;
@@ -126,19 +142,19 @@ class Sweep : public RunListener {
         const auto conf = sim::ReadStartConf(cell.scenario);
         if (!conf.ok()) return Fail(ExitCode::kUsage, std::string(conf.status().message()));
       }
-      const sim::GuestPrograms* const programs = arguments_.binary.programs();
+      const sim::GuestPrograms* const programs = arguments_.programs.servers.get();
       if (chosen_[hashes_.size()] &&
-          !CheckPrograms(arguments_.programs(), {path, *text, "", {}, {}}, cell.scenario,
+          !CheckPrograms(arguments_.programs, {path, *text, "", {}, {}}, cell.scenario,
                          WantsColor(arguments_.color, STDERR_FILENO))) {
         return ExitCode::kUsage;
       }
-      const auto rules = programs != nullptr ? programs->Text() : arguments_.simulation.rules;
-      const bool early = arguments_.sweep.end_when_covered;
+      const auto rules = programs != nullptr ? programs->Text() : arguments_.rules;
+      const bool early = arguments_.end_when_covered;
       const uint64_t hash = early ? HashText("end when covered", cell.hash) : cell.hash;
-      hashes_.push_back(SweepHash(hash, rules, arguments_.simulation.cpu));
+      hashes_.push_back(SweepHash(hash, rules, arguments_.cpu));
     }
     const auto& shard = arguments_.shard;
-    path_ = arguments_.sweep.file;
+    path_ = arguments_.file;
     if (path_.empty()) {
       path_ = FileNameOf(study_.name) + ".sweep" + (shard ? "." + FileWord(*shard) : "") + ".jsonl";
     }
@@ -147,7 +163,7 @@ class Sweep : public RunListener {
 
   // Stored runs say nothing about a program that has been edited since.
   ExitCode IdentifyApplication() {
-    const Programs programs = arguments_.programs();
+    const Programs programs = arguments_.programs;
     if (programs.application == nullptr) return ExitCode::kPass;
     const RunOutcome trial = TryApplication(study_.cells.front().scenario, programs);
     if (trial.report == nullptr) return trial.code;
@@ -182,16 +198,16 @@ class Sweep : public RunListener {
 
   void SetSeeds(const std::vector<SweepLine>& lines) {
     std::optional<sim::SeedRange> range;
-    if (!arguments_.sweep.report_only) range = study_.seeds;
-    if (arguments_.simulation.seed_range) {
-      range = {arguments_.simulation.first_seed, arguments_.simulation.last_seed};
+    if (!arguments_.report_only) range = study_.seeds;
+    if (arguments_.seed_range) {
+      range = {arguments_.first_seed, arguments_.last_seed};
     }
     if (range) {
       for (uint64_t seed = range->first;; ++seed) {
         seeds_.push_back(seed);
         if (seed == range->last) break;
       }
-    } else if (arguments_.sweep.report_only) {
+    } else if (arguments_.report_only) {
       for (const SweepLine& line : lines) seeds_.push_back(line.seed);
       std::sort(seeds_.begin(), seeds_.end());
       seeds_.erase(std::unique(seeds_.begin(), seeds_.end()), seeds_.end());
@@ -201,10 +217,10 @@ class Sweep : public RunListener {
   }
 
   ExitCode OpenPage() {
-    if (IsSamePath(arguments_.reports.html, path_)) {
+    if (IsSamePath(arguments_.html, path_)) {
       return Fail(ExitCode::kUsage, "--html would overwrite the results in " + path_);
     }
-    return page_.OpenPage(arguments_.reports.html) ? ExitCode::kPass : ExitCode::kEnvironment;
+    return page_.OpenPage(arguments_.html) ? ExitCode::kPass : ExitCode::kEnvironment;
   }
 
   ExitCode ReadLines() {
@@ -212,17 +228,17 @@ class Sweep : public RunListener {
     if (stat(path_.c_str(), &status) == 0 && !S_ISREG(status.st_mode)) {
       return Fail(ExitCode::kUsage, path_ + " is no regular file, which a sweep could go on with");
     }
-    if (!arguments_.sweep.report_only && !writer_.Lock(path_)) {
+    if (!arguments_.report_only && !writer_.Lock(path_)) {
       return Fail(ExitCode::kEnvironment,
                   "cannot write " + path_ + ", or another sweep does; --out names another file");
     }
     const bool there = stat(path_.c_str(), &status) == 0;
-    if (there && arguments_.sweep.fresh && !MayBeSweepFile(path_)) {
+    if (there && arguments_.fresh && !MayBeSweepFile(path_)) {
       return Fail(ExitCode::kUsage,
                   path_ + " is no file of a sweep, --fresh lets it be; --out names another file");
     }
     SweepFile file;
-    if (there && !arguments_.sweep.fresh) {
+    if (there && !arguments_.fresh) {
       const std::optional<std::string> text = ReadFileBytes(path_, kMaxSweepBytes);
       if (!text) return ExitCode::kEnvironment;
       absl::StatusOr<SweepFile> read = ReadSweepText(*text, path_);
@@ -233,7 +249,7 @@ class Sweep : public RunListener {
                                                    : "; --fresh starts the file anew"));
       }
       file = *std::move(read);
-    } else if (arguments_.sweep.report_only) {
+    } else if (arguments_.report_only) {
       return Fail(ExitCode::kEnvironment, "cannot read " + path_);
     }
     keep_bytes_ = file.whole_bytes;
@@ -246,7 +262,7 @@ class Sweep : public RunListener {
 
   // Says on stderr when not all runs are of one build.
   void WarnOfOtherBuilds(const std::vector<SweepLine>& lines) const {
-    const bool only_report = arguments_.sweep.report_only;
+    const bool only_report = arguments_.report_only;
     std::map<std::string, uint64_t> runs = BuildsOf(lines);
     if (!only_report) runs.try_emplace(BuildId(), 0);
     const std::string builds = BuildsText(runs);
@@ -261,8 +277,8 @@ class Sweep : public RunListener {
     const Shard& shard = *arguments_.shard;
     ranks_ = RankCells(study_, chosen_);
     uint64_t dealt = 0;
-    std::string plan = arguments_.sweep.until + " " + std::to_string(arguments_.sweep.min_seeds) +
-                       " " + std::to_string(seeds_.front()) + " " + std::to_string(seeds_.back());
+    std::string plan = arguments_.until + " " + std::to_string(arguments_.min_seeds) + " " +
+                       std::to_string(seeds_.front()) + " " + std::to_string(seeds_.back());
     for (size_t c = 0; c < cells_.size(); ++c) {
       if (!chosen_[c]) continue;
       plan += " " + hashes_[c];
@@ -273,7 +289,7 @@ class Sweep : public RunListener {
     mark_->shard = shard.Among(dealt);
     mark_->plan = absl::StrFormat("%016x", HashText(plan));
     if (rule_) {
-      mark_->until = arguments_.sweep.until;
+      mark_->until = arguments_.until;
       mark_->min_seeds = rule_->min_seeds;
     } else {
       mark_->runs = dealt;
@@ -329,7 +345,7 @@ class Sweep : public RunListener {
         request.scenario = &CellOf(c).scenario;
         request.options = OptionsFor(arguments_, *request.scenario, seeds_[s]);
         request.scenario_hash = hashes_[c];
-        if (arguments_.sweep.end_when_covered) request.early_end = EarlyEnd::kWhenCovered;
+        if (arguments_.end_when_covered) request.early_end = EarlyEnd::kWhenCovered;
         planned_.emplace_back(c, s);
         total_us += request.scenario->duration.us;
       }
@@ -356,13 +372,13 @@ class Sweep : public RunListener {
   }
 
   ExitCode Report() {
-    SweepReport report = {study_.name, path_, study_.axes, {}, figures_, arguments_.sweep.until};
-    report.verbose = arguments_.reports.verbose;
+    SweepReport report = {study_.name, path_, study_.axes, {}, figures_, arguments_.until};
+    report.verbose = arguments_.verbose;
     for (size_t c = 0; c < cells_.size(); ++c) {
       if (chosen_[c]) report.cells.push_back({CellOf(c).labels, &cells_[c]});
     }
     ExitCode code = PrintSweepTable(report);
-    if (!arguments_.sweep.failures.empty()) code = Worse(code, WriteFailures());
+    if (!arguments_.failures.empty()) code = Worse(code, WriteFailures());
     if (page_.has_page() && !page_.WritePage(SweepPageOf(report))) {
       code = Worse(code, ExitCode::kEnvironment);
     }
@@ -378,7 +394,7 @@ class Sweep : public RunListener {
   }
 
   ExitCode WriteFailures() const {
-    const std::string& directory = arguments_.sweep.failures;
+    const std::string& directory = arguments_.failures;
     std::error_code error;
     std::filesystem::create_directories(directory, error);
     uint64_t files = 0;
@@ -388,8 +404,8 @@ class Sweep : public RunListener {
         if (!chosen_[c] || line->verdict != "fail") continue;
         sim::Scenario scenario = CellOf(c).scenario;
         scenario.seed = line->seed;
-        scenario.rules = arguments_.simulation.rules.value_or(scenario.rules);
-        scenario.cpu.preset = arguments_.simulation.cpu.value_or(scenario.cpu.preset);
+        scenario.rules = arguments_.rules.value_or(scenario.rules);
+        scenario.cpu.preset = arguments_.cpu.value_or(scenario.cpu.preset);
         scenario.about = sim::CellText(study_.axes, CellOf(c).labels);
         std::vector<std::string> parts = CellOf(c).labels;
         if (parts.empty()) parts.push_back(study_.name);
@@ -407,7 +423,7 @@ class Sweep : public RunListener {
       std::printf("\nThe failures are in %s, as %s.\n", directory.c_str(),
                   sim::Plural(files, "scenario file").c_str());
     if (files > 0 &&
-        (arguments_.binary.programs() != nullptr || arguments_.app.loaded[0] != nullptr))
+        (arguments_.programs.servers != nullptr || arguments_.programs.application != nullptr))
       std::printf("Run them with the --binary, --config-file and --app options of this sweep.\n");
     return ExitCode::kPass;
   }
@@ -419,7 +435,7 @@ class Sweep : public RunListener {
         [&](const auto& planned) { return cells_[planned.first].Wanted(planned.second); }));
   }
 
-  const Arguments& arguments_;
+  const SweepArguments& arguments_;
   std::vector<SweepFigure> figures_;
   std::optional<UntilRule> rule_;
   sim::Study study_;
@@ -437,8 +453,63 @@ class Sweep : public RunListener {
   bool broken_ = false;  // the file cannot be written any more
 };
 
+ExitCode RunSweep(const SweepArguments& arguments) { return Sweep(arguments).Run(); }
+
+void CheckSweep(const Command& command, SweepArguments* a) {
+  CheckReportFiles(command, {"--html"});
+  if (a->shard && a->report_only) {
+    throw UsageError("--shard beside --report, which shows all that the file has");
+  }
+  if (command.Find("--min-seeds")->Given() && a->until.empty())
+    throw UsageError("--min-seeds without --until");
+  if (a->min_seeds == 0) throw UsageError("--min-seeds: expected at least 1");
+  LoadPrograms(command, a);
+}
+
 }  // namespace
 
-ExitCode SweepCommand(const Arguments& arguments) { return Sweep(arguments).Run(); }
+Command SweepCommand() {
+  Command command("sweep", "Run every cell of a study over many seeds", R"(
+  gossamer-sim sweep study.yaml --seeds 1..30 --html study.html
+  gossamer-sim sweep study.yaml --cell victims=100 --until "covered 5" --figure covered
+  gossamer-sim sweep study.yaml --report --figure pfail_to_covered --figure false_fails
+)");
+  command.common = "--seeds --cell --figure --out --html";
+  SweepArguments* const a = command.Calls(RunSweep, CheckSweep);
+  command.AddFiles("FILE", "A scenario file, with or without a matrix", 1, 1);
+  command.Group("What runs");
+  AddSeeds(&command, a, "Seed range; default: the file's own");
+  AddCell(&command, a, "Only cells with these labels: victims=100; repeat it to add cells");
+  AddJobsForAllCores(&command, a);
+  AddRules(&command, a);
+  AddCpu(&command, a);
+  command.Add("--until 'FIGURE PERCENT'",
+              "Stop a cell once a figure's median is known within a percentage: covered 5",
+              &a->until);
+  command.Add("--end-when-covered", "Stop each run once its victims' slots are served again",
+              &a->end_when_covered);
+  AddShard(&command, &a->shard);
+  AddNumber(&command, "--min-seeds N", "With --until: run at least this many seeds; default: 5",
+            &a->min_seeds);
+  command.Group("Output");
+  command
+      .Add("--out FILE",
+           "Results, a JSON line per run; stored runs are not repeated; default: NAME.sweep.jsonl",
+           &a->file)
+      .Output();
+  command.Add("--html FILE", "Write a page that ranks and plots the cells", &a->html).Output();
+  command.Add("-v,--verbose", "Add the spread of each figure, and figures of the protocol",
+              &a->verbose);
+  command.Add("--failures DIRECTORY",
+              "Write each run that fails into this directory, as a scenario file", &a->failures);
+  command.Add("--fresh", "Discard the stored results and start again", &a->fresh);
+  command.Add("--report", "Run nothing; report the stored results", &a->report_only);
+  command.Add("--figure FIGURE", "A figure to show: covered, or a difference: covered-first_fail",
+              &a->figures);
+  command.Group("What runs");
+  AddBinaryOptions(&command, a);
+  AddAppOptions(&command, a);
+  return command;
+}
 
 }  // namespace gossamer::tool

@@ -25,6 +25,9 @@ namespace gossamer::tool {
 // points of coverage as one block, and 1248 as four (clusters of 3 to 5 nodes).
 inline constexpr uint64_t kBlockSeeds = 16384;
 
+// The value of `fuzz --against` that compares a binary with its model.
+inline constexpr char kAgainstModel[] = "model";
+
 // A Finding is the shortest scenario that shows a symptom of its kind.
 struct Finding {
   sim::Symptom symptom;

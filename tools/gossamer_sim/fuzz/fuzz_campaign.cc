@@ -14,7 +14,6 @@
 #include "sim/model/common/program_report.h"
 #include "sim/scenario/generate/scenario_text.h"
 #include "sim/scenario/types/added_nodes.h"
-#include "tools/gossamer_sim/cli/fuzz_arguments.h"
 #include "tools/gossamer_sim/fuzz/second_opinion.h"
 #include "tools/gossamer_sim/run/run_pool.h"
 #include "tools/gossamer_sim/run/scenario_file.h"

@@ -15,7 +15,6 @@
 #include "sim/text/escape.h"
 #include "sim/text/text_format.h"
 #include "tools/gossamer_sim/cli/command_files.h"
-#include "tools/gossamer_sim/cli/fuzz_arguments.h"
 #include "tools/gossamer_sim/fuzz/gate_report.h"
 
 namespace gossamer::tool {

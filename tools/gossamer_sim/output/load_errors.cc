@@ -44,27 +44,27 @@ std::string GithubLines(const std::vector<sim::Diagnostic>& diagnostics) {
   return out;
 }
 
-void ReportLoadErrors(const Arguments& arguments, const std::vector<ScenarioFile>& read) {
+void ReportLoadErrors(const ReportArguments& reports, const std::vector<std::string>& paths,
+                      const std::vector<ScenarioFile>& read) {
   std::vector<sim::FailedRun> failed;
-  for (const std::string& path : arguments.files) {
+  for (const std::string& path : paths) {
     failed.push_back(FailureOf(path, read));
     const bool unread = std::none_of(read.begin(), read.end(),
                                      [&](const ScenarioFile& f) { return f.path == path; });
-    if (!arguments.reports.github_annotations || !unread) continue;
+    if (!reports.github_annotations || !unread) continue;
     std::fprintf(stderr, "::error file=%s::the file cannot be read\n",
                  sim::GithubProperty(path).c_str());
   }
   for (const ScenarioFile& file : read) {
-    if (arguments.reports.github_annotations) {
+    if (reports.github_annotations) {
       std::fputs(GithubLines(file.diagnostics).c_str(), stderr);
     }
   }
-  if (arguments.reports.junit.empty()) return;
-  Arguments only_junit;
-  only_junit.files = arguments.files;
-  only_junit.reports.junit = arguments.reports.junit;
+  if (reports.junit.empty()) return;
+  ReportArguments only_junit;
+  only_junit.junit = reports.junit;
   ReportFiles report;
-  if (report.Open(only_junit)) report.Write({}, failed);
+  if (report.Open(only_junit, paths.front())) report.Write({}, failed);
 }
 
 }  // namespace gossamer::tool

@@ -7,7 +7,7 @@
 #include <vector>
 
 #include "sim/scenario/types/diagnostics.h"
-#include "tools/gossamer_sim/cli/arguments.h"
+#include "tools/gossamer_sim/output/report_files.h"
 #include "tools/gossamer_sim/run/scenario_file.h"
 
 namespace gossamer::tool {
@@ -18,8 +18,9 @@ std::string GithubLines(const std::vector<sim::Diagnostic>& diagnostics);
 
 // Reports a `run` that begins nothing, because not all of its files are scenarios: writes the
 // annotations (stderr) and the JUnit file that the command line asks for, with an error per bad
-// file. `read` has the files that could be read.
-void ReportLoadErrors(const Arguments& arguments, const std::vector<ScenarioFile>& read);
+// file. `read` has those of `paths` that could be read.
+void ReportLoadErrors(const ReportArguments& reports, const std::vector<std::string>& paths,
+                      const std::vector<ScenarioFile>& read);
 
 }  // namespace gossamer::tool
 

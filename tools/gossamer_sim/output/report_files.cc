@@ -6,7 +6,6 @@
 #include <cerrno>
 #include <cstring>
 #include <filesystem>
-#include <functional>
 #include <system_error>
 #include <utility>
 
@@ -42,48 +41,34 @@ ReportFiles::~ReportFiles() {
   }
 }
 
-bool ReportFiles::Open(const Arguments& arguments) {
+bool ReportFiles::Open(const ReportArguments& reports, const std::string& first_path) {
   const auto new_spool = [] { return std::make_unique<FileSpool>(); };
-  const std::pair<const std::string&, Format> whole[] = {
-      {arguments.reports.markdown, sim::MarkdownReport}, {arguments.reports.html, sim::HtmlReport}};
+  const std::pair<const std::string&, Format> whole[] = {{reports.markdown, sim::MarkdownReport},
+                                                         {reports.html, sim::HtmlReport}};
   for (const auto& [path, make] : whole) {
     if (path.empty()) continue;
     File* const file = OpenOne(path);
     if (file == nullptr) return false;
     file->make = make;
   }
-  using Writer = std::unique_ptr<sim::RunWriter>;
-  const std::pair<const std::string&, std::function<Writer(sim::TextSink)>> by_run[] = {
-      {arguments.reports.junit,
-       [&](auto out) -> Writer {
-         return std::make_unique<sim::JunitWriter>(std::move(out), new_spool());
-       }},
-      {arguments.reports.csv,
-       [](auto out) -> Writer { return std::make_unique<sim::CsvWriter>(std::move(out)); }},
-      {arguments.baseline.save,
-       [](auto out) -> Writer { return std::make_unique<BaselineWriter>(std::move(out)); }},
-      {arguments.reports.prometheus, [&](auto out) -> Writer {
-         return std::make_unique<sim::PrometheusWriter>(std::move(out), new_spool);
-       }}};
-  for (const auto& [path, make] : by_run) {
-    if (path.empty()) continue;
-    File* const file = OpenOne(path);
+  if (!reports.junit.empty()) {
+    File* const file = OpenOne(reports.junit);
     if (file == nullptr) return false;
-    if (&path == &arguments.reports.junit) PrepareForAbort(arguments, file);
-    file->writer = make([file](std::string_view text) { file->Put(text); });
+    PrepareForAbort(first_path, file);
+    file->writer = std::make_unique<sim::JunitWriter>(file->Sink(), new_spool());
   }
-  return true;
+  return OpenWriter<sim::CsvWriter>(reports.csv) &&
+         OpenWriter<sim::PrometheusWriter>(reports.prometheus, new_spool);
 }
 
-void ReportFiles::PrepareForAbort(const Arguments& arguments, File* file) {
+void ReportFiles::PrepareForAbort(const std::string& scenario_path, File* file) {
   const bool fits = file->partial.size() < abort_from.size();
   if (file->partial.empty() || !fits) return;
   sim::FailedRun run;
-  run.file = run.scenario = arguments.files.front();
+  run.file = run.scenario = scenario_path;
   run.command = "gossamer-sim run " + run.file;
   run.error = "internal error; standard error says where";
-  sim::JunitWriter worst([file](std::string_view text) { file->Put(text); },
-                         std::make_unique<sim::MemorySpool>());
+  sim::JunitWriter worst(file->Sink(), std::make_unique<sim::MemorySpool>());
   worst.Finish({&run, 1});
   std::fflush(file->stream);
   file->holds_worst = true;
@@ -98,6 +83,10 @@ void ReportFiles::KeepAfterAbort() {
 void ReportFiles::File::Put(std::string_view text) {
   if (error != 0) return;
   if (std::fwrite(text.data(), 1, text.size(), stream) != text.size()) error = errno;
+}
+
+sim::TextSink ReportFiles::File::Sink() {
+  return [this](std::string_view text) { Put(text); };
 }
 
 ReportFiles::File* ReportFiles::OpenOne(const std::string& path) {

@@ -15,9 +15,23 @@
 
 #include "sim/measure/seeds_summary.h"
 #include "sim/report/common/run_writer.h"
-#include "tools/gossamer_sim/cli/arguments.h"
 
 namespace gossamer::tool {
+
+// What is said of finished runs. Texts are paths of reports besides the one on stdout; empty: none.
+struct ReportArguments {
+  bool json = false;
+  bool digest_only = false;
+  bool verbose = false;
+  bool brief = false;
+  bool stdout_is_taken = false;  // by --events, so that the text goes to stderr
+  bool github_annotations = false;
+  std::string junit;
+  std::string markdown;
+  std::string csv;
+  std::string prometheus;
+  std::string html;
+};
 
 class ReportFiles {
  public:
@@ -26,9 +40,18 @@ class ReportFiles {
   ReportFiles(const ReportFiles&) = delete;
   ReportFiles& operator=(const ReportFiles&) = delete;
 
-  // Opens all that `arguments` asks for, before hours of computing. Returns false, with a line on
+  // Opens all that `reports` asks for, before hours of computing. Returns false, with a line on
   // stderr that names the file, when one cannot be written; so does Write, which writes all it can.
-  bool Open(const Arguments& arguments);
+  // If the program aborts, the JUnit file blames the scenario `first_path`.
+  bool Open(const ReportArguments& reports, const std::string& first_path);
+  // Opens one more file, which is written run by run. An empty path opens nothing.
+  template <class Writer, class... Rest>
+  bool OpenWriter(const std::string& path, const Rest&... rest) {
+    if (path.empty()) return true;
+    File* const file = OpenOne(path);
+    if (file != nullptr) file->writer = std::make_unique<Writer>(file->Sink(), rest...);
+    return file != nullptr;
+  }
   // These do what those of RunWriter do.
   void Add(const sim::RunReport& run);
   void EndFile(const sim::SeedsReport& file);
@@ -55,11 +78,12 @@ class ReportFiles {
     bool holds_worst = false;  // what KeepAfterAbort is for
 
     void Put(std::string_view text);
+    sim::TextSink Sink();
   };
   // Opens a new file of `path`. Returns null, with a line on stderr, when it cannot be written.
   File* OpenOne(const std::string& path);
   static bool CloseOne(File* file);
-  static void PrepareForAbort(const Arguments& arguments, File* file);
+  static void PrepareForAbort(const std::string& scenario_path, File* file);
 
   std::list<File> files_;  // writers know where theirs is
 };

@@ -21,16 +21,15 @@ namespace {
 
 // Returns the filter that the options ask for. Returns nothing, with a line on stderr, when
 // --only-nodes names nodes that the cluster lacks.
-std::optional<sim::OutputFilter> FilterOf(const Arguments& arguments,
+std::optional<sim::OutputFilter> FilterOf(const TraceArguments& trace,
                                           const sim::Scenario& scenario) {
   sim::OutputFilter filter;
-  for (const std::string& type : arguments.trace.only_types) filter.AddType(type);
-  if (arguments.trace.window) {
-    filter.OnlyWindow(Instant{} + arguments.trace.window->first,
-                      Instant{} + arguments.trace.window->second);
+  for (const std::string& type : trace.only_types) filter.AddType(type);
+  if (trace.window) {
+    filter.OnlyWindow(Instant{} + trace.window->first, Instant{} + trace.window->second);
   }
-  if (arguments.trace.only_nodes.empty()) return filter;
-  const auto nodes = sim::ParseNodeList(arguments.trace.only_nodes, scenario);
+  if (trace.only_nodes.empty()) return filter;
+  const auto nodes = sim::ParseNodeList(trace.only_nodes, scenario);
   if (!nodes.ok()) {
     const sim::UnitError& error = nodes.error();
     std::fprintf(stderr, "gossamer-sim: --only-nodes: %s%s%s\n", error.message.c_str(),
@@ -42,7 +41,7 @@ std::optional<sim::OutputFilter> FilterOf(const Arguments& arguments,
 }
 
 // Returns what a capture says about itself: its run and its filters.
-std::string SectionComment(const Arguments& arguments, const ScenarioFile& file,
+std::string SectionComment(const TraceArguments& trace, const ScenarioFile& file,
                            const sim::RunOptions& options) {
   const sim::Scenario& scenario = *file.scenario;
   std::string text = "scenario " + file.path + " (" + file.hash + "), seed " +
@@ -50,14 +49,14 @@ std::string SectionComment(const Arguments& arguments, const ScenarioFile& file,
                      options.rules.value_or(scenario.rules) + ", digest version " +
                      std::to_string(sim::kDigestVersion) +
                      "\nvirtual time 0 is 2026-01-01 00:00:00 UTC; captured where packets arrive";
-  if (!arguments.trace.only_nodes.empty()) text += "\nonly nodes " + arguments.trace.only_nodes;
-  for (size_t i = 0; i < arguments.trace.only_types.size(); ++i) {
-    text += (i == 0 ? "\nonly types " : ", ") + arguments.trace.only_types[i];
+  if (!trace.only_nodes.empty()) text += "\nonly nodes " + trace.only_nodes;
+  for (size_t i = 0; i < trace.only_types.size(); ++i) {
+    text += (i == 0 ? "\nonly types " : ", ") + trace.only_types[i];
   }
-  if (arguments.trace.window) {
-    text += "\nonly from " + sim::FormatDuration(arguments.trace.window->first);
-    if (arguments.trace.window->second < kNever - Instant{}) {
-      text += " to " + sim::FormatDuration(arguments.trace.window->second);
+  if (trace.window) {
+    text += "\nonly from " + sim::FormatDuration(trace.window->first);
+    if (trace.window->second < kNever - Instant{}) {
+      text += " to " + sim::FormatDuration(trace.window->second);
     }
   }
   return text;
@@ -158,22 +157,22 @@ void RunOutputs::Add(std::unique_ptr<sim::Observer> observer, RunRequest* reques
   observers_.push_back(std::move(observer));
 }
 
-ExitCode RunOutputs::Open(const Arguments& arguments, const ScenarioFile& file,
+ExitCode RunOutputs::Open(const TraceArguments& trace, const ScenarioFile& file,
                           RunRequest* request) {
-  const std::optional<sim::OutputFilter> filter = FilterOf(arguments, *file.scenario);
+  const std::optional<sim::OutputFilter> filter = FilterOf(trace, *file.scenario);
   if (!filter) return ExitCode::kUsage;
-  if (!arguments.trace.events.empty()) {
-    std::ostream* stream = NewStream(arguments.trace.events);
+  if (!trace.events.empty()) {
+    std::ostream* stream = NewStream(trace.events);
     if (stream == nullptr) return ExitCode::kEnvironment;
     Add(std::make_unique<sim::EventWriter>(stream, *filter), request);
   }
-  if (!arguments.trace.perfetto.empty()) {
-    std::ostream* stream = NewStream(arguments.trace.perfetto);
+  if (!trace.perfetto.empty()) {
+    std::ostream* stream = NewStream(trace.perfetto);
     if (stream == nullptr) return ExitCode::kEnvironment;
     Add(std::make_unique<sim::PerfettoWriter>(stream, *filter), request);
   }
-  if (!arguments.trace.node_log.empty()) {
-    if (!logs_.Open(arguments.trace.node_log)) return ExitCode::kEnvironment;
+  if (!trace.node_log.empty()) {
+    if (!logs_.Open(trace.node_log)) return ExitCode::kEnvironment;
     auto log = std::make_unique<sim::NodeLog>(
         *filter,
         [this](sim::NodeIndex node, std::string_view text) {
@@ -185,27 +184,26 @@ ExitCode RunOutputs::Open(const Arguments& arguments, const ScenarioFile& file,
     Add(std::move(log), request);
   }
   const bool open =
-      OpenCapture(arguments, file, *filter, request) && OpenRecording(arguments, file, request);
+      OpenCapture(trace, file, *filter, request) && OpenRecording(trace, file, request);
   return open ? ExitCode::kPass : ExitCode::kEnvironment;
 }
 
-bool RunOutputs::OpenCapture(const Arguments& arguments, const ScenarioFile& file,
+bool RunOutputs::OpenCapture(const TraceArguments& trace, const ScenarioFile& file,
                              const sim::OutputFilter& filter, RunRequest* request) {
-  if (arguments.trace.pcap.empty()) return true;
-  std::ostream* stream = NewStream(arguments.trace.pcap);
+  if (trace.pcap.empty()) return true;
+  std::ostream* stream = NewStream(trace.pcap);
   if (stream == nullptr) return false;
-  auto writer = std::make_unique<sim::PcapWriter>(stream, filter,
-                                                  SectionComment(arguments, file, request->options),
-                                                  "gossamer-sim " + Version());
+  auto writer = std::make_unique<sim::PcapWriter>(
+      stream, filter, SectionComment(trace, file, request->options), "gossamer-sim " + Version());
   request->options.tap = writer.get();
   Add(std::move(writer), request);
   return true;
 }
 
-bool RunOutputs::OpenRecording(const Arguments& arguments, const ScenarioFile& file,
+bool RunOutputs::OpenRecording(const TraceArguments& trace, const ScenarioFile& file,
                                RunRequest* request) {
-  if (arguments.trace.record.empty()) return true;
-  std::ostream* stream = NewStream(arguments.trace.record);
+  if (trace.record.empty()) return true;
+  std::ostream* stream = NewStream(trace.record);
   if (stream == nullptr) return false;
   sim::RecordedRun run;
   run.version = Version();
@@ -214,7 +212,7 @@ bool RunOutputs::OpenRecording(const Arguments& arguments, const ScenarioFile& f
   run.scenario_text = file.text;
   run.cell = file.scenario->cell;
   run.options = request->options;
-  run.full = arguments.trace.record_full;
+  run.full = trace.record_full;
   recorder_ = std::make_unique<sim::Recorder>(run, stream);
   request->options.sink = recorder_.get();
   return true;

@@ -11,19 +11,35 @@
 #include <ostream>
 #include <string>
 #include <string_view>
+#include <utility>
 #include <vector>
 
 #include "core/base/hash.h"
+#include "core/base/time.h"
 #include "sim/export/pcap_writer.h"
 #include "sim/model/common/observer.h"
 #include "sim/record/recording.h"
 #include "sim/report/common/output_filter.h"
-#include "tools/gossamer_sim/cli/arguments.h"
 #include "tools/gossamer_sim/run/exit_code.h"
 #include "tools/gossamer_sim/run/run_pool.h"
 #include "tools/gossamer_sim/run/scenario_file.h"
 
 namespace gossamer::tool {
+
+// What is written while a run goes on. Texts are paths; empty: none.
+struct TraceArguments {
+  std::string events;  // "-" for stdout
+  std::string record;
+  bool record_full = false;
+  // These are for other programs.
+  std::string perfetto;
+  std::string pcap;
+  std::string node_log;  // a directory
+  // What events and these show. Empty: everything.
+  std::string only_nodes;  // as ParseNodeList takes it
+  std::vector<std::string> only_types;
+  std::optional<std::pair<Duration, Duration>> window;
+};
 
 // An OutputStream is a stream to a file, or to stdout for "-".
 class OutputStream {
@@ -63,16 +79,16 @@ class LogDirectory {
 
 class RunOutputs {
  public:
-  // Opens all that `arguments` asks for and adds it to the request. Returns another code than
+  // Opens all that `trace` asks for and adds it to the request. Returns another code than
   // kPass, with lines on stderr, when that cannot be done.
-  ExitCode Open(const Arguments& arguments, const ScenarioFile& file, RunRequest* request);
+  ExitCode Open(const TraceArguments& trace, const ScenarioFile& file, RunRequest* request);
   // Returns false, with a line on stderr, when something was not written. `digest` is that of the
   // run, or nothing when it has no report.
   bool Close(const std::optional<Digest>& digest);
 
  private:
-  bool OpenRecording(const Arguments& arguments, const ScenarioFile& file, RunRequest* request);
-  bool OpenCapture(const Arguments& arguments, const ScenarioFile& file,
+  bool OpenRecording(const TraceArguments& trace, const ScenarioFile& file, RunRequest* request);
+  bool OpenCapture(const TraceArguments& trace, const ScenarioFile& file,
                    const sim::OutputFilter& filter, RunRequest* request);
   // Returns a stream to `path`, or null with a line on stderr.
   std::ostream* NewStream(const std::string& path);

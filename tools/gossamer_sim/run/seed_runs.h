@@ -3,8 +3,8 @@
 //
 // The runs are taken in the order of files and seeds, whatever the order in which they end, so that
 // the number of threads changes no report. Thread safety: as RunSeries.
-#ifndef GOSSAMER_TOOLS_GOSSAMER_SIM_COMMANDS_SEED_RUNS_H_
-#define GOSSAMER_TOOLS_GOSSAMER_SIM_COMMANDS_SEED_RUNS_H_
+#ifndef GOSSAMER_TOOLS_GOSSAMER_SIM_RUN_SEED_RUNS_H_
+#define GOSSAMER_TOOLS_GOSSAMER_SIM_RUN_SEED_RUNS_H_
 
 #include <cstddef>
 #include <cstdint>
@@ -17,7 +17,7 @@
 #include "core/base/hash.h"
 #include "sim/measure/seeds_summary.h"
 #include "sim/report/common/run_writer.h"
-#include "tools/gossamer_sim/cli/arguments.h"
+#include "tools/gossamer_sim/run/arguments.h"
 #include "tools/gossamer_sim/run/exit_code.h"
 #include "tools/gossamer_sim/run/run_pool.h"
 #include "tools/gossamer_sim/run/scenario_file.h"
@@ -27,12 +27,13 @@ namespace gossamer::tool {
 class SeedRuns : public RunSeries {
  public:
   // Both outlive it.
-  SeedRuns(const Arguments& arguments, const std::vector<ScenarioFile>& files);
+  SeedRuns(const SimulationArguments& arguments, const std::vector<ScenarioFile>& files);
 
   // Returns the request of the first run, to be completed before any starts.
   RunRequest* first_request() { return &first_request_; }
-  // Sets who is called with each report, then with the summary of each file, which may be added to.
-  void SetSinks(std::function<void(const sim::RunReport&)> run,
+  // Adds who is called with each report, then with the summary of each file, which may be added to.
+  // Sinks are called in the order in which they were added.
+  void AddSinks(std::function<void(const sim::RunReport&)> run,
                 std::function<void(sim::SeedsReport*)> file);
 
   // Returns the seeds of the first file, and of the others but for seeds that are their own.
@@ -61,13 +62,13 @@ class SeedRuns : public RunSeries {
   void Take(size_t index, RunOutcome outcome);
   void EndFile();
 
-  const Arguments& arguments_;
+  const SimulationArguments& arguments_;
   const std::vector<ScenarioFile>& files_;
   uint64_t seeds_ = 1;                  // of each file
   std::optional<uint64_t> first_seed_;  // empty: the scenario's
   RunRequest first_request_;
-  std::function<void(const sim::RunReport&)> on_run_;
-  std::function<void(sim::SeedsReport*)> on_file_;
+  std::vector<std::function<void(const sim::RunReport&)>> on_run_;
+  std::vector<std::function<void(sim::SeedsReport*)>> on_file_;
 
   size_t end_;                            // runs from here on are not wanted
   size_t next_ = 0;                       // to be taken
@@ -82,4 +83,4 @@ class SeedRuns : public RunSeries {
 
 }  // namespace gossamer::tool
 
-#endif  // GOSSAMER_TOOLS_GOSSAMER_SIM_COMMANDS_SEED_RUNS_H_
+#endif  // GOSSAMER_TOOLS_GOSSAMER_SIM_RUN_SEED_RUNS_H_

@@ -1,4 +1,4 @@
-#include "tools/gossamer_sim/commands/seed_runs.h"
+#include "tools/gossamer_sim/run/seed_runs.h"
 
 #include <algorithm>
 #include <random>
@@ -18,22 +18,22 @@ uint64_t RandomSeed() {
 
 }  // namespace
 
-SeedRuns::SeedRuns(const Arguments& arguments, const std::vector<ScenarioFile>& files)
+SeedRuns::SeedRuns(const SimulationArguments& arguments, const std::vector<ScenarioFile>& files)
     : arguments_(arguments), files_(files) {
-  if (arguments.simulation.seed_range) {
-    first_seed_ = arguments.simulation.first_seed;
-    seeds_ = arguments.simulation.last_seed - arguments.simulation.first_seed + 1;
+  if (arguments.seed_range) {
+    first_seed_ = arguments.first_seed;
+    seeds_ = arguments.last_seed - arguments.first_seed + 1;
   } else {
-    first_seed_ = arguments.simulation.random_seed ? RandomSeed() : arguments.simulation.seed;
+    first_seed_ = arguments.random_seed ? RandomSeed() : arguments.seed;
   }
   end_ = size();
   first_request_ = RequestOf(0);
 }
 
-void SeedRuns::SetSinks(std::function<void(const sim::RunReport&)> run,
+void SeedRuns::AddSinks(std::function<void(const sim::RunReport&)> run,
                         std::function<void(sim::SeedsReport*)> file) {
-  on_run_ = std::move(run);
-  on_file_ = std::move(file);
+  on_run_.push_back(std::move(run));
+  on_file_.push_back(std::move(file));
 }
 
 int64_t SeedRuns::virtual_us() const {
@@ -61,8 +61,8 @@ RunRequest SeedRuns::RequestOf(size_t index) {
   request.scenario = &*file.scenario;
   request.options = OptionsFor(arguments_, *file.scenario, SeedOf(index));
   request.scenario_hash = file.hash;
-  if (arguments_.simulation.end_when_settled) request.early_end = EarlyEnd::kWhenSettled;
-  request.checks_repeatability = !arguments_.binary.gdb_at;
+  if (arguments_.end_when_settled) request.early_end = EarlyEnd::kWhenSettled;
+  request.checks_repeatability = !arguments_.gdb_at;
   request.threads = arguments_.threads.value_or(size() == 1 ? 0 : 1);
   return request;
 }
@@ -85,7 +85,7 @@ void SeedRuns::Take(size_t index, RunOutcome outcome) {
   if (outcome.report) {
     if (index == 0) first_digest_ = outcome.report->result.digest;
     ++finished_;
-    if (on_run_) on_run_(*outcome.report);
+    for (const auto& sink : on_run_) sink(*outcome.report);
     summary_.Add(std::move(*outcome.report));
   } else {
     const RunRequest request = RequestOf(index);
@@ -99,7 +99,7 @@ void SeedRuns::Take(size_t index, RunOutcome outcome) {
 void SeedRuns::EndFile() {
   if (summary_.runs() == 0) return;
   reports_.push_back(std::exchange(summary_, {}).Finish());
-  if (on_file_) on_file_(&reports_.back());
+  for (const auto& sink : on_file_) sink(&reports_.back());
 }
 
 ExitCode SeedRuns::Finish() {
