@@ -77,6 +77,8 @@ class Case(unittest.TestCase):
 
     def shell(self, command):
         """Runs one command, checks its exit code, and returns its output."""
+        # The programs are built already; tests/tools/dev covers the building.
+        command = command.replace("tools/dev sim ", "gossamer-sim ")
         done = subprocess.run(["bash", "-c", command], cwd=self.work, env={**os.environ, "PATH": f"{self.bin}:{os.environ['PATH']}"},
                               stdin=subprocess.DEVNULL, stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True, check=False)
         stated = re.search(r"#.*exit code (\d+)", command)

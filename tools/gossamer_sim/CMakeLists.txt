@@ -44,7 +44,7 @@ add_library(gossamer_sim_series STATIC
   output/report_files.cc output/report_files.h
   output/run_and_report.cc output/run_and_report.h
   run/seed_runs.cc run/seed_runs.h)
-target_link_libraries(gossamer_sim_series PUBLIC gossamer_sim_tool gossamer::sim_report PRIVATE gossamer_flags nlohmann_json::nlohmann_json)
+target_link_libraries(gossamer_sim_series PUBLIC gossamer_sim_tool PRIVATE gossamer_flags nlohmann_json::nlohmann_json)
 gossamer_reuse_pch(gossamer_sim_series)
 gossamer_cold(gossamer_sim_series ONCE)
 
@@ -53,6 +53,7 @@ gossamer_program(gossamer-demo SOURCES demo.cc DEPS gossamer_sim_series)
 gossamer_cold(gossamer-demo ONCE)
 gossamer_self_contained(gossamer-demo)
 
+# How commands declare their options, and the options that several of them have.
 add_library(gossamer_sim_cli STATIC
   cli/cluster_arguments.cc cli/cluster_arguments.h
   cli/command.cc cli/command.h
@@ -62,7 +63,8 @@ add_library(gossamer_sim_cli STATIC
   cli/program_options.cc cli/program_options.h
   cli/shared_options.cc cli/shared_options.h)
 target_link_libraries(gossamer_sim_cli
-  PUBLIC gossamer_sim_tool gossamer_sweep gossamer_guest_app gossamer_guest_cluster PRIVATE gossamer_flags CLI11::CLI11)
+  PUBLIC gossamer_sim_tool gossamer::sim_inventory gossamer::sim_sweep gossamer_guest_app gossamer_guest_cluster
+  PRIVATE gossamer_flags CLI11::CLI11)
 gossamer_reuse_pch(gossamer_sim_cli)
 gossamer_cold(gossamer_sim_cli ONCE)
 
@@ -112,6 +114,8 @@ gossamer_program(gossamer-sim
     fuzz/finding_folder.h
     fuzz/gate_report.cc
     fuzz/gate_report.h
+    fuzz/search_request.cc
+    fuzz/search_request.h
     fuzz/second_opinion.cc
     fuzz/second_opinion.h
     replay/incident_scenario.cc
@@ -144,8 +148,8 @@ gossamer_program(gossamer-sim
     commands/shrink_command.cc
     commands/sweep_command.cc
     main.cc
-  DEPS gossamer::sim gossamer_sim_cli gossamer_sim_series gossamer_sweep gossamer_fidelity gossamer_real_cluster gossamer_input_log
-    gossamer_net absl::time nlohmann_json::nlohmann_json)
+  DEPS gossamer_sim_cli gossamer_sim_series gossamer::sim_audit_report gossamer::sim_export gossamer::sim_fuzz gossamer::sim_record
+    gossamer_fidelity gossamer_real_cluster gossamer_input_log gossamer_net gossamer_os absl::time nlohmann_json::nlohmann_json)
 gossamer_cold(gossamer-sim ONCE)
 gossamer_self_contained(gossamer-sim)
 

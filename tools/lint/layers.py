@@ -84,7 +84,7 @@ SUBFOLDERS: dict[str, tuple[str, ...]] = {
     "sim/report": ("common", "json", "text", "formats html"),
     "tools/gossamer_server": ("os", "net", "disk", "bus clients"),
     "tools/guest/linux": ("shim", "host", "kernel", "calls"),
-    "tools/gossamer_sim": ("run", "cli", "input output fuzz replay", "commands"),
+    "tools/gossamer_sim": ("run", "cli output replay", "input fuzz", "commands"),
 }
 
 # Folders of tools/ that may include only themselves and paths that begin like these, so that their programs link little else.
@@ -384,6 +384,7 @@ def folder_cases() -> list[tuple[str, bool]]:
         ("tools/gossamer_sim", "tools/gossamer_sim/commands", True),
         ("tools/gossamer_sim/commands", "tools/gossamer_sim/cli", True),
         ("tools/gossamer_sim/run", "tools/gossamer_sim/cli", False),
+        ("tools/gossamer_sim/output", "tools/gossamer_sim/cli", False),
         ("tools/gossamer_sim/run", "sim/sweep", True),
         ("tools/gossamer_sim/novel", "core/base", False),
     ]

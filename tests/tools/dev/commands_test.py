@@ -64,7 +64,7 @@ class Commands(Case):
 
     def dev(self, line, expected=0):
         environment = {**os.environ, "GOSSAMER_INSTALL": "no", "PATH": f"{self.root}{os.pathsep}{os.environ['PATH']}"}
-        done = subprocess.run([self.root / "tools/dev", *line.split()], env=environment, stdout=subprocess.PIPE,
+        done = subprocess.run([self.root / "tools/dev", *line.split()], cwd=self.root, env=environment, stdout=subprocess.PIPE,
                               stderr=subprocess.STDOUT, text=True, check=False)
         self.assertEqual(done.returncode, expected, done.stdout)
         return done.stdout
@@ -76,11 +76,35 @@ class Commands(Case):
         output = self.dev("demo --stop-at 100ms", INCONCLUSIVE)
         self.assertRegex(output, r"(?s) 6 nodes, .*Verdict: pass\n.* 1,998 nodes .*\nTry next:\n  1\. .*build/storm\.html")
         self.assertIn("ten_percent_2000", (self.root / "build/storm.html").read_text())
-        commands = re.findall(r"^ +(build/\S+ .*)", output.split("Try next:")[1], re.MULTILINE)
+        commands = re.findall(r"^ +tools/dev (sim .*)", output.split("Try next:")[1], re.MULTILINE)
         self.assertEqual([command.split()[1] for command in commands], ["new", "run", "audit"])
         for command in commands[:2]:
-            subprocess.run(command.replace("HOST:PORT", "scenarios/example_nodes.txt").split(), cwd=self.root, capture_output=True,
-                           check=True)
+            self.dev(command.replace("HOST:PORT", "scenarios/example_nodes.txt"))
+
+    def test_demo_without_options_builds_only_its_own_program(self):
+        # A small scenario stands in for the storm.
+        (self.root / "scenarios").unlink()
+        (self.root / "scenarios/storm").mkdir(parents=True)
+        for name in ("quickstart.yaml", "storm/ten_percent_2000.yaml"):
+            (self.root / "scenarios" / name).symlink_to(SOURCE / "scenarios/quickstart.yaml")
+        output = self.dev("demo")
+        self.assertEqual(re.findall(r"==> build (.*)", output), ["release (gossamer-demo)"])
+        self.assertIn("<html", (self.root / "build/storm.html").read_text())
+        report = self.dev("sim run scenarios/quickstart.yaml --brief").split("(gossamer-sim)\n")[1]
+        self.assertIn("Verdict: pass", report)
+        self.assertIn(WALL_TIMES.sub("", report), WALL_TIMES.sub("", output))
+
+    def test_the_demos_program_compiles_no_library_that_it_does_not_run(self):
+        commands = subprocess.check_output(["ninja", "-C", build, "-t", "commands", "gossamer-demo"], text=True)
+        built = set(re.findall(r"CMakeFiles/gossamer_(\w+)\.dir", commands))
+        self.assertIn("sim_model", built)
+        unused = re.compile("audit|inventory|health|fuzz|sweep|export|record|proto|guest|real_|fidelity|input_log|sim_cli|^net")
+        self.assertEqual([name for name in built if unused.search(name)], [])
+
+    def test_the_demos_program_refuses_options(self):
+        for words in (["--seeds", "1..2"], ["scenarios/quickstart.yaml", "--json"], ["run", "scenarios/quickstart.yaml"]):
+            done = subprocess.run([build / "bin/gossamer-demo", *words], cwd=self.root, capture_output=True, check=False)
+            self.assertEqual((done.returncode, done.stdout), (2, b""), words)
 
     def test_study(self):
         self.dev("study --cell size=n100,loss=kill,knob=default --seeds 1..2")

@@ -11,7 +11,7 @@ import unittest
 
 # What each command of tools/dev needs first.
 COMMANDS = ("test", "build", "demo", "lint", "generate", "bench", "fidelity", "study", "curve", "coverage", "package", "format",
-            "picture", "site", "install-deps")
+            "picture", "sim", "site", "install-deps")
 
 # What apt-get prints when it gives up, and what has to be said of it.
 FAILURES = {

@@ -14,8 +14,8 @@
 #include "sim/scenario/types/releases.h"
 #include "tools/gossamer_sim/cli/shared_options.h"
 #include "tools/gossamer_sim/run/scenario_file.h"
-#include "tools/guest_app/load_application.h"
-#include "tools/real_server/program.h"
+#include "tools/guest/app/load_application.h"
+#include "tools/guest/server/program.h"
 
 namespace gossamer::tool {
 namespace {

@@ -12,7 +12,7 @@
 #include "tools/gossamer_sim/cli/command.h"
 #include "tools/gossamer_sim/run/arguments.h"
 #include "tools/gossamer_sim/run/programs.h"
-#include "tools/guest_cluster/programs.h"
+#include "tools/guest/cluster/programs.h"
 
 namespace gossamer::tool {
 

@@ -10,10 +10,10 @@
 #include <vector>
 
 #include "sim/scenario/types/units.h"
+#include "sim/sweep/baseline.h"
+#include "sim/sweep/shard.h"
 #include "tools/gossamer_sim/cli/command.h"
 #include "tools/gossamer_sim/run/arguments.h"
-#include "tools/sweep/baseline.h"
-#include "tools/sweep/shard.h"
 
 namespace gossamer::tool {
 

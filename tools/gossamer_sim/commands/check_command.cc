@@ -11,7 +11,7 @@
 #include <vector>
 
 #include "nlohmann/json.hpp"
-#include "sim/scenario/layout/shard_spread.h"
+#include "sim/inventory/describe/shard_spread.h"
 #include "tools/gossamer_sim/cli/program_options.h"
 #include "tools/gossamer_sim/commands/commands.h"
 #include "tools/gossamer_sim/output/load_errors.h"

@@ -10,7 +10,7 @@
 #include <vector>
 
 #include "core/base/words.h"
-#include "sim/scenario/generate/new_scenario.h"
+#include "sim/inventory/describe/new_scenario.h"
 #include "sim/scenario/schema/schema_table.h"
 #include "sim/scenario/types/units.h"
 #include "sim/text/escape.h"

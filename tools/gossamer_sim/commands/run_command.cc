@@ -1,6 +1,7 @@
 // `run` runs scenarios over one seed or many, and reports what happened.
 #include <unistd.h>
 
+#include <algorithm>
 #include <cstdio>
 #include <fstream>
 #include <optional>
@@ -11,9 +12,11 @@
 
 #include "core/base/strings.h"
 #include "core/base/words.h"
+#include "sim/inventory/describe/cluster_address.h"
 #include "sim/model/start/start.h"
 #include "sim/report/common/output_filter.h"
 #include "sim/scenario/types/units.h"
+#include "sim/sweep/baseline.h"
 #include "tools/gossamer_sim/cli/command_files.h"
 #include "tools/gossamer_sim/cli/program_options.h"
 #include "tools/gossamer_sim/cli/shared_options.h"
@@ -25,7 +28,6 @@
 #include "tools/gossamer_sim/output/run_outputs.h"
 #include "tools/gossamer_sim/run/scenario_file.h"
 #include "tools/gossamer_sim/run/seed_runs.h"
-#include "tools/sweep/baseline.h"
 
 namespace gossamer::tool {
 namespace {
@@ -68,6 +70,12 @@ ExitCode RunScenarios(const RunArguments& arguments) {
       ReadScenarioFiles(arguments.files, WantsColor(arguments.color, STDERR_FILENO), &files,
                         arguments.cell(), arguments.programs);
   if (read != ExitCode::kPass) {
+    for (const std::string& path : arguments.files) {
+      if (!sim::LooksLikeAddress(path) || std::ranges::contains(files, path, &ScenarioFile::path))
+        continue;
+      std::fputs("help: `gossamer-sim new HOST:PORT --out FILE` writes a cluster's scenario\n",
+                 stderr);
+    }
     ReportLoadErrors(arguments.reports, arguments.files, files);
     return read;
   }

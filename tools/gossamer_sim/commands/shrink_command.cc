@@ -26,6 +26,7 @@
 #include "tools/gossamer_sim/cli/shared_options.h"
 #include "tools/gossamer_sim/commands/commands.h"
 #include "tools/gossamer_sim/fuzz/base_program.h"
+#include "tools/gossamer_sim/fuzz/search_request.h"
 #include "tools/gossamer_sim/fuzz/second_opinion.h"
 #include "tools/gossamer_sim/run/progress.h"
 #include "tools/gossamer_sim/run/run_pool.h"

@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "sim/model/common/program_report.h"
+#include "tools/gossamer_sim/fuzz/search_request.h"
 
 namespace gossamer::tool {
 namespace {
@@ -51,7 +52,7 @@ class ReplayListener : public RunListener {
 
 RunRequest AllSymptomsRequest(const sim::Scenario& scenario, const Programs& programs) {
   RunRequest request = SearchRequest(scenario, programs);
-  if (request.early_end == EarlyEnd::kWhenDecided) request.early_end = EarlyEnd::kWhenSettled;
+  request.is_decided = nullptr;
   request.checks_repeatability = false;
   return request;
 }

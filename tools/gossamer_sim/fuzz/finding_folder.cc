@@ -20,6 +20,7 @@
 #include "sim/report/text/text_report.h"
 #include "sim/text/text_format.h"
 #include "tools/gossamer_sim/fuzz/fuzz_report.h"
+#include "tools/gossamer_sim/fuzz/search_request.h"
 #include "tools/gossamer_sim/run/run_pool.h"
 #include "tools/gossamer_sim/run/scenario_file.h"
 

@@ -8,6 +8,7 @@
 
 #include "sim/fuzz/shrink.h"
 #include "sim/scenario/expect/expectations.h"
+#include "tools/gossamer_sim/fuzz/search_request.h"
 #include "tools/gossamer_sim/run/run_pool.h"
 
 namespace gossamer::tool {

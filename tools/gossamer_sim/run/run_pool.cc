@@ -14,7 +14,6 @@
 #include <thread>
 #include <utility>
 
-#include "sim/fuzz/symptom.h"
 #include "sim/measure/run_recorder.h"
 #include "sim/measure/settled.h"
 #include "sim/scenario/generate/scenario_text.h"
@@ -86,7 +85,8 @@ class ProgressObserver : public sim::Observer {
 // Ends a run for RunRequest::early_end.
 class EndWatch : public sim::Observer {
  public:
-  EndWatch(EarlyEnd when, const sim::RunRecorder* recorder) : when_(when), recorder_(recorder) {}
+  EndWatch(const RunRequest& request, const sim::RunRecorder* recorder)
+      : request_(request), recorder_(recorder) {}
   void Watch(sim::World* world) { world_ = world; }
   bool WatchesLinks() const override { return false; }
   void OnSecond(Instant at) override {
@@ -97,22 +97,21 @@ class EndWatch : public sim::Observer {
 
  private:
   bool Holds(const sim::Scenario& scenario, Instant at) const {
-    switch (when_) {
+    switch (request_.early_end) {
       case EarlyEnd::kWhenCovered:
         return sim::IsCovered(scenario, recorder_->timeline(), at);
       case EarlyEnd::kWhenRecovered:
         return sim::HasSettled(scenario, recorder_->timeline(), at);
       case EarlyEnd::kWhenSettled:
-        return recorder_->Settled(scenario, at);
-      case EarlyEnd::kWhenDecided:
-        return recorder_->Settled(scenario, at) || sim::HasSafetySymptom(scenario, *recorder_);
+        return recorder_->Settled(scenario, at) ||
+               (request_.is_decided != nullptr && request_.is_decided(scenario, *recorder_));
       case EarlyEnd::kNever:
         break;
     }
     return false;
   }
 
-  EarlyEnd when_;
+  const RunRequest& request_;
   const sim::RunRecorder* recorder_;
   sim::World* world_ = nullptr;
   bool ended_ = false;
@@ -246,7 +245,7 @@ class Pool {
     ProgressObserver progress(progress_);
     std::vector<sim::Observer*> observers = recorder.observers();
     observers.push_back(&progress);
-    EndWatch early_end(request.early_end, &recorder);
+    EndWatch early_end(request, &recorder);
     if (request.early_end != EarlyEnd::kNever) observers.push_back(&early_end);
     observers.insert(observers.end(), request.extras.begin(), request.extras.end());
     sim::RunResult result;
@@ -268,8 +267,7 @@ class Pool {
       return {nullptr, code, std::string(result.error.message())};
     }
     std::optional<sim::Scenario> shortened;
-    if (early_end.ended() && (request.early_end == EarlyEnd::kWhenSettled ||
-                              request.early_end == EarlyEnd::kWhenDecided)) {
+    if (early_end.ended() && request.early_end == EarlyEnd::kWhenSettled) {
       result.end = sim::RunEnd::kSettled;
     } else if (early_end.ended()) {
       shortened.emplace(*request.scenario).duration = result.ended_at - Instant{};
@@ -375,18 +373,6 @@ ExitCode CodeOf(sim::Verdict verdict) {
       break;
   }
   return ExitCode::kInconclusive;
-}
-
-RunRequest SearchRequest(const sim::Scenario& scenario, const Programs& programs) {
-  RunRequest request;
-  request.scenario = &scenario;
-  request.options.seed = scenario.seed;
-  request.generated = true;
-  // A run with mixed clients ends soon after its last item anyway.
-  if (programs.servers != nullptr && !(scenario.workload && scenario.workload->mixed))
-    request.early_end = scenario.workload ? EarlyEnd::kWhenSettled : EarlyEnd::kWhenDecided;
-  programs.AddTo(&request.options);
-  return request;
 }
 
 bool RunAll(RunSeries* series, size_t jobs, Progress* progress) {

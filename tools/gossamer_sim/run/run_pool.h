@@ -14,6 +14,7 @@
 #include <string_view>
 #include <vector>
 
+#include "sim/measure/run_recorder.h"
 #include "sim/measure/run_report.h"
 #include "sim/model/world.h"
 #include "sim/scenario/types/scenario.h"
@@ -30,7 +31,6 @@ enum class EarlyEnd : uint8_t {
   kWhenCovered,    // sim::IsCovered
   kWhenRecovered,  // sim::HasSettled
   kWhenSettled,    // sim::RunRecorder::Settled; the report says that the run ended early
-  kWhenDecided,    // the same, or sim::HasSafetySymptom
 };
 
 inline constexpr uint64_t kRepeatedEvery = 50;
@@ -41,6 +41,8 @@ struct RunRequest {
   std::string scenario_hash;
   std::vector<sim::Observer*> extras;  // called after all others
   EarlyEnd early_end = EarlyEnd::kNever;
+  // With kWhenSettled, the run also ends as soon as this holds. May be null.
+  bool (*is_decided)(const sim::Scenario&, const sim::RunRecorder&) = nullptr;
   // Threads within the run; 0: as many as pay. Extras may look at any node, so with them there is
   // one.
   size_t threads = 1;
@@ -66,10 +68,6 @@ std::string_view CurrentRun();
 std::string_view CurrentScenarioText();
 // Suggests fewer jobs if several runs were under way. It allocates nothing.
 const char* OutOfMemoryText();
-
-// Returns the request for a run that only has to show whether the scenario has a symptom. Real
-// programs are too costly to run on when that is known.
-RunRequest SearchRequest(const sim::Scenario& scenario, const Programs& programs);
 
 // A RunSeries has too many runs to be kept: each request is made when its turn comes, each outcome
 // is handed over at once. One thread at a time calls it.

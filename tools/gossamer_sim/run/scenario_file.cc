@@ -9,7 +9,6 @@
 #include "absl/strings/str_format.h"
 #include "core/base/hash.h"
 #include "core/base/utf8.h"
-#include "sim/inventory/describe/cluster_address.h"
 #include "sim/scenario/expect/expectations.h"
 #include "sim/scenario/load/loader.h"
 #include "sim/scenario/schema/fault_table.h"
@@ -97,12 +96,7 @@ std::optional<sim::Study> ParseStudy(const std::string& text, const std::string&
 std::optional<ScenarioFile> ReadScenarioFile(const std::string& path, const std::string& cell,
                                              const Programs& programs) {
   std::optional<std::string> text = ReadAll(path);
-  if (!text) {
-    if (sim::LooksLikeAddress(path))
-      std::fputs("help: `gossamer-sim new HOST:PORT --out FILE` writes a cluster's scenario\n",
-                 stderr);
-    return std::nullopt;
-  }
+  if (!text) return std::nullopt;
   ScenarioFile file;
   file.path = path;
   file.text = *std::move(text);
