@@ -92,7 +92,7 @@ class Commands(Case):
         self.assertIn("<html", (self.root / "build/storm.html").read_text())
         report = self.dev("sim run scenarios/quickstart.yaml --brief").split("(gossamer-sim)\n")[1]
         self.assertIn("Verdict: pass", report)
-        self.assertIn(WALL_TIMES.sub("", report), WALL_TIMES.sub("", output))
+        self.assertIn(report, output)
 
     def test_the_demos_program_compiles_no_library_that_it_does_not_run(self):
         commands = subprocess.check_output(["ninja", "-C", build, "-t", "commands", "gossamer-demo"], text=True)

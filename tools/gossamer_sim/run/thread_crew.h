@@ -25,7 +25,7 @@ namespace gossamer::tool {
 // Returns how many cores the process may use, by its affinity and its control group's quota.
 size_t UsableCores();
 
-class ThreadCrew final : public sim::Crew {
+class ThreadCrew final : public sim::ThreadPool {
  public:
   // REQUIRES: size > 0.
   explicit ThreadCrew(size_t size);
