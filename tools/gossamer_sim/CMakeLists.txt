@@ -34,7 +34,7 @@ add_library(gossamer_sim_tool STATIC
 add_dependencies(gossamer_sim_tool gossamer_build_id)
 target_include_directories(gossamer_sim_tool PUBLIC "${PROJECT_SOURCE_DIR}")
 target_compile_definitions(gossamer_sim_tool PRIVATE "GOSSAMER_VERSION=\"${PROJECT_VERSION}\"")
-target_link_libraries(gossamer_sim_tool PUBLIC gossamer::sim Threads::Threads PRIVATE gossamer_flags)
+target_link_libraries(gossamer_sim_tool PUBLIC gossamer::sim Threads::Threads PRIVATE gossamer_flags gossamer_os)
 gossamer_reuse_pch(gossamer_sim_tool)
 
 # What `run` and the demo share besides: a series of runs, and its reports.
