@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <cstdint>
 
-#include "sim/scenario/schema/schema_data.h"
+#include "sim/scenario/schema/schema_table.h"
 #include "sim/scenario/types/node_options.h"
 
 namespace gossamer::sim::audit {

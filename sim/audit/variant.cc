@@ -7,7 +7,7 @@
 #include "core/cluster/text/nodes_conf.h"
 #include "sim/audit/layout_edits.h"
 #include "sim/scenario/generate/scenario_text.h"
-#include "sim/scenario/schema/schema_data.h"
+#include "sim/scenario/schema/schema_table.h"
 #include "sim/scenario/types/client_library.h"
 #include "sim/scenario/types/node_options.h"
 #include "sim/scenario/types/steady_state.h"

@@ -103,7 +103,6 @@ void DrawCluster(uint64_t seed, const FuzzWishes& wishes, Scenario* s) {
   s->config["cluster-node-timeout"] = std::to_string(rng.Between(1, 3) * 1000);
   if (rng.Chance(1, 2)) s->config["cluster-require-full-coverage"] = "no";
   for (const auto& [name, value] : wishes.fixed_options) s->config[name] = value;
-  s->latency.quantiles = {{500'000, Micros(300)}};
   s->refuses_vanished = rng.Chance(1, 2);
   s->unreachable_vanished = !s->refuses_vanished && rng.Chance(1, 2);
   s->workload = WorkloadSpec::WithoutClients();

@@ -262,7 +262,6 @@ class ClusterDraw {
   }
 
   void DrawNetwork() {
-    s_.latency.quantiles = {{500'000, Micros(300)}};
     if (Has(Feature::kLatency)) {
       s_.latency = OneOf<LatencySpec>(&rng_, {{{{500'000, Micros(300)}, {990'000, Millis(2)}}},
                                               {{{500'000, Millis(5)}}},

@@ -38,7 +38,6 @@ class Draw {
       group.dns_ttl = Seconds(rng_.Between(0, 5));
     }
     MakeGroup(group, replicas, &s_);
-    s_.latency.quantiles = {{500'000, Micros(300)}};
     s_.refuses_vanished = rng_.Chance(1, 2);
   }
 

@@ -8,7 +8,7 @@
 #include "core/sync/state/options.h"
 #include "sim/fuzz/one_of.h"
 #include "sim/scenario/expect/run_length.h"
-#include "sim/scenario/schema/schema_table.h"
+#include "sim/scenario/load/keys.h"
 #include "sim/scenario/types/client_library.h"
 #include "sim/scenario/types/node_options.h"
 

@@ -15,6 +15,7 @@
 #include "sim/model/start/start.h"
 #include "sim/scenario/expect/durable_promise.h"
 #include "sim/scenario/expect/expectations.h"
+#include "sim/scenario/load/keys.h"
 #include "sim/scenario/load/loader.h"
 #include "sim/scenario/schema/describe.h"
 #include "sim/scenario/schema/fault_table.h"

@@ -27,8 +27,6 @@ gossamer_layer(sim_scenario
     schema/describe.cc
     schema/fault_table.cc
     schema/kind_table.cc
-    schema/schema_table.cc
-    schema/schema_timeline.h
     schema/words.cc
     layout/address_mask.cc
     layout/address_mask.h
@@ -39,7 +37,17 @@ gossamer_layer(sim_scenario
     layout/terminal_text.cc
     layout/terminal_text.h
     layout/zones.cc
+    load/fields.h
+    load/item_keys.cc
+    load/keys.cc
+    load/keys.h
     load/keywords.h
+    load/load_config.cc
+    load/load_latency.cc
+    load/load_machines.cc
+    load/load_rules.cc
+    load/writer.cc
+    load/writer.h
     load/load_app.cc
     load/load_app.h
     load/load_group.cc
@@ -52,8 +60,6 @@ gossamer_layer(sim_scenario
     load/load_timeline.cc
     load/load_directives.cc
     load/load_directives.h
-    schema/schema_app.h
-    schema/schema_group.h
     types/groups.h
     load/load_workload.cc
     load/loader.cc
@@ -83,10 +89,8 @@ gossamer_layer(sim_scenario
     expect/expectations.h
     expect/run_length.h
     schema/describe.h
-    schema/schema_data.h
     schema/fault_table.h
     schema/schema_table.h
-    schema/schema_workload.h
     layout/host_map.h
     layout/layout.h
     layout/node_lines.h

@@ -14,7 +14,7 @@
 #include "sim/inventory/describe/node_labels.h"
 #include "sim/inventory/describe/node_values.h"
 #include "sim/scenario/layout/layout.h"
-#include "sim/scenario/schema/schema_data.h"
+#include "sim/scenario/schema/schema_table.h"
 #include "sim/scenario/types/releases.h"
 
 namespace gossamer::sim {

@@ -9,10 +9,10 @@
 #include "core/base/strings.h"
 #include "core/base/words.h"
 #include "sim/inventory/describe/node_labels.h"
-#include "sim/scenario/generate/scenario_text.h"
 #include "sim/scenario/layout/layout.h"
 #include "sim/scenario/layout/node_lines.h"
 #include "sim/scenario/load/reader.h"
+#include "sim/scenario/load/writer.h"
 #include "sim/scenario/types/node_options.h"
 #include "sim/scenario/types/steady_state.h"
 
@@ -285,10 +285,10 @@ std::string OverridesText(const std::vector<NewScenario::Override>& overrides) {
 
 void AddDataAndWrites(const NewScenario& wanted, NewScenarioText* made) {
   if (wanted.data) {
-    AddLines(
-        "--data-size",
-        "data: " + DataText(*wanted.data) + "   # remove it for a workload, --app or --binary\n",
-        made);
+    AddLines("--data-size",
+             "data: " + MapWriter(Section::kData, *wanted.data).Braces() +
+                 "   # remove it for a workload, --app or --binary\n",
+             made);
   }
   if (wanted.write_bytes_per_s == 0) return;
   AddLines(

@@ -5,7 +5,7 @@
 
 #include "core/base/strings.h"
 #include "core/base/words.h"
-#include "sim/scenario/schema/schema_data.h"
+#include "sim/scenario/schema/schema_table.h"
 
 namespace gossamer::sim {
 

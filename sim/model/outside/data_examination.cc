@@ -11,7 +11,6 @@
 #include "sim/check/data/fault_model.h"
 #include "sim/check/data/operation_checks.h"
 #include "sim/check/nodes/reply_order.h"
-#include "sim/scenario/expect/default_limits.h"
 
 namespace gossamer::sim {
 namespace {
@@ -156,9 +155,10 @@ void DataExamination::Conclude(const judge::Readings& readings, RunResult* resul
   }
   result->emptied_shards.assign(emptied.begin(), emptied.end());
   std::set<int64_t> unverified;
-  // Version 1 makes no claim about other keys than those that an application has written.
+  // Without default limits, a scenario makes no claim about keys that its application has not
+  // written.
   const bool claims_data =
-      !scenario_.app || HasDefaultLimits(scenario_) || measured_.application.unknown > 0;
+      !scenario_.app || scenario_.has_default_limits || measured_.application.unknown > 0;
   for (const uint32_t node : findings.unverified_by) {
     if (claims_data && !nodes_[node].is_sentinel && !emptied.contains(nodes_[node].shard))
       unverified.insert(nodes_[node].shard);

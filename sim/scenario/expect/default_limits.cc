@@ -37,7 +37,7 @@ Duration ExplainedLoss(const Scenario& scenario) {
 }
 
 void SetDefaultLimits(Scenario* scenario) {
-  if (!HasDefaultLimits(*scenario)) return;
+  if (!scenario->has_default_limits) return;
   std::erase_if(scenario->expect, [](const Expectation& e) { return e.is_default_limit; });
   const std::optional<WorkloadSpec>& workload = scenario->workload;
   const bool has_clients = workload && workload->clients > 0;

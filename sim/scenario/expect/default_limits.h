@@ -13,13 +13,11 @@
 
 namespace gossamer::sim {
 
-inline bool HasDefaultLimits(const Scenario& scenario) { return scenario.version >= 2; }
-
 // Returns how long an isolated primary may go on accepting writes that the failover then loses.
 Duration ExplainedLoss(const Scenario& scenario);
 
 // Adds the limits that the scenario does not name, in place of any that were added before. Call it
-// again after a change of the node timeout. It does nothing in version 1.
+// again after a change of the node timeout. It does nothing without `has_default_limits`.
 void SetDefaultLimits(Scenario* scenario);
 
 // Returns an expectation that accepts this value of a metric: "{metric: loss-window, max: 59s}".

@@ -2,7 +2,6 @@
 
 #include <algorithm>
 
-#include "sim/scenario/expect/default_limits.h"
 #include "sim/scenario/types/node_options.h"
 #include "sim/scenario/types/units.h"
 
@@ -55,7 +54,7 @@ std::string TooShortText(const Scenario& scenario, Duration at) {
 }
 
 void WarnShortRun(const Scenario& scenario, DiagnosticSink* sink) {
-  if (!DemandsRecovery(scenario) && !HasDefaultLimits(scenario)) return;
+  if (!DemandsRecovery(scenario) && !scenario.has_default_limits) return;
   const TimelineItem* first = nullptr;
   Duration last;
   for (const TimelineItem& item : scenario.timeline) {

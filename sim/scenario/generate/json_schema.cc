@@ -11,7 +11,7 @@
 #include "core/cluster/settings/rules.h"
 #include "nlohmann/json.hpp"
 #include "sim/scenario/expect/expectations.h"
-#include "sim/scenario/schema/schema_table.h"
+#include "sim/scenario/load/keys.h"
 #include "sim/scenario/types/moment_names.h"
 #include "sim/scenario/types/releases.h"
 #include "sim/scenario/types/units.h"
@@ -231,12 +231,12 @@ Json KindsOfValue(const KeyInfo& row, Section section) {
   return Reference(DefinitionOf(row.type));
 }
 
-Json Default(const KeyInfo& row) {
+Json Default(const KeyInfo& row, const std::string& text) {
   const bool number = row.type == ValueType::kInteger || row.type == ValueType::kSeed ||
                       row.type == ValueType::kFactor;
-  if (number) return ParseInteger(row.default_text).value();
-  if (row.type == ValueType::kBoolean) return row.default_text == "true";
-  return row.default_text;
+  if (number) return ParseInteger(text).value();
+  if (row.type == ValueType::kBoolean) return text == "true";
+  return text;
 }
 
 bool MayBeVariable(ValueType type) {
@@ -263,7 +263,8 @@ Json KeySchema(const KeyInfo& row, Section section) {
   Json value = KindsOfValue(row, section);
   out.update(MayBeVariable(row.type) && row.key != "version" ? OrVariable(std::move(value))
                                                              : value);
-  if (!row.default_text.empty()) out["default"] = Default(row);
+  if (const std::string text = row.DefaultText(); !text.empty())
+    out["default"] = Default(row, text);
   return out;
 }
 

@@ -10,7 +10,7 @@
 #include "core/cluster/settings/bugs.h"
 #include "core/cluster/settings/config_options.h"
 #include "sim/scenario/expect/expectations.h"
-#include "sim/scenario/schema/schema_table.h"
+#include "sim/scenario/load/keys.h"
 #include "sim/scenario/types/moment_names.h"
 #include "sim/scenario/types/triggers.h"
 #include "sim/scenario/types/units.h"
@@ -97,9 +97,8 @@ std::string SectionTable(Section section) {
   std::string out = "## " + Capital(info.name) + "\n\n" + Capital(info.about) + ".\n\n" +
                     Head({"key", "value", "default", "meaning"});
   for (const KeyInfo& row : info.keys) {
-    const std::string fallback = row.required               ? "required"
-                                 : row.default_text.empty() ? ""
-                                                            : Code(row.default_text);
+    const std::string usual = row.DefaultText();
+    const std::string fallback = row.required ? "required" : usual.empty() ? "" : Code(usual);
     out += Row({Code(row.key), ValueText(row), fallback, std::string(row.about)});
   }
   return out + "\n";

@@ -7,7 +7,6 @@
 #ifndef GOSSAMER_SIM_SCENARIO_GENERATE_SCENARIO_TEXT_H_
 #define GOSSAMER_SIM_SCENARIO_GENERATE_SCENARIO_TEXT_H_
 
-#include <map>
 #include <string>
 
 #include "sim/scenario/types/scenario.h"
@@ -15,10 +14,6 @@
 namespace gossamer::sim {
 
 std::string ScenarioText(const Scenario& scenario);
-
-// These return the values of the keys `config` and `data`, in braces.
-std::string ConfigText(const std::map<std::string, std::string>& config);
-std::string DataText(const DataSpec& data);
 
 // Removes the node overrides that set nothing, which the loader would reject.
 void DropEmptyOverrides(Scenario* scenario);

@@ -12,7 +12,7 @@ namespace {
 constexpr size_t kIdShown = 8;
 constexpr std::string_view kNode = "node ";
 
-std::string NameOf(const NodesConfNode& node) {
+std::string NodeNameOf(const NodesConfNode& node) {
   const PeerAddress& address = node.address;
   std::string name = address.human_nodename;
   if (name.empty()) {
@@ -40,7 +40,7 @@ NodeNames::NodeNames(const Scenario& scenario) {
   }
   if (scenario.layout == nullptr) return;
   for (const LayoutNode& node : RunningNodes(*scenario.layout)) {
-    names_.push_back(NameOf(scenario.layout->nodes[node.line]));
+    names_.push_back(NodeNameOf(scenario.layout->nodes[node.line]));
   }
 }
 

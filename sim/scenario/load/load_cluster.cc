@@ -1,166 +1,61 @@
+// The section `cluster`, with its start and its overrides.
 #include <algorithm>
 #include <utility>
 
+#include "absl/strings/str_cat.h"
+#include "core/base/enum_names.h"
 #include "core/base/strings.h"
 #include "core/base/words.h"
-#include "core/cluster/settings/bugs.h"
-#include "core/cluster/settings/config_options.h"
-#include "sim/scenario/load/load_directives.h"
+#include "core/cluster/text/nodes_conf.h"
+#include "sim/scenario/layout/host_map.h"
+#include "sim/scenario/layout/zones.h"
+#include "sim/scenario/load/fields.h"
 #include "sim/scenario/load/load_parts.h"
-#include "sim/scenario/types/releases.h"
 #include "sim/scenario/types/units.h"
 
 namespace gossamer::sim {
 namespace {
 
-// Writes a duration in whole units of `unit` microseconds, as Valkey's configuration does.
-bool TranslateDuration(const TreeNode& value, const OptionInfo& info, DiagnosticSink* sink,
-                       std::string* text) {
-  const Parsed<Duration> length = ParseDuration(value.trimmed());
-  const int64_t unit = info.type == OptionType::kSeconds ? 1'000'000 : 1'000;
-  if (!length.ok()) {
-    const bool bare = IsNumber(value.text);
-    const std::string valkey = unit == 1'000 ? "milliseconds: write " + value.text + "ms"
-                                             : "seconds: write " + value.text + "s";
-    ErrorAt(sink, value, std::string(info.name) + ": " + length.error().message,
-            bare ? "Valkey counts it in " + valkey : length.error().help);
-    return false;
-  }
-  if (length.value().us % unit != 0) {
-    ErrorAt(sink, value,
-            std::string(info.name) + ": " + Quoted(value.text) + " is not a whole number of " +
-                (unit == 1'000 ? "milliseconds" : "seconds"));
-    return false;
-  }
-  *text = std::to_string(length.value().us / unit);
-  return true;
-}
-
-// Translates an option's value from the scenario's notation into Valkey's.
-bool Translate(const TreeNode& value, const OptionInfo& info, DiagnosticSink* sink,
-               std::string* text) {
-  const std::string name(info.name);
-  switch (info.type) {
-    case OptionType::kMillis:
-    case OptionType::kSeconds:
-      return TranslateDuration(value, info, sink, text);
-    case OptionType::kYesNo: {
-      if (!info.words.empty() && value.text == info.words) break;
-      const Parsed<bool> yes = ParseBoolean(value.trimmed());
-      if (!yes.ok()) {
-        ErrorAt(sink, value, name + ": " + yes.error().message,
-                info.words.empty() ? yes.error().help
-                                   : "expected true, false or " + std::string(info.words));
-        return false;
-      }
-      *text = yes.value() ? "yes" : "no";
-      return true;
-    }
-    case OptionType::kBytes: {
-      const Parsed<uint64_t> size =
-          SameValue(value.text, "0") ? Parsed<uint64_t>(0) : ParseSize(value.trimmed());
-      if (!size.ok()) {
-        ErrorAt(sink, value, name + ": " + size.error().message, size.error().help);
-        return false;
-      }
-      *text = std::to_string(size.value());
-      return true;
-    }
-    case OptionType::kInteger:
-    case OptionType::kPort: {
-      const Parsed<int64_t> number = ParseInteger(value.trimmed());
-      if (!number.ok()) {
-        ErrorAt(sink, value, name + ": " + number.error().message);
-        return false;
-      }
-      *text = std::to_string(number.value());
-      return true;
-    }
-    case OptionType::kText:
-    case OptionType::kWord:
-      break;
-  }
-  *text = value.text;
-  return true;
-}
-
-void LoadOption(const TreeNode& key, const TreeNode& value, bool running, DiagnosticSink* sink,
-                std::map<std::string, std::string>* config) {
-  if (key.refused || value.refused) return;
-  const OptionInfo* info = FindOption(key.text);
-  if (info == nullptr && IsSimulatedDirective(key.text)) {
-    ErrorAt(sink, key, Quoted(key.text) + " is not a cluster option",
-            running ? "change it with `action: command` and CONFIG SET"
-                    : "set it under workload.server");
-    return;
-  }
-  if (info == nullptr) {
-    const std::string_view nearest = NearestOption(key.text);
-    ErrorAt(sink, key, "unknown option " + Quoted(key.text),
-            nearest.empty() ? "" : "nearest is '" + std::string(nearest) + "'");
-    return;
-  }
-  if (running && info->fixed) {
-    ErrorAt(sink, key, "option " + Quoted(key.text) + " cannot be changed at runtime");
-    return;
-  }
-  if (value.kind != TreeNode::Kind::kScalar) {
-    ErrorAt(sink, value, key.text + " takes a single value, not " + std::string(KindText(value)));
-    return;
-  }
-  std::string text;
-  if (!Translate(value, *info, sink, &text)) return;
-  ClusterOptions scratch;
-  if (const absl::Status applied = ApplyOption(key.text, text, &scratch); !applied.ok()) {
-    ErrorAt(sink, value, std::string(applied.message()));
-    return;
-  }
-  (*config)[key.text] = std::move(text);
-}
+std::vector<std::string_view> StartWords() { return {"formed", "cold", "meet"}; }
 
 // Returns false if the cluster's size is unknown because of it.
-bool LoadStart(const MapReader& cluster, LoadContext* context) {
+bool LoadStart(const MapReader& cluster, Scenario* scenario) {
   const TreeNode* value = cluster.Value("start");
-  if (value == nullptr) return true;
-  if (value->kind == TreeNode::Kind::kMap) return LoadLayout(cluster, *value, context);
-  std::string word;
-  if (!cluster.Read("start", &word)) return true;
-  context->scenario->start = word == "cold"   ? StartKind::kCold
-                             : word == "meet" ? StartKind::kMeet
-                                              : StartKind::kFormed;
+  if (value != nullptr && value->kind == TreeNode::Kind::kMap)
+    return LoadLayout(cluster, *value, cluster.context());
+  cluster.Read("start", &scenario->start);
   return true;
 }
 
-// Reads a rule set, or a version that stands for one.
-void LoadRuleSet(const MapReader& reader, std::string_view key, std::string* rules) {
-  const TreeNode* value = reader.Scalar(key);
-  if (value == nullptr) return;
-  const Parsed<RulesChoice> choice = ParseRules(value->text);
-  if (!choice.ok()) {
-    ErrorAt(reader.sink(), *value, choice.error().message, choice.error().help);
-    return;
-  }
-  *rules = choice.value().rules;
-  if (choice.value().note.empty()) return;
-  reader.sink()->Add(Severity::kNote, value->place, value->length, choice.value().note);
+std::string StartText(const Scenario& scenario) {
+  if (scenario.layout != nullptr) return MapWriter(Section::kStart, scenario).Lines("    ");
+  return std::string(NameOf(scenario.start));
 }
 
-// `value` is that of the key "rules", a release or a map.
-void LoadRules(const MapReader& parent, const TreeNode& value, std::string* base,
-               std::vector<Bug>* bugs) {
-  if (value.kind != TreeNode::Kind::kMap) {
-    LoadRuleSet(parent, "rules", base);
-    return;
+// A layout stands in the text, wherever it came from, so that one file is enough.
+std::string ClusterNodesText(const Scenario& scenario) {
+  if (scenario.layout == nullptr) return "";
+  std::string out = "|";
+  const std::string conf = WriteNodesConf(*scenario.layout, {});
+  for (const std::string_view line : SplitWords(conf, "\n")) {
+    if (!line.starts_with("vars ")) absl::StrAppend(&out, "\n      ", ToAbsl(line));
   }
-  const MapReader rules(value, Section::kRules, parent.sink());
-  LoadRuleSet(rules, "base", base);
-  std::vector<std::string> names;
-  if (!rules.Read("bugs", &names)) return;
-  for (const std::string& name : names) bugs->push_back(*FindBug(name));
+  return out;
 }
 
-void LoadBrokenLink(const MapReader& reader, NodeOverride* over) {
-  reader.Read("link_down_for", &over->link_down_for);
+constexpr KeyInfo kStartKeys[] = {
+    Key("nodes_conf", Expanded<Scenario>(),
+        "a file in the scenario's directory: the nodes.conf of any node, or a CLUSTER NODES reply"),
+    Key("cluster_nodes", Expanded<Scenario>().WrittenBy<ClusterNodesText>(),
+        "a CLUSTER NODES reply, pasted as a text block"),
+};
+
+void ReadOverrideRules(const MapReader& reader, NodeOverride* over) {
+  LoadOwnRules(reader, &over->rules, &over->bugs);
+}
+std::string OverrideRulesText(const NodeOverride& over) { return RulesText(over.rules, over.bugs); }
+
+void ReadNeverSynced(const MapReader& reader, NodeOverride* over) {
   bool never_synced = false;
   reader.Read("never_synced", &never_synced);
   if (!never_synced) return;
@@ -171,55 +66,57 @@ void LoadBrokenLink(const MapReader& reader, NodeOverride* over) {
   over->link_down_for = kEndless;
 }
 
-void LoadOverrides(const MapReader& cluster, LoadContext* context) {
+std::string NeverSyncedText(const NodeOverride& over) {
+  return over.link_down_for == kEndless ? "true" : "false";
+}
+
+constexpr KeyInfo kNodeOverrideKeys[] = {
+    Key("target", Member<&NodeOverride::target>(), "which nodes, by their roles at the start",
+        {.required = true, .child = Section::kTarget}),
+    Key("config", Member<&NodeOverride::config>(), "cluster-* options of these nodes",
+        {.type = ValueType::kConfig}),
+    Key("rules", ByHand<ReadOverrideRules, OverrideRulesText>(),
+        "rule set or server version that these nodes follow, or one with bugs to plant",
+        {.child = Section::kRules, .words = RuleNames}),
+    Key("link_down_for", Member<&NodeOverride::link_down_for>(),
+        "their replication link has been down for this long at the start, and stays down",
+        {.max = 30 * kDayUs}),
+    Key("never_synced", ByHand<ReadNeverSynced, NeverSyncedText>(),
+        "as link_down_for, but replicas have never synced and have no data",
+        {.type = ValueType::kBoolean}),
+};
+
+void LoadOverrides(const MapReader& cluster, Scenario* scenario) {
   for (const TreeNode* item : cluster.List("nodes")) {
-    const MapReader reader(*item, Section::kNodeOverride, context->sink);
+    MapReader reader(*item, Section::kNodeOverride, cluster.context());
     NodeOverride over;
-    const TreeNode* target = reader.ok() ? reader.Value("target") : nullptr;
-    if (target == nullptr || !LoadTarget(*target, context, &over.target)) continue;
-    if (const TreeNode* config = reader.Value("config")) {
-      LoadConfig(*config, false, context->sink, &over.config, context->settings);
-    }
-    LoadOwnRules(reader, &over.rules, &over.bugs);
-    LoadBrokenLink(reader, &over);
+    if (!reader.Has("target") || !reader.ReadKeys({"target"}, &over)) continue;
+    reader.ReadAll(&over);
     if (item->keys.size() == 1) {
-      ErrorAt(context->sink, *item, "an override with only a target changes nothing",
+      ErrorAt(cluster.sink(), *item, "an override with only a target changes nothing",
               "add config, rules, link_down_for or never_synced");
     }
-    context->scenario->overrides.push_back(std::move(over));
+    scenario->overrides.push_back(std::move(over));
   }
 }
 
-// Without `data` or a workload there are no output buffers, so replicas would seem to keep up.
-void CheckWriteRate(const MapReader& replication, const Scenario& scenario) {
-  const uint64_t link = scenario.bandwidth_bytes_per_s;
-  const bool has_replicas = scenario.node_count() > scenario.shards;
-  if (!has_replicas || link == 0 || scenario.replication.write_bytes_per_s <= link) return;
-  const TreeNode& key = replication.KeyNode("write_rate");
-  replication.sink()->Add(
-      Severity::kWarning, key.place, key.length,
-      "write_rate exceeds network.bandwidth, so real replicas could not keep up",
-      "add data: {size_per_shard: 1GB} to simulate their lag and output buffers");
+std::string OverridesText(const Scenario& scenario) {
+  std::string out;
+  for (const NodeOverride& over : scenario.overrides) {
+    MapWriter map(Section::kNodeOverride, over);
+    if (over.link_down_for == kEndless) map.Drop("link_down_for");
+    absl::StrAppend(&out, "\n    - ", map.Braces());
+  }
+  return out;
 }
 
-// Reads counts that other parts refer to. Returns false if one of them is wrong.
-bool LoadSize(const MapReader& cluster, Scenario* scenario) {
-  bool good = true;
-  for (const auto& [key, field] :
-       {std::pair{"shards", &scenario->shards},
-        std::pair{"replicas_per_shard", &scenario->replicas_per_shard}}) {
-    if (cluster.Has(key)) good &= cluster.Read(key, field);
-  }
-  if (good && scenario->node_count() > kMaxScenarioNodes) {
-    good = false;
-    ErrorAt(cluster.sink(),
-            cluster.KeyNode(cluster.Has("shards") ? "shards" : "replicas_per_shard"),
-            std::to_string(scenario->shards) + " shards with " +
-                std::to_string(scenario->replicas_per_shard) + " replicas each are " +
-                std::to_string(scenario->node_count()) + " nodes, at most " +
-                std::to_string(kMaxScenarioNodes));
-  }
-  return good;
+bool CheckSize(const MapReader& cluster, const Scenario& scenario) {
+  if (scenario.node_count() <= kMaxScenarioNodes) return true;
+  ErrorAt(cluster.sink(), cluster.KeyNode(cluster.Has("shards") ? "shards" : "replicas_per_shard"),
+          absl::StrCat(scenario.shards, " shards with ", scenario.replicas_per_shard,
+                       " replicas each are ", scenario.node_count(), " nodes, at most ",
+                       kMaxScenarioNodes));
+  return false;
 }
 
 // Reports a name that appears twice.
@@ -227,7 +124,8 @@ bool AreDistinct(std::vector<std::string> names, const std::string& noun, const 
                  DiagnosticSink* sink) {
   std::sort(names.begin(), names.end());
   const auto twice = std::adjacent_find(names.begin(), names.end());
-  if (twice != names.end()) ErrorAt(sink, value, noun + " '" + *twice + "' appears twice");
+  if (twice != names.end())
+    ErrorAt(sink, value, absl::StrCat(noun, " '", *twice, "' appears twice"));
   return twice == names.end();
 }
 
@@ -245,6 +143,10 @@ bool LoadZones(const MapReader& cluster, Scenario* scenario) {
   return AreDistinct(scenario->zones, "zone", *value, cluster.sink());
 }
 
+std::string ZoneNamesText(const Scenario& scenario) {
+  return scenario.zones.empty() ? "" : absl::StrCat("[", JoinedOf(scenario.zones, InFlow), "]");
+}
+
 // Reads the machines that nodes share. Returns false if they are wrong.
 bool LoadHosts(const MapReader& cluster, Scenario* scenario) {
   const TreeNode* value = cluster.Value("hosts");
@@ -260,15 +162,14 @@ bool LoadHosts(const MapReader& cluster, Scenario* scenario) {
   if (value->kind == TreeNode::Kind::kScalar && IsNumber(value->text)) {
     int64_t count = 0;
     if (!cluster.Read("hosts", &count)) return false;
-    for (int64_t i = 0; i < count; ++i) names.push_back("host-" + std::to_string(i));
+    for (int64_t i = 0; i < count; ++i) names.push_back(absl::StrCat("host-", i));
   } else if (!cluster.Read("hosts", &names) ||
              !AreDistinct(names, "host", *value, cluster.sink())) {
     return false;
   }
   if (names.size() < scenario->zones.size()) {
     ErrorAt(cluster.sink(), *value,
-            "fewer hosts than zones: " + std::to_string(names.size()) + " for " +
-                std::to_string(scenario->zones.size()),
+            absl::StrCat("fewer hosts than zones: ", names.size(), " for ", scenario->zones.size()),
             "a host lies in one zone, so every zone needs a host");
     return false;
   }
@@ -276,140 +177,72 @@ bool LoadHosts(const MapReader& cluster, Scenario* scenario) {
   return true;
 }
 
-// Above this share nodes hardly ever run.
-constexpr Ppm kMaxBackground{950'000};
-
-void LoadCpu(const MapReader& root, CpuSpec* spec) {
-  const TreeNode* value = root.Value("cpu");
-  if (value == nullptr) return;
-  if (value->kind != TreeNode::Kind::kMap) {
-    root.Read("cpu", &spec->preset);
-    return;
-  }
-  const MapReader cpu(*value, Section::kCpu, root.sink());
-  cpu.Read("preset", &spec->preset);
-  cpu.Read("scale", &spec->scale_percent);
-  cpu.Read("memory_scale", &spec->memory_scale_percent);
-  const bool shares = cpu.Read("cores_per_machine", &spec->cores_per_machine)
-                          ? spec->cores_per_machine > 0
-                          : cpu.Has("cores_per_machine");
-  if (cpu.Read("nodes_per_machine", &spec->nodes_per_machine) && spec->nodes_per_machine > 1 &&
-      !shares) {
-    ErrorAt(cpu.sink(), cpu.KeyNode("nodes_per_machine"),
-            "nodes share a machine's cores: nodes_per_machine needs cores_per_machine");
-  }
-  if (cpu.Read("shared_cache", &spec->shared_cache) && !spec->shared_cache && !shares) {
-    ErrorAt(cpu.sink(), cpu.KeyNode("shared_cache"),
-            "shared_cache applies to shared cores and needs cores_per_machine");
-  }
-  if (!cpu.Read("background", &spec->background)) return;
-  if (spec->background.value > kMaxBackground.value) {
-    ErrorAt(cpu.sink(), *cpu.Value("background"), "background is at most 95%");
-  } else if (spec->preset == "none" && spec->background.value != 0) {
-    ErrorAt(cpu.sink(), *cpu.Value("background"), "background needs a cpu preset other than none");
-  }
+std::string HostsText(const Scenario& scenario) {
+  if (scenario.hosts.empty()) return "";
+  if (scenario.layout != nullptr)
+    return ZonesText(MembersOfHosts(scenario.hosts, *scenario.layout));
+  const auto name = [](const HostSpec& host) { return InFlow(host.name); };
+  return absl::StrCat("[", JoinedOf(scenario.hosts, name), "]");
 }
+
+constexpr KeyInfo kClusterKeys[] = {
+    Key("shards", Member<&Scenario::shards>(),
+        "shards, each with one primary; they share the 16384 slots evenly",
+        {.always_written = true, .min = 1, .max = kMaxScenarioNodes}),
+    Key("replicas_per_shard", Member<&Scenario::replicas_per_shard>(), "replicas of each primary",
+        {.always_written = true, .max = kMaxScenarioNodes - 1}),
+    Key("zones", ByHand<LoadZones, ZoneNamesText>(),
+        "failure domains; the nodes of each shard are spread over them. For an existing cluster, a "
+        "map assigns nodes to zones by address range, pattern (10.1.*) or node",
+        {.type = ValueType::kZones}),
+    Key("hosts", ByHand<LoadHosts, HostsText>(),
+        "machines that nodes share, each in one zone; a number names them host-0, host-1 and so "
+        "on. For an existing cluster, a map assigns nodes to hosts as for zones",
+        {.type = ValueType::kHosts, .min = 1, .max = kMaxScenarioNodes}),
+    Key("config", Member<&Scenario::config>(), "cluster-* options of all nodes, by Valkey's names",
+        {.type = ValueType::kConfig}),
+    Key("start", ByHand<LoadStart, StartText>(),
+        "formed: a sampled steady state; cold: formed, but all nodes start at the same instant; "
+        "meet: new nodes are joined with CLUSTER MEET; or your own cluster, from its nodes.conf",
+        {.child = Section::kStart, .words = StartWords}),
+    Key("nodes", ByHand<LoadOverrides, OverridesText>(), "other options or rules for some nodes",
+        {.type = ValueType::kSections, .child = Section::kNodeOverride}),
+    Key("thread_delay", Member<&Scenario::thread_delay>(),
+        "with --binary: threads and child processes are late by up to this time at random system "
+        "calls, and ready events come in random order",
+        {.max = kSecondUs / 10}),
+};
 
 }  // namespace
 
-void LoadConfig(const TreeNode& node, bool running, DiagnosticSink* sink,
-                std::map<std::string, std::string>* config, SettingsOf settings) {
-  if (node.kind != TreeNode::Kind::kMap) {
-    ErrorAt(sink, node,
-            "config takes a map of cluster-* options, not " + std::string(KindText(node)));
-    return;
-  }
-  for (size_t i = 0; i < node.keys.size(); ++i) {
-    const OptionInfo* const option = FindOption(node.keys[i].text);
-    if (settings == SettingsOf::kBinary && option == nullptr) {
-      LoadDirective(node.keys[i], node.items[i], settings, sink, config);
-      continue;
-    }
-    LoadOption(node.keys[i], node.items[i], running, sink, config);
-    if (settings == SettingsOf::kModel && option != nullptr && !option->used() &&
-        config->contains(node.keys[i].text)) {
-      sink->Add(Severity::kWarning, node.keys[i].place, node.keys[i].length,
-                "option " + Quoted(node.keys[i].text) +
-                    " has no effect on a simulated cluster, except with --binary");
-    }
-  }
+constexpr SectionInfo kClusterSection = {
+    "cluster", "the nodes", kClusterKeys,
+    "shards replicas_per_shard start zones hosts config thread_delay"};
+constexpr SectionInfo kStartSection = {"start", "the initial state of the cluster", kStartKeys};
+constexpr SectionInfo kNodeOverrideSection = {"cluster.nodes item", "options of some nodes",
+                                              kNodeOverrideKeys};
+
+void LoadCluster(const MapReader& root, Scenario* scenario) {
+  if (root.Has("sentinel") || root.Has("standalone")) return;
+  bool& known = root.context()->cluster_known;
+  known = !root.Has("cluster");
+  std::optional<MapReader> cluster = root.Child("cluster");
+  if (!cluster) return;
+  // The targets of `nodes` refer to these keys.
+  known = cluster->ReadKeys({"shards", "replicas_per_shard"}, scenario) &&
+          CheckSize(*cluster, *scenario);
+  known &= cluster->ReadKeys({"start", "zones", "hosts"}, scenario);
+  cluster->ReadAll(scenario);
 }
 
-void LoadOwnRules(const MapReader& parent, std::optional<std::string>* rules,
-                  std::vector<Bug>* bugs) {
-  const TreeNode* value = parent.Value("rules");
-  if (value == nullptr) return;
-  std::string base;
-  LoadRules(parent, *value, &base, bugs);
-  if (!base.empty()) *rules = std::move(base);
-}
-
-void LoadCluster(const MapReader& root, LoadContext* context) {
-  const TreeNode* value = root.Value("cluster");
-  context->cluster_known = value != nullptr || !root.Has("cluster");
-  if (value == nullptr) return;
-  const MapReader cluster(*value, Section::kCluster, context->sink);
-  if (!cluster.ok()) {
-    context->cluster_known = false;
-    return;
+std::string ClusterText(const Scenario& scenario) {
+  if (scenario.group) return "";
+  MapWriter map(Section::kCluster, scenario);
+  if (scenario.layout != nullptr) {
+    map.Drop("shards");
+    map.Drop("replicas_per_shard");
   }
-  context->cluster_known = LoadSize(cluster, context->scenario);
-  if (!LoadStart(cluster, context)) context->cluster_known = false;
-  if (!LoadZones(cluster, context->scenario)) context->cluster_known = false;
-  if (!LoadHosts(cluster, context->scenario)) context->cluster_known = false;
-  if (const TreeNode* config = cluster.Value("config")) {
-    LoadConfig(*config, false, context->sink, &context->scenario->config, context->settings);
-  }
-  LoadOverrides(cluster, context);
-  cluster.Read("thread_delay", &context->scenario->thread_delay);
-}
-
-void LoadNetwork(const MapReader& root, LoadContext* context) {
-  Scenario* scenario = context->scenario;
-  scenario->latency.quantiles = {{500'000, Micros(300)}};
-  if (const TreeNode* value = root.Value("network")) {
-    const MapReader network(*value, Section::kNetwork, context->sink);
-    network.Read("latency", &scenario->latency);
-    network.Read("loss", &scenario->loss);
-    network.Read("bandwidth", &scenario->bandwidth_bytes_per_s);
-    const bool has_application = root.Has("app") || context->has_application;
-    std::string vanished;
-    network.Read("vanished_address", &vanished);
-    scenario->refuses_vanished = vanished == "refuse";
-    scenario->unreachable_vanished = vanished == "unreachable";
-    if (scenario->unreachable_vanished && !has_application) {
-      ErrorAt(context->sink, network.KeyNode("vanished_address"),
-              "unreachable needs an application: nodes and built-in clients treat it as drop",
-              "add app: {copies: 1}, and run it with --app");
-    }
-    network.Read("dns_delay", &scenario->dns_delay);
-    if (scenario->dns_delay.us > 0 && !root.Has("workload") && !has_application) {
-      ErrorAt(context->sink, network.KeyNode("dns_delay"),
-              "dns_delay needs a workload: only clients resolve host names",
-              "add workload: {rate: 100}");
-    }
-    if (const TreeNode* zones = network.Value("between_zones")) {
-      const MapReader between(*zones, Section::kBetweenZones, context->sink);
-      between.Read("latency", &scenario->between_zones);
-    }
-  }
-  if (const TreeNode* value = root.Value("disk")) {
-    MapReader(*value, Section::kDisk, context->sink).Read("fsync", &scenario->fsync);
-  }
-  if (const TreeNode* value = root.Value("replication")) {
-    const MapReader replication(*value, Section::kReplication, context->sink);
-    replication.Read("write_rate", &scenario->replication.write_bytes_per_s);
-    replication.Read("lag", &scenario->replication.lag);
-    if (!root.Has("data") && !root.Has("workload")) CheckWriteRate(replication, *scenario);
-  }
-}
-
-void LoadRulesAndCpu(const MapReader& root, LoadContext* context) {
-  Scenario* scenario = context->scenario;
-  if (const TreeNode* rules = root.Value("rules")) {
-    LoadRules(root, *rules, &scenario->rules, &scenario->bugs);
-  }
-  LoadCpu(root, &scenario->cpu);
+  return map.Lines("  ");
 }
 
 }  // namespace gossamer::sim

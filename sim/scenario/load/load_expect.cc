@@ -1,10 +1,12 @@
 #include <algorithm>
 #include <utility>
 
+#include "absl/strings/str_cat.h"
 #include "core/base/strings.h"
 #include "core/base/words.h"
 #include "sim/scenario/expect/default_limits.h"
 #include "sim/scenario/expect/expectations.h"
+#include "sim/scenario/load/fields.h"
 #include "sim/scenario/load/keywords.h"
 #include "sim/scenario/load/load_parts.h"
 #include "sim/scenario/schema/describe.h"
@@ -25,7 +27,7 @@ const KindInfo* ReadKind(const MapReader& reader, Expectation* e) {
     if (!reader.Has(kind.word)) continue;
     if (found != nullptr) {
       ErrorAt(reader.sink(), reader.KeyNode(kind.word),
-              "'" + std::string(kind.word) + "' beside '" + std::string(found->word) + "'",
+              absl::StrCat("'", ToAbsl(kind.word), "' beside '", ToAbsl(found->word), "'"),
               "an expectation is one of state, event, metric, invariant, output");
       return nullptr;
     }
@@ -40,8 +42,8 @@ const KindInfo* ReadKind(const MapReader& reader, Expectation* e) {
 }
 
 // Reads the name after the key that gives the kind.
-bool ReadName(const MapReader& reader, const KindInfo& kind, Expectation* e) {
-  if (!reader.Read(kind.word, &e->name)) return false;
+bool ReadName(MapReader& reader, const KindInfo& kind, Expectation* e) {
+  if (!reader.ReadKeys({kind.word}, e)) return false;
   if (e->kind == ExpectKind::kOutput &&
       (e->name.empty() || e->name.find('\n') != std::string::npos)) {
     ErrorAt(reader.sink(), *reader.Value("output"), "output must be a part of one line");
@@ -68,18 +70,18 @@ bool ReadName(const MapReader& reader, const KindInfo& kind, Expectation* e) {
   return false;
 }
 
-// Reads whom the entry is about; each kind has words of its own.
-void ReadAbout(const MapReader& reader, const KindInfo& kind, Expectation* e) {
+// Checks whom the entry is about; each kind has words of its own.
+void CheckAbout(const MapReader& reader, const KindInfo& kind, const Expectation& e) {
   const std::vector<std::string_view> words = SplitWords(kind.modes);
-  if (!reader.Read("about", &e->about) || words.empty()) return;
-  if (std::find(words.begin(), words.end(), e->about) == words.end()) {
+  if (!reader.Took("about") || words.empty()) return;
+  if (std::find(words.begin(), words.end(), e.about) == words.end()) {
     ErrorAt(reader.sink(), *reader.Value("about"),
-            "about '" + e->about + "' does not belong to " + std::string(kind.word),
+            absl::StrCat("about '", e.about, "' does not belong to ", ToAbsl(kind.word)),
             "one of: " + Joined(words));
-  } else if (e->about == "survivors" && e->name == "converged") {
+  } else if (e.about == "survivors" && e.name == "converged") {
     ErrorAt(reader.sink(), *reader.Value("about"), "converged applies only to live nodes",
             "remove 'about'");
-  } else if (e->about == "survivors" && e->name == "served") {
+  } else if (e.about == "survivors" && e.name == "served") {
     ErrorAt(reader.sink(), *reader.Value("about"), "served applies to all slots",
             "write state: covered to leave lost shards out");
   }
@@ -92,9 +94,11 @@ void CheckExceptions(const MapReader& reader, const Expectation& e) {
 }
 
 // Reads a bound in the unit of what it bounds.
-void ReadBound(const MapReader& reader, std::string_view key, MetricUnit unit,
+void ReadBound(const MapReader& reader, const char* key, const Expectation& e,
                std::optional<int64_t>* out) {
-  const TreeNode* value = reader.Has(key) ? reader.Scalar(key) : nullptr;
+  const std::optional<MetricUnit> unit =
+      e.kind == ExpectKind::kMetric ? MetricUnitOf(e.name) : MetricUnit::kCount;
+  const TreeNode* value = unit ? reader.Scalar(key) : nullptr;
   if (value == nullptr) return;
   UnitError error;
   if (unit == MetricUnit::kMicroseconds) {
@@ -110,29 +114,35 @@ void ReadBound(const MapReader& reader, std::string_view key, MetricUnit unit,
     if (number.ok()) *out = number.value();
     error = number.error();
   }
-  if (!*out) ErrorAt(reader.sink(), *value, std::string(key) + ": " + error.message, error.help);
+  if (!*out) ErrorAt(reader.sink(), *value, absl::StrCat(key, ": ", error.message), error.help);
 }
 
-void ReadBounds(const MapReader& reader, Expectation* e) {
-  const bool metric = e->kind == ExpectKind::kMetric;
-  const MetricUnit unit =
-      metric ? MetricUnitOf(e->name).value_or(MetricUnit::kCount) : MetricUnit::kCount;
-  ReadBound(reader, "min", unit, &e->min);
-  ReadBound(reader, "max", unit, &e->max);
-  if (e->min && e->max && *e->min > *e->max) {
+void ReadMin(const MapReader& reader, Expectation* e) { ReadBound(reader, "min", *e, &e->min); }
+void ReadMax(const MapReader& reader, Expectation* e) { ReadBound(reader, "max", *e, &e->max); }
+
+std::string BoundText(const Expectation& e, std::optional<int64_t> bound) {
+  if (!bound) return "";
+  return e.kind == ExpectKind::kMetric ? FormatMetric(e.name, *bound) : absl::StrCat(*bound);
+}
+std::string MinText(const Expectation& e) { return BoundText(e, e.min); }
+std::string MaxText(const Expectation& e) { return BoundText(e, e.max); }
+
+void CheckBounds(const MapReader& reader, const Expectation& e) {
+  if (e.min && e.max && *e.min > *e.max) {
     ErrorAt(reader.sink(), *reader.Value("max"), "max is below min");
   }
-  if (e->kind == ExpectKind::kMetric && !reader.Has("min") && !reader.Has("max")) {
+  if (e.kind == ExpectKind::kMetric && !reader.Has("min") && !reader.Has("max")) {
     ErrorAt(reader.sink(), reader.node(), "a metric needs min or max");
   }
-  if (e->never && (e->min || e->max)) {
-    ErrorAt(reader.sink(), reader.KeyNode(e->max ? "max" : "min"),
+  if (e.never && (e.min || e.max)) {
+    ErrorAt(reader.sink(), reader.KeyNode(e.max ? "max" : "min"),
             "'never' cannot be combined with min or max");
   }
 }
 
-void ReadBy(const MapReader& reader, const LoadContext& context, Expectation* e) {
-  const TreeNode* value = reader.Has("by") ? reader.Scalar("by") : nullptr;
+void ReadDeadline(const MapReader& reader, Expectation* e) {
+  const LoadContext& context = *reader.context();
+  const TreeNode* value = reader.Scalar("by");
   if (value == nullptr) return;
   if (NormalWord(value->text) == "end") {
     e->by = context.scenario->duration;
@@ -143,10 +153,49 @@ void ReadBy(const MapReader& reader, const LoadContext& context, Expectation* e)
   e->by = by;
   if (context.duration_known && by > context.scenario->duration) {
     ErrorAt(reader.sink(), *value,
-            "by " + FormatDuration(by) + " comes after the end of the run, " +
-                FormatDuration(context.scenario->duration));
+            absl::StrCat("by ", FormatDuration(by), " comes after the end of the run, ",
+                         FormatDuration(context.scenario->duration)));
   }
 }
+
+std::vector<std::string_view> NameWords(const std::vector<NameInfo>& infos) {
+  std::vector<std::string_view> words;
+  for (const NameInfo& info : infos) words.push_back(info.name);
+  return words;
+}
+std::vector<std::string_view> StateWords() { return NameWords(StateNames()); }
+std::vector<std::string_view> InvariantWords() { return NameWords(InvariantNames()); }
+std::vector<std::string_view> AboutWords() { return {"any", "live", "victims", "survivors"}; }
+
+constexpr KeyInfo kExpectationKeys[] = {
+    Key("state", Member<&Expectation::name>(), "a state of the cluster", {.words = StateWords}),
+    Key("event", Member<&Expectation::name>(), "an event of some node", {.words = NodeEventWords}),
+    Key("metric", Member<&Expectation::name>(), "a measured quantity, such as fail.p99",
+        {.type = ValueType::kMetric}),
+    Key("invariant", Member<&Expectation::name>(), "an invariant that must hold throughout, or all",
+        {.words = InvariantWords}),
+    Key("output", Member<&Expectation::name>(),
+        "a text in a line that the program of --app prints or writes to a file"),
+    Key("within", Member<&Expectation::within>(),
+        "the state must hold within this time after `after`", {.max = 30 * kDayUs}),
+    Key("after", Member<&Expectation::after>(),
+        "virtual time from which `within` counts; by default the first incident",
+        {.max = 30 * kDayUs}),
+    Key("by", Member<&Expectation::by>().ReadBy<ReadDeadline>(),
+        "the state holds at that virtual time; or `end`",
+        {.type = ValueType::kMoment, .max = 30 * kDayUs}),
+    Key("about", Member<&Expectation::about>(),
+        "for an event, count only those about live nodes or victims; for a state, survivors "
+        "ignores lost shards",
+        {.words = AboutWords}),
+    Key("never", Member<&Expectation::never>(), "the event or output never occurs"),
+    Key("min", ByHand<ReadMin, MinText>(),
+        "minimum value, in the metric's unit; for an event or output, the minimum count",
+        {.type = ValueType::kBound}),
+    Key("max", ByHand<ReadMax, MaxText>(), "maximum value", {.type = ValueType::kBound}),
+    Key("except", Member<&Expectation::except>(), "invariants that `invariant: all` leaves out",
+        {.words = InvariantWords}),
+};
 
 // Returns when the first incident comes at the latest.
 Duration LatestBegin(const std::vector<TimelineItem>& timeline) {
@@ -157,12 +206,9 @@ Duration LatestBegin(const std::vector<TimelineItem>& timeline) {
       ->latest();
 }
 
-// Reads when a state has to be true.
-void ReadTimes(const MapReader& reader, const LoadContext& context, Expectation* e) {
-  ReadBy(reader, context, e);
-  reader.Read("within", &e->within);
-  reader.Read("after", &e->after);
-  if (e->kind != ExpectKind::kState) return;
+// Checks when a state has to be true.
+void CheckStateTimes(const MapReader& reader, const LoadContext& context, const Expectation& e) {
+  if (e.kind != ExpectKind::kState) return;
   if (reader.Has("by") == reader.Has("within")) {
     ErrorAt(reader.sink(), reader.Has("by") ? reader.KeyNode("within") : reader.node(),
             "a state needs either by or within", "by: end, or within: 25s with after: 60s");
@@ -171,7 +217,7 @@ void ReadTimes(const MapReader& reader, const LoadContext& context, Expectation*
   if (reader.Has("after") && !reader.Has("within")) {
     ErrorAt(reader.sink(), reader.KeyNode("after"), "'after' belongs to 'within'");
   }
-  if (!e->within || !context.timeline_known) return;
+  if (!e.within || !context.timeline_known) return;
   const std::vector<TimelineItem>& timeline = context.scenario->timeline;
   if (!reader.Has("after") && timeline.empty()) {
     ErrorAt(reader.sink(), reader.KeyNode("within"),
@@ -179,28 +225,28 @@ void ReadTimes(const MapReader& reader, const LoadContext& context, Expectation*
             "add after: 0s, or use by");
     return;
   }
-  const Duration from = e->after ? *e->after : LatestBegin(timeline);
-  if (context.duration_known && from + *e->within > context.scenario->duration) {
+  const Duration from = e.after ? *e.after : LatestBegin(timeline);
+  if (context.duration_known && from + *e.within > context.scenario->duration) {
     ErrorAt(reader.sink(), *reader.Value("within"),
-            "the run ends at " + FormatDuration(context.scenario->duration) + ", before " +
-                FormatDuration(from + *e->within),
+            absl::StrCat("the run ends at ", FormatDuration(context.scenario->duration),
+                         ", before ", FormatDuration(from + *e.within)),
             "set duration");
   }
 }
 
 bool LoadEntry(const TreeNode& node, LoadContext* context, Expectation* e) {
-  const MapReader reader(node, Section::kExpectation, context->sink);
+  MapReader reader(node, Section::kExpectation, context);
   if (!reader.ok()) return false;
   e->place = node.place;
   const KindInfo* kind = ReadKind(reader, e);
   if (kind == nullptr) return false;
   reader.RefuseForeignKeys(*kind, {kind->word});
   const bool named = ReadName(reader, *kind, e);
-  ReadAbout(reader, *kind, e);
-  reader.Read("never", &e->never);
-  if (reader.Read("except", &e->except) && named) CheckExceptions(reader, *e);
-  if (named) ReadBounds(reader, e);
-  ReadTimes(reader, *context, e);
+  reader.ReadAll(e);
+  CheckAbout(reader, *kind, *e);
+  if (named && reader.Took("except")) CheckExceptions(reader, *e);
+  if (named) CheckBounds(reader, *e);
+  CheckStateTimes(reader, *context, *e);
   e->text = Describe(*e);
   return named;
 }
@@ -231,12 +277,12 @@ void AddDefaultsOfVersion1(Scenario* scenario) {
 }
 
 void ReadList(const MapReader& root, LoadContext* context) {
-  if (context->scenario->group && !HasDefaultLimits(*context->scenario) && !root.Has("expect")) {
+  if (context->scenario->group && !context->scenario->has_default_limits && !root.Has("expect")) {
     ErrorAt(context->sink, root.KeyNode(root.Has("sentinel") ? "sentinel" : "standalone"),
             "the default expectations of version 1 need a cluster", "write version: 2");
   }
   if (!root.Has("expect")) {
-    if (!HasDefaultLimits(*context->scenario)) AddDefaultsOfVersion1(context->scenario);
+    if (!context->scenario->has_default_limits) AddDefaultsOfVersion1(context->scenario);
     return;
   }
   const TreeNode* list = root.Value("expect");
@@ -249,7 +295,7 @@ void ReadList(const MapReader& root, LoadContext* context) {
   }
   if (nodes.size() > kMaxExpectations) {
     ErrorAt(context->sink, *nodes[kMaxExpectations],
-            "more than " + std::to_string(kMaxExpectations) + " expectations");
+            absl::StrCat("more than ", kMaxExpectations, " expectations"));
     return;
   }
   for (const TreeNode* node : nodes) {
@@ -260,10 +306,27 @@ void ReadList(const MapReader& root, LoadContext* context) {
 
 }  // namespace
 
-void LoadExpect(const MapReader& root, LoadContext* context) {
-  ReadList(root, context);
-  SetDefaultLimits(context->scenario);
-  if (context->scenario->app) ExpectApplicationToRecover(context->scenario);
+constexpr SectionInfo kExpectationSection = {
+    "expectation", "one condition for a pass", kExpectationKeys,
+    "state event metric invariant output about never except min max"};
+
+void LoadExpect(const MapReader& root, Scenario* scenario) {
+  ReadList(root, root.context());
+  SetDefaultLimits(scenario);
+  if (scenario->app) ExpectApplicationToRecover(scenario);
+}
+
+std::string ExpectText(const Scenario& scenario) {
+  std::string out;
+  for (const Expectation& e : scenario.expect) {
+    if (e.is_default_limit) continue;
+    MapWriter map(Section::kExpectation, e);
+    for (const KindInfo& kind : ExpectKinds()) map.Drop(kind.word);
+    map.Keep(ExpectKinds()[static_cast<size_t>(e.kind)].word);
+    if (e.by == scenario.duration) map.Set("by", "end");
+    absl::StrAppend(&out, "\n  - ", map.Braces());
+  }
+  return out;
 }
 
 }  // namespace gossamer::sim

@@ -1,8 +1,9 @@
-// The keys of a timeline item that concern a node's files.
+// This file checks the keys of a timeline item that concern a node's files.
 
 #include <algorithm>
 #include <string>
 
+#include "absl/strings/str_cat.h"
 #include "sim/scenario/load/load_parts.h"
 #include "sim/scenario/schema/fault_table.h"
 
@@ -36,9 +37,8 @@ void CheckWithSyncConf(const MapReader& reader, const LoadContext& context,
   }
 }
 
-void ReadRestore(const MapReader& reader, const LoadContext& context, TimelineItem* item) {
-  PodSpec& pod = item->pod;
-  ReadEnum(reader, Section::kTimelineItem, "restore", &pod.restore);
+void CheckRestore(const MapReader& reader, const LoadContext& context, const TimelineItem& item) {
+  const PodSpec& pod = item.pod;
   if (pod.restore == PodSpec::Restore::kNothing) {
     if (pod.copy_of)
       ErrorAt(reader.sink(), reader.KeyNode("copy_of"), "'copy_of' needs 'restore'",
@@ -50,16 +50,14 @@ void ReadRestore(const MapReader& reader, const LoadContext& context, TimelineIt
     ErrorAt(reader.sink(), key, "'restore' needs a workload", kAddWorkload);
   } else if (pod.restore == PodSpec::Restore::kDisk && !pod.with_sync_conf) {
     ErrorAt(reader.sink(), key, "a restored disk includes sync.conf", "restore: data");
-  } else if (item->Is(ActionKind::kAddNode) && !pod.copy_of) {
+  } else if (item.Is(ActionKind::kAddNode) && !pod.copy_of) {
     ErrorAt(reader.sink(), key, "a new node has no copy of its own", "add copy_of: 0");
   }
 }
 
-void ReadDamage(const MapReader& reader, TimelineItem* item) {
-  FileDamage& damage = item->damage;
-  const bool has_files = ReadEnum(reader, Section::kTimelineItem, "file", &damage.files);
-  if (!ReadEnum(reader, Section::kTimelineItem, "damage", &damage.kind) || !reader.Has("damage"))
-    return;
+void CheckDamage(const MapReader& reader, const TimelineItem& item) {
+  const FileDamage& damage = item.damage;
+  if (!reader.Took("damage")) return;
   const bool swaps = damage.kind == FileDamage::Kind::kSwap;
   if (swaps && !reader.Has("copy_of")) {
     ErrorAt(reader.sink(), reader.KeyNode("damage"), "a swap needs 'copy_of'",
@@ -67,7 +65,7 @@ void ReadDamage(const MapReader& reader, TimelineItem* item) {
   } else if (!swaps && reader.Has("copy_of")) {
     ErrorAt(reader.sink(), reader.KeyNode("copy_of"), "'copy_of' needs 'damage: swap'",
             "remove copy_of");
-  } else if (swaps && has_files && damage.files == FileDamage::Files::kNodesConf) {
+  } else if (swaps && damage.files == FileDamage::Files::kNodesConf) {
     ErrorAt(reader.sink(), reader.KeyNode("file"),
             "nodes.conf cannot be swapped: two nodes with one ID are not simulated",
             "file: all swaps all other files");
@@ -81,22 +79,21 @@ bool StartsProcesses(const TimelineItem& item) {
 
 }  // namespace
 
-void LoadItemFiles(const MapReader& reader, const LoadContext& context, TimelineItem* item) {
-  CheckWithData(reader, context, *item);
-  CheckWithSyncConf(reader, context, *item);
-  PodSpec& pod = item->pod;
-  reader.Read("torn_write", &pod.torn_write);
+void CheckItemFiles(const MapReader& reader, const TimelineItem& item) {
+  const LoadContext& context = *reader.context();
+  CheckWithData(reader, context, item);
+  CheckWithSyncConf(reader, context, item);
+  const PodSpec& pod = item.pod;
   if (pod.torn_write && !context.scenario->workload) {
     ErrorAt(reader.sink(), reader.KeyNode("torn_write"), "'torn_write' needs a workload",
             kAddWorkload);
   }
-  reader.Read("copy_of", &pod.copy_of);
   if (context.cluster_known &&
       pod.copy_of >= context.scenario->node_count() + context.added_nodes) {
     ErrorAt(reader.sink(), reader.KeyNode("copy_of"),
-            "node " + std::to_string(*pod.copy_of) + " does not exist");
+            absl::StrCat("node ", *pod.copy_of, " does not exist"));
   }
-  item->Is(FaultKind::kFileDamage) ? ReadDamage(reader, item) : ReadRestore(reader, context, item);
+  item.Is(FaultKind::kFileDamage) ? CheckDamage(reader, item) : CheckRestore(reader, context, item);
 }
 
 void WarnUnusedDamage(const std::vector<TimelineItem>& items, DiagnosticSink* sink) {

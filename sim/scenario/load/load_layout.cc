@@ -193,7 +193,7 @@ bool CheckNamed(const MapReader& cluster, const NodesConf& layout) {
 }  // namespace
 
 bool LoadLayout(const MapReader& cluster, const TreeNode& value, LoadContext* context) {
-  const MapReader start(value, Section::kStart, context->sink);
+  const MapReader start(value, Section::kStart, context);
   Scenario* scenario = context->scenario;
   scenario->start = StartKind::kNodesConf;
   bool good = true;

@@ -1,10 +1,14 @@
+// The section `target`.
 #include <algorithm>
 #include <utility>
 
+#include "absl/strings/str_cat.h"
+#include "core/base/strings.h"
 #include "core/base/words.h"
 #include "core/cluster/text/nodes_conf.h"
 #include "sim/scenario/layout/layout.h"
 #include "sim/scenario/layout/zones.h"
+#include "sim/scenario/load/fields.h"
 #include "sim/scenario/load/load_parts.h"
 #include "sim/scenario/types/units.h"
 
@@ -14,51 +18,54 @@ namespace {
 // Digits alone are an index, unless they are as long as the beginning of an id.
 constexpr size_t kLeastIdLength = 12;
 
-// Reads `all: true` and `one: true`; the opposite would say nothing.
-bool ReadFlag(const MapReader& reader, std::string_view key, bool* out) {
+// Returns whether the key is there and true; `false` would say nothing.
+bool ReadFlag(const MapReader& reader, const char* key) {
   bool value = false;
-  if (!reader.Read(key, &value)) return !reader.Has(key);
-  if (!value) {
-    ErrorAt(reader.sink(), reader.KeyNode(key), std::string(key) + ": false has no effect",
+  if (!reader.Read(key, &value)) return false;
+  if (!value)
+    ErrorAt(reader.sink(), reader.KeyNode(key), absl::StrCat(key, ": false has no effect"),
             "remove it");
-    return false;
-  }
-  *out = true;
+  return value;
+}
+
+bool ReadTriggered(const MapReader& reader, Target* target) {
+  target->triggered = ReadFlag(reader, "triggered");
+  return target->triggered;
+}
+
+bool ReadAllFlag(const MapReader& reader, Target* /*target*/) { return ReadFlag(reader, "all"); }
+
+bool ReadOneFlag(const MapReader& reader, Target* target) {
+  if (!ReadFlag(reader, "one")) return false;
+  target->count = 1;
   return true;
 }
 
-// Reads how many of the matches are taken.
-bool ReadAmount(const MapReader& reader, Target* target) {
-  bool all = false;
-  bool one = false;
-  bool good = ReadFlag(reader, "all", &all) && ReadFlag(reader, "one", &one);
-  for (const std::string_view key : {"percent", "count"}) {
-    if (!reader.Has(key)) continue;
-    good &=
-        key == "percent" ? reader.Read(key, &target->percent) : reader.Read(key, &target->count);
-  }
+std::string OneFlagText(const Target& target) { return target.count == 1 ? "true" : ""; }
+
+// Checks how many of the matches are taken.
+bool CheckAmount(const MapReader& reader, const Target& target) {
   std::string_view first;
   for (const std::string_view key : {"percent", "count", "all", "one"}) {
     if (!reader.Has(key)) continue;
     if (!first.empty()) {
       ErrorAt(reader.sink(), reader.KeyNode(key),
-              "'" + std::string(key) + "' beside '" + std::string(first) + "'",
+              absl::StrCat("'", ToAbsl(key), "' beside '", ToAbsl(first), "'"),
               "a target has one of percent, count, all, one");
       return false;
     }
     first = key;
   }
-  if (one) target->count = 1;
-  if (target->percent && target->percent->value == 0) {
+  if (target.percent && target.percent->value == 0) {
     ErrorAt(reader.sink(), *reader.Value("percent"), "0% selects nothing");
     return false;
   }
-  good &= ReadEnum(reader, Section::kTarget, "of", &target->of);
-  if (good && reader.Has("of") && !target->percent && !target->count) {
+  const bool has_wrong_amount = !first.empty() && reader.Rejected(first);
+  if (reader.Took("of") && !has_wrong_amount && !target.percent && !target.count) {
     ErrorAt(reader.sink(), reader.KeyNode("of"), "'of' needs percent or count");
     return false;
   }
-  return good;
+  return true;
 }
 
 // `of: primaries` and `of: replicas` are short for a role.
@@ -112,30 +119,52 @@ bool ReadNamedNodes(const MapReader& reader, const NodesConf& layout, Target* ta
     good &= ReplaceName(layout, nodes, reader.sink(), &item);
   }
   good &= ReplaceName(layout, nodes, reader.sink(), &copy.items.front());
-  return good && MapReader(copy, Section::kTarget, reader.sink()).Read("node", &target->nodes);
+  return good && MapReader(copy, Section::kTarget, reader.context()).Read("node", &target->nodes);
 }
 
-bool ReadNodes(const MapReader& reader, const Scenario& scenario, Target* target) {
-  bool good = true;
-  if (reader.Has("node")) {
-    good = scenario.layout != nullptr ? ReadNamedNodes(reader, *scenario.layout, target)
-                                      : reader.Read("node", &target->nodes);
-  }
-  if (reader.Has("nodes")) good &= reader.Read("nodes", &target->nodes);
-  if (reader.Has("node") && reader.Has("nodes")) {
-    ErrorAt(reader.sink(), reader.KeyNode("nodes"), "'nodes' cannot be combined with 'node'",
-            "list all of them in nodes");
-    return false;
-  }
-  return good;
+bool ReadNode(const MapReader& reader, Target* target) {
+  const NodesConf* const layout = reader.context()->scenario->layout.get();
+  return layout != nullptr ? ReadNamedNodes(reader, *layout, target)
+                           : reader.Read("node", &target->nodes);
 }
+
+constexpr KeyInfo kTargetKeys[] = {
+    Key("role", Member<&Target::role>(), "role at that moment, in the node's own view"),
+    Key("process", Member<&Target::process>(),
+        "with `sentinel`, what is hit on the matching hosts; by default `host` for host-loss and "
+        "for faults of links and clocks, else `server`",
+        {.listed_default = kUnlisted}),
+    Key("shard", Member<&Target::shards>(), "shards, from 0", {.max = kMaxScenarioNodes - 1}),
+    Key("zone", Member<&Target::zones>(), "zones"),
+    Key("host", Member<&Target::hosts>(), "hosts, as cluster.hosts names them"),
+    Key("node", Member<&Target::nodes>().ReadBy<ReadNode>(),
+        "nodes by index: first the primary of each shard, then the replicas; in a cluster from a "
+        "layout also by node ID or its prefix, ip:port, host name or announced name",
+        {.type = ValueType::kNodes, .max = kMaxScenarioNodes - 1}),
+    Key("nodes", Member<&Target::nodes>(), "a range of node indexes: 0-99",
+        {.max = kMaxScenarioNodes - 1}),
+    Key("killed", Member<&Target::killed>(), "true: only nodes that are down; false: only others"),
+    Key("triggered", Member<&Target::triggered>().ReadBy<ReadTriggered>(),
+        "the node on which the event of `when` happened", {.listed_default = kUnlisted}),
+    Key("percent", Member<&Target::percent>(), "a random share of the matching nodes, rounded up"),
+    Key("count", Member<&Target::count>(), "this many of the matching nodes, chosen at random",
+        {.min = 1, .max = kMaxScenarioNodes}),
+    Key("all", Expanded<Target>().ReadBy<ReadAllFlag>(), "all matching nodes, which is the default",
+        {.type = ValueType::kBoolean}),
+    Key("one", ByHand<ReadOneFlag, OneFlagText>(), "one matching node, chosen at random",
+        {.type = ValueType::kBoolean}),
+    Key("of", Member<&Target::of>(),
+        "what percent and count refer to: matching nodes, those with a role, or whole shards"),
+    Key("keep_one_per_shard", Member<&Target::keep_one_per_shard>(),
+        "never select the last live node of a shard"),
+};
 
 bool WithinLimit(const MapReader& reader, std::string_view key, int64_t value, int64_t limit,
                  std::string_view noun) {
   if (value < limit) return true;
   ErrorAt(reader.sink(), *reader.Value(key),
-          std::string(key) + " " + std::to_string(value) + " does not exist: there are " +
-              std::to_string(limit) + " " + std::string(noun) + ", from 0");
+          absl::StrCat(ToAbsl(key), " ", value, " does not exist: there are ", limit, " ",
+                       ToAbsl(noun), ", from 0"));
   return false;
 }
 
@@ -149,7 +178,7 @@ bool AreKnown(const MapReader& reader, const std::string& key,
     good = false;
     const TreeNode& value = *reader.Value(key);
     const TreeNode& place = value.kind == TreeNode::Kind::kList ? value.items[i] : value;
-    ErrorAt(reader.sink(), place, "unknown " + key + " " + Quoted(names[i]),
+    ErrorAt(reader.sink(), place, absl::StrCat("unknown ", key, " ", Quoted(names[i])),
             known.empty() ? how : NearestHelp(names[i], known));
   }
   return good;
@@ -173,8 +202,8 @@ bool CheckAgainst(const MapReader& reader, const LoadContext& context, const Tar
   if (target.count && *target.count > most) {
     good = false;
     ErrorAt(reader.sink(), *reader.Value("count"),
-            "count " + std::to_string(*target.count) + " is more than the " + std::to_string(most) +
-                (of_shards ? " shards" : " nodes") + " of the cluster");
+            absl::StrCat("count ", *target.count, " is more than the ", most,
+                         of_shards ? " shards" : " nodes", " of the cluster"));
   }
   const bool own = scenario.layout != nullptr;
   if (!target.zones.empty()) {
@@ -194,39 +223,46 @@ bool CheckAgainst(const MapReader& reader, const LoadContext& context, const Tar
 
 }  // namespace
 
+constexpr SectionInfo kTargetSection = {"target", "selects nodes; all conditions must hold",
+                                        kTargetKeys, "role process shard zone host node triggered"};
+
 bool LoadTarget(const TreeNode& node, LoadContext* context, Target* target) {
-  const MapReader reader(node, Section::kTarget, context->sink);
+  MapReader reader(node, Section::kTarget, context);
   target->place = node.place;
   if (!reader.ok()) return false;
   if (node.keys.empty()) {
     ErrorAt(context->sink, node, "an empty target", "for every node write {all: true}");
     return false;
   }
-  bool good = ReadEnum(reader, Section::kTarget, "role", &target->role);
-  good &= ReadEnum(reader, Section::kTarget, "process", &target->process);
+  bool good = reader.ReadAll(target);
   const std::optional<GroupSpec>& group = context->scenario->group;
   if (reader.Has("process") && (!group || group->sentinels == 0)) {
     ErrorAt(context->sink, reader.KeyNode("process"), "'process' needs Sentinels", "remove it");
     return false;
   }
-  if (reader.Has("shard")) good &= reader.Read("shard", &target->shards);
-  if (reader.Has("zone")) good &= reader.Read("zone", &target->zones);
-  if (reader.Has("host")) good &= reader.Read("host", &target->hosts);
-  if (reader.Has("killed")) good &= reader.Read("killed", &target->killed);
-  if (reader.Has("keep_one_per_shard")) {
-    good &= reader.Read("keep_one_per_shard", &target->keep_one_per_shard);
-  }
-  good &= ReadFlag(reader, "triggered", &target->triggered);
   if (target->triggered && !context->has_trigger) {
     ErrorAt(context->sink, reader.KeyNode("triggered"),
             "'triggered' belongs in the target of an item with 'when'", "when: vote-granted");
     return false;
   }
-  good &= ReadNodes(reader, *context->scenario, target);
-  good &= ReadAmount(reader, target);
+  if (reader.Has("node") && reader.Has("nodes")) {
+    ErrorAt(context->sink, reader.KeyNode("nodes"), "'nodes' cannot be combined with 'node'",
+            "list all of them in nodes");
+    good = false;
+  }
+  good &= CheckAmount(reader, *target);
   good = good && ApplyOf(reader, target);
   if (good && context->cluster_known) good = CheckAgainst(reader, *context, *target);
   return good;
+}
+
+std::string TargetText(const Target& target, bool names_process) {
+  MapWriter map(Section::kTarget, target);
+  if (names_process) map.Keep("process");
+  map.Drop("nodes");  // `node` takes ranges too
+  if (target.count == 1) map.Drop("count");
+  if (map.empty()) map.Set("all", "true");
+  return map.Braces();
 }
 
 }  // namespace gossamer::sim

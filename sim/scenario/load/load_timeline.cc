@@ -1,11 +1,12 @@
+// This file loads the timeline, and checks how the keys of an item (item_keys.cc) fit together.
 #include <algorithm>
 #include <utility>
 
+#include "absl/strings/str_cat.h"
+#include "core/base/enum_names.h"
 #include "core/base/quoted_words.h"
 #include "core/base/strings.h"
 #include "core/base/words.h"
-#include "sim/scenario/load/keywords.h"
-#include "sim/scenario/load/load_directives.h"
 #include "sim/scenario/load/load_parts.h"
 #include "sim/scenario/schema/describe.h"
 #include "sim/scenario/schema/fault_table.h"
@@ -16,11 +17,10 @@ namespace gossamer::sim {
 namespace {
 
 constexpr size_t kMaxItems = 1000;
-constexpr size_t kMaxSides = 16;
 
 // Returns the item's row of FaultKinds or ActionKinds, or null when the item does not say what it
 // is.
-const KindInfo* ReadKind(const MapReader& reader, TimelineItem* item) {
+const KindInfo* ReadKind(MapReader& reader, TimelineItem* item) {
   const bool fault = reader.Has("fault");
   if (fault == reader.Has("action")) {
     ErrorAt(reader.sink(), fault ? reader.KeyNode("action") : reader.node(),
@@ -28,19 +28,9 @@ const KindInfo* ReadKind(const MapReader& reader, TimelineItem* item) {
             fault ? "write two items" : "write fault: kill, or action: restart");
     return nullptr;
   }
-  std::string word;
-  if (!reader.Read(fault ? "fault" : "action", &word)) return nullptr;
-  const std::span<const KindInfo> kinds = fault ? FaultKinds() : ActionKinds();
-  const auto kind = std::find_if(kinds.begin(), kinds.end(),
-                                 [&](const KindInfo& info) { return info.word == word; });
-  const auto index = static_cast<uint8_t>(kind - kinds.begin());
+  if (!reader.ReadKeys({fault ? "fault" : "action"}, item)) return nullptr;
   item->is_fault = fault;
-  if (fault) {
-    item->fault = static_cast<FaultKind>(index);
-  } else {
-    item->action = static_cast<ActionKind>(index);
-  }
-  return &*kind;
+  return &KindOf(*item);
 }
 
 // Reports keys that this kind does not take, and those that it needs and lacks.
@@ -51,13 +41,13 @@ void CheckKeys(const MapReader& reader, const KindInfo& kind) {
   for (const std::string_view key : SplitWords(kind.required)) {
     if (reader.Has(key)) continue;
     ErrorAt(reader.sink(), reader.node(),
-            "'" + std::string(kind.word) + "' needs '" + std::string(key) + "'",
-            std::string(key) + ": " + std::string(section.Find(key)->about));
+            absl::StrCat("'", ToAbsl(kind.word), "' needs '", ToAbsl(key), "'"),
+            absl::StrCat(ToAbsl(key), ": ", ToAbsl(section.Find(key)->about)));
   }
   if (!kind.link) return;
   if (reader.Has("target") == reader.Has("between")) {
     ErrorAt(reader.sink(), reader.Has("between") ? reader.KeyNode("between") : reader.node(),
-            "'" + std::string(kind.word) + "' needs either target or between",
+            absl::StrCat("'", ToAbsl(kind.word), "' needs either target or between"),
             "target: {...} against all others, or between: [{...}, {...}]");
   }
 }
@@ -71,57 +61,21 @@ bool IsEveryNode(const Target& target) {
          target.process != Target::Process::kSentinel;
 }
 
-void ReadTarget(const MapReader& reader, LoadContext* context, bool link, TimelineItem* item) {
-  const TreeNode* value = reader.Value("target");
-  context->has_trigger = reader.Has("when");
-  const bool loaded = value != nullptr && LoadTarget(*value, context, &item->target);
-  context->has_trigger = false;
-  if (!loaded) return;
-  if (!link || reader.Has("shape") || !IsEveryNode(item->target)) return;
-  ErrorAt(context->sink, *value, "all nodes are on one side, so no link is affected",
-          "name some nodes against all others, sides as between: [{...}, {...}], or a shape");
-}
-
-void ReadShape(const MapReader& reader, TimelineItem* item) {
-  std::string word;
-  if (!reader.Read("shape", &word)) return;
-  item->shape = word == "halves"    ? PartitionShape::kHalves
-                : word == "bridge"  ? PartitionShape::kBridge
-                : word == "isolate" ? PartitionShape::kIsolate
-                                    : PartitionShape::kRing;
-  for (const std::string_view key : {"between", "direction"}) {
-    if (!reader.Has(key)) continue;
-    ErrorAt(reader.sink(), reader.KeyNode(key), "'shape' and '" + std::string(key) + "'",
-            "a shape partitions the target itself, in both directions");
+void CheckLinks(const MapReader& reader, bool link, const TimelineItem& item) {
+  if (link && reader.Took("target") && !reader.Has("shape") && IsEveryNode(item.target)) {
+    ErrorAt(reader.sink(), *reader.Value("target"),
+            "all nodes are on one side, so no link is affected",
+            "name some nodes against all others, sides as between: [{...}, {...}], or a shape");
   }
-}
-
-void ReadSides(const MapReader& reader, LoadContext* context, TimelineItem* item) {
-  if (!reader.Has("between")) return;
-  const std::vector<const TreeNode*> sides = reader.List("between");
-  const TreeNode* list = reader.Value("between");
-  if (list == nullptr || list->kind != TreeNode::Kind::kList) return;
-  if (list->items.size() < 2 || list->items.size() > kMaxSides) {
-    ErrorAt(context->sink, *list, "between has " + std::to_string(list->items.size()) + " sides",
-            "it takes 2 to " + std::to_string(kMaxSides) + " targets");
-  }
-  for (const TreeNode* side : sides) {
-    Target target;
-    LoadTarget(*side, context, &target);
-    item->between.push_back(std::move(target));
-  }
-}
-
-void ReadDirection(const MapReader& reader, TimelineItem* item) {
-  std::string word;
-  if (!reader.Read("direction", &word)) return;
-  item->direction = word == "to"     ? Direction::kTo
-                    : word == "from" ? Direction::kFrom
-                                     : Direction::kBoth;
-  if (item->direction != Direction::kBoth && item->between.size() > 2) {
+  if (item.direction != Direction::kBoth && item.between.size() > 2) {
     ErrorAt(reader.sink(), *reader.Value("direction"),
-            "direction " + word + " with more than two sides",
+            absl::StrCat("direction ", ToAbsl(NameOf(item.direction)), " with more than two sides"),
             "a direction applies between the first side and one other");
+  }
+  for (const char* key : {"between", "direction"}) {
+    if (!reader.Took("shape") || !reader.Has(key)) continue;
+    ErrorAt(reader.sink(), reader.KeyNode(key), absl::StrCat("'shape' and '", key, "'"),
+            "a shape partitions the target itself, in both directions");
   }
 }
 
@@ -132,41 +86,30 @@ bool NamesOne(const Target& target) {
          (!target.percent && !target.count && (target.nodes.size() == 1 || primary_of_one));
 }
 
-void ReadTo(const MapReader& reader, LoadContext* context, TimelineItem* item) {
-  const TreeNode* value = reader.Value("to");
-  if (value == nullptr) return;
-  Target target;
-  if (!LoadTarget(*value, context, &target)) return;
-  if (!NamesOne(target)) {
-    ErrorAt(context->sink, *value, "'to' must name one node",
-            "write {node: 3}, {shard: 1, role: primary}, or add one: true");
-  }
-  item->to = std::move(target);
-}
-
-void ReadMode(const MapReader& reader, const KindInfo& kind, TimelineItem* item) {
+// Checks the mode against the kind, and fills in its default.
+void CompleteMode(const MapReader& reader, const KindInfo& kind, TimelineItem* item) {
+  const std::string word = std::exchange(item->mode, "");
   const std::vector<std::string_view> words = SplitWords(kind.modes);
   if (words.empty()) return;
   // The default of these has one representation, so that equal scenarios compare equal.
   const bool empty_default =
       words.back() == "atomic" || words.back() == "monotonic" || words.back() == "bus";
   if (!empty_default) item->mode = words.front();
-  std::string word;
-  if (!reader.Read("mode", &word)) return;
+  if (word.empty()) return;
   if (std::find(words.begin(), words.end(), word) == words.end()) {
     ErrorAt(reader.sink(), *reader.Value("mode"),
-            "mode " + Quoted(word) + " does not belong to " + std::string(kind.word),
+            absl::StrCat("mode ", Quoted(word), " does not belong to ", ToAbsl(kind.word)),
             "one of: " + Joined(words));
     return;
   }
   if (word != words.front()) item->mode = word;
 }
 
-void ReadCommand(const MapReader& reader, TimelineItem* item) {
-  if (!reader.Read("command", &item->command)) return;
+void CheckCommand(const MapReader& reader, const TimelineItem& item) {
+  if (!reader.Took("command")) return;
   std::vector<std::string> arguments;
   const auto is_workload_key = [](const std::string& one) { return one.starts_with("key:"); };
-  if (!SplitQuotedWords(item->command, &arguments) || arguments.empty()) {
+  if (!SplitQuotedWords(item.command, &arguments) || arguments.empty()) {
     ErrorAt(reader.sink(), *reader.Value("command"),
             "the command is empty, or a quote is left open",
             "write it as for valkey-cli: CONFIG SET appendonly yes");
@@ -176,29 +119,18 @@ void ReadCommand(const MapReader& reader, TimelineItem* item) {
   }
 }
 
-// Reads how the item stops processes, and how they return.
-void ReadPod(const MapReader& reader, TimelineItem* item) {
-  PodSpec& pod = item->pod;
-  reader.Read("with_disk", &item->with_disk);
-  reader.Read("with_data", &pod.with_data);
-  reader.Read("with_sync_conf", &pod.with_sync_conf);
-  ReadEnum(reader, Section::kTimelineItem, "address", &pod.address);
-  LoadOwnRules(reader, &pod.rules, &pod.bugs);
-  ReadEnum(reader, Section::kTimelineItem, "shutdown_on_sigterm", &pod.on_sigterm);
-  ReadEnum(reader, Section::kTimelineItem, "stop", &pod.stop);
-  reader.Read("down", &pod.down);
-  ReadEnum(reader, Section::kTimelineItem, "order", &pod.order);
-  reader.Read("failover_first", &pod.failover_first);
-  reader.Read("wait_for_sync", &pod.wait_for_sync);
+// Checks how the item stops processes, and how they return.
+void CheckPod(const MapReader& reader, const TimelineItem& item) {
+  const PodSpec& pod = item.pod;
   if (pod.stop == PodSpec::Stop::kKill && pod.on_sigterm != PodSpec::OnSigterm::kDefault) {
     ErrorAt(reader.sink(), reader.KeyNode("shutdown_on_sigterm"),
             "shutdown_on_sigterm has no effect with stop: kill", "remove one of them");
   }
-  if (!item->is_fault || reader.Has("for")) return;
-  for (const std::string_view key :
+  if (!item.is_fault || reader.Has("for")) return;
+  for (const char* key :
        {"with_disk", "with_data", "with_sync_conf", "address", "rules", "restore"}) {
     if (!reader.Has(key)) continue;
-    ErrorAt(reader.sink(), reader.KeyNode(key), "'" + std::string(key) + "' of a fault needs 'for'",
+    ErrorAt(reader.sink(), reader.KeyNode(key), absl::StrCat("'", key, "' of a fault needs 'for'"),
             "for: 30s, after which the node starts again");
   }
 }
@@ -217,8 +149,8 @@ void CheckDataNodes(const MapReader& reader, const LoadContext& context, const T
           *reader.Value(atomic          ? "mode"
                         : item.is_fault ? "fault"
                                         : "action"),
-          "'" + (atomic ? "mode: atomic" : std::string(WordOf(item))) +
-              "' needs a workload: without one the nodes run no data plane",
+          absl::StrCat("'", atomic ? "mode: atomic" : std::string(WordOf(item)),
+                       "' needs a workload: without one the nodes run no data plane"),
           atomic ? "add workload: {rate: 100}, or data: {size_per_shard: 1GB}"
                  : "add workload: {rate: 100}");
 }
@@ -235,34 +167,30 @@ void CheckMonotonicClock(const MapReader& reader, const LoadContext& context,
   }
 }
 
-// Reads which nodes an add-node adds, and lets later items refer to those of all its `times`.
-void ReadAddedNodes(const MapReader& reader, int64_t times, LoadContext* context,
-                    TimelineItem* item) {
-  if (!item->Is(ActionKind::kAddNode)) return;
-  reader.Read("replicas", &item->replicas);
-  reader.Read("to_shard", &item->to_shard);
+// Checks which nodes an add-node adds, and lets later items refer to those of all its `times`.
+void CountAddedNodes(const MapReader& reader, int64_t times, LoadContext* context,
+                     const TimelineItem& item) {
+  if (!item.Is(ActionKind::kAddNode)) return;
   if (reader.Has("replicas") && reader.Has("to_shard")) {
     ErrorAt(reader.sink(), reader.KeyNode("replicas"), "'replicas' beside 'to_shard'",
             "replicas belong to a new shard; to_shard adds one replica to an existing shard");
   }
   const int64_t shards = context->scenario->shards + context->added_shards;
-  if (context->cluster_known && item->to_shard >= shards) {
+  if (context->cluster_known && item.to_shard >= shards) {
     ErrorAt(reader.sink(), *reader.Value("to_shard"),
-            "shard " + std::to_string(*item->to_shard) + " does not exist: there are " +
-                std::to_string(shards) + " shards, from 0");
+            absl::StrCat("shard ", *item.to_shard, " does not exist: there are ", shards,
+                         " shards, from 0"));
   }
-  if (!item->to_shard) context->added_shards += times;
-  context->added_nodes += times * (1 + item->replicas);
+  if (!item.to_shard) context->added_shards += times;
+  context->added_nodes += times * (1 + item.replicas);
   const int64_t nodes = context->scenario->node_count() + context->added_nodes;
   if (context->cluster_known && nodes > kMaxScenarioNodes) {
     ErrorAt(reader.sink(), reader.node(),
-            "the cluster grows to " + std::to_string(nodes) + " nodes, at most " +
-                std::to_string(kMaxScenarioNodes));
+            absl::StrCat("the cluster grows to ", nodes, " nodes, at most ", kMaxScenarioNodes));
   }
 }
 
-void CheckDrift(const MapReader& reader, Duration drift) {
-  const bool may_stop = reader.Has("mode") && NormalWord(reader.Value("mode")->text) == "monotonic";
+void CheckDrift(const MapReader& reader, Duration drift, bool may_stop) {
   if (drift.us == 0) {
     ErrorAt(reader.sink(), *reader.Value("drift"), "a drift of zero has no effect");
   } else if (drift.us < (may_stop ? -1'000'000 : -999'999) || drift.us > 1'000'000) {
@@ -272,17 +200,21 @@ void CheckDrift(const MapReader& reader, Duration drift) {
 }
 
 // Reports values that the kind takes and that would do nothing.
-void CheckValues(const MapReader& reader, TimelineItem* item) {
-  if (reader.Read("probability", &item->probability) && item->probability.value == 0) {
+void CheckValues(const MapReader& reader, const TimelineItem& item) {
+  if (reader.Took("probability") && item.probability.value == 0) {
     ErrorAt(reader.sink(), *reader.Value("probability"), "a probability of 0% has no effect");
   }
-  if (reader.Read("offset", &item->offset) && item->offset.us == 0) {
+  if (reader.Took("offset") && item.offset.us == 0) {
     ErrorAt(reader.sink(), *reader.Value("offset"), "an offset of zero has no effect");
   }
-  if (reader.Read("drift", &item->drift)) CheckDrift(reader, item->drift);
-  if (IsFaultOf(*item, FaultCategory::kClock) && !reader.Has("offset") && !reader.Has("drift")) {
+  if (reader.Took("drift")) CheckDrift(reader, item.drift, item.mode == "monotonic");
+  if (IsFaultOf(item, FaultCategory::kClock) && !reader.Has("offset") && !reader.Has("drift")) {
     ErrorAt(reader.sink(), reader.node(), "'clock-skew' needs 'offset' or 'drift'",
             "offset: 2s, or drift: 1ms (in each second)");
+  }
+  if (item.to && !NamesOne(*item.to)) {
+    ErrorAt(reader.sink(), *reader.Value("to"), "'to' must name one node",
+            "write {node: 3}, {shard: 1, role: primary}, or add one: true");
   }
   if (reader.Has("correlation") && !reader.Has("burst")) {
     ErrorAt(reader.sink(), reader.KeyNode("correlation"), "'correlation' needs 'burst'",
@@ -290,61 +222,50 @@ void CheckValues(const MapReader& reader, TimelineItem* item) {
   }
 }
 
-// Reads `at`, which is a moment or the range that it is drawn from.
-bool ReadAt(const MapReader& reader, TimelineItem* item) {
-  TimeRange range;
-  if (!reader.Read("at", &range)) return false;
-  item->at = range.from;
-  item->spread = range.to - range.from;
-  return true;
-}
-
-void ReadTrigger(const MapReader& reader, const LoadContext& context, TimelineItem* item) {
-  if (reader.Read("delay", &item->delay) && !reader.Has("when") && item->procedure.empty()) {
+void CheckTrigger(const MapReader& reader, const LoadContext& context, const TimelineItem& item) {
+  if (reader.Took("delay") && !reader.Has("when") && item.procedure.empty()) {
     ErrorAt(reader.sink(), reader.KeyNode("delay"), "'delay' needs 'when', 'procedure' or 'during'",
             "when: vote-granted; to delay messages, write latency: 400ms");
   }
-  if (!reader.Read("when", &item->when)) return;
-  const ActivityInfo* const activity = FindActivity(item->when);
-  if (item->spread.us == 0) {
+  if (!reader.Took("when")) return;
+  const ActivityInfo* const activity = FindActivity(item.when);
+  if (item.spread.us == 0) {
     ErrorAt(reader.sink(), reader.KeyNode("when"), "'when' needs a range of times to wait in",
             "at: [20s, 60s]");
-  } else if (item->Is(ActionKind::kAddNode)) {
+  } else if (item.Is(ActionKind::kAddNode)) {
     ErrorAt(reader.sink(), reader.KeyNode("when"), "add-node cannot wait for an event",
             "remove when, since later items may name the new nodes");
   } else if (activity != nullptr && activity->event && !context.scenario->workload) {
-    ErrorAt(reader.sink(), *reader.Value("when"),
-            "'" + item->when + "' needs a workload: without one the nodes run no data plane",
-            "add workload: {rate: 100}");
+    ErrorAt(
+        reader.sink(), *reader.Value("when"),
+        absl::StrCat("'", item.when, "' needs a workload: without one the nodes run no data plane"),
+        "add workload: {rate: 100}");
   }
 }
 
-void ReadProcedure(const MapReader& reader, TimelineItem* item) {
-  item->concurrent = reader.Has("during");
-  const std::string_view key = item->concurrent ? "during" : "procedure";
-  if (!reader.Read(key, &item->procedure)) return;
-  if (item->procedure.empty()) {
+void CheckProcedure(const MapReader& reader, const TimelineItem& item) {
+  const std::string_view key = item.concurrent ? "during" : "procedure";
+  if (!reader.Took(key)) return;
+  if (item.procedure.empty()) {
     ErrorAt(reader.sink(), reader.KeyNode(key), "the procedure has no name", "procedure: upgrade");
-  } else if (item->concurrent && reader.Has("procedure")) {
+  } else if (item.concurrent && reader.Has("procedure")) {
     ErrorAt(reader.sink(), reader.KeyNode(key), "'during' beside 'procedure'",
             "remove one of them");
   }
 }
 
-void ReadUntil(const MapReader& reader, const LoadContext& context, TimelineItem* item) {
-  if (reader.Read("timeout", &item->timeout) && !reader.Has("until") &&
-      !item->Is(ActionKind::kReconcile)) {
+void CheckUntil(const MapReader& reader, const LoadContext& context, const TimelineItem& item) {
+  if (reader.Took("timeout") && !reader.Has("until") && !item.Is(ActionKind::kReconcile)) {
     ErrorAt(reader.sink(), reader.KeyNode("timeout"), "'timeout' needs 'until'", "until: accepted");
   }
   if (!reader.Has("until")) return;
-  ReadEnum(reader, Section::kTimelineItem, "until", &item->until.emplace(Condition::kRunning));
   const TreeNode& key = reader.KeyNode("until");
-  if (item->target.count || item->target.percent || item->target.keep_one_per_shard) {
+  if (item.target.count || item.target.percent || item.target.keep_one_per_shard) {
     ErrorAt(reader.sink(), key, "'until' cannot have a random target",
             "name nodes, shards or a role");
-  } else if (item->until == Condition::kAccepted && item->Is(ActionKind::kWait)) {
+  } else if (item.until == Condition::kAccepted && item.Is(ActionKind::kWait)) {
     ErrorAt(reader.sink(), key, "'wait' sends nothing that could be accepted", "until: running");
-  } else if (item->until >= Condition::kSyncReady && !context.scenario->workload) {
+  } else if (item.until >= Condition::kSyncReady && !context.scenario->workload) {
     ErrorAt(reader.sink(), key, "this condition needs a workload",
             "workload: {server: {sync-replication: yes}}");
   }
@@ -358,17 +279,18 @@ bool ReadRepeat(const MapReader& reader, const LoadContext& context, Duration la
   if (!reader.Has("every") && !reader.Has("times")) return true;
   if (!reader.Has("every") || !reader.Has("times")) {
     const std::string_view there = reader.Has("every") ? "every" : "times";
-    ErrorAt(reader.sink(), reader.KeyNode(there),
-            "'" + std::string(there) + "' without '" + (there == "every" ? "times" : "every") + "'",
-            "every: 30s with times: 4");
+    ErrorAt(
+        reader.sink(), reader.KeyNode(there),
+        absl::StrCat("'", ToAbsl(there), "' without '", there == "every" ? "times" : "every", "'"),
+        "every: 30s with times: 4");
     return false;
   }
   if (!reader.Read("every", every) || !reader.Read("times", times)) return false;
   const Duration last = latest + *every * (*times - 1);
   if (!context.duration_known || last <= context.scenario->duration) return true;
   ErrorAt(reader.sink(), *reader.Value("times"),
-          "the last of " + std::to_string(*times) + " times comes at " + FormatDuration(last) +
-              ", after the end of the run, " + FormatDuration(context.scenario->duration),
+          absl::StrCat("the last of ", *times, " times comes at ", FormatDuration(last),
+                       ", after the end of the run, ", FormatDuration(context.scenario->duration)),
           "set duration");
   return false;
 }
@@ -379,8 +301,8 @@ void CheckTimes(const MapReader& reader, const LoadContext& context, const Timel
   if (item.latest() > end) {
     const TreeNode& at = *reader.Value("at");
     ErrorAt(reader.sink(), at.kind == TreeNode::Kind::kList ? at.items.back() : at,
-            "at " + FormatDuration(item.latest()) + " comes after the end of the run, " +
-                FormatDuration(end),
+            absl::StrCat("at ", FormatDuration(item.latest()), " comes after the end of the run, ",
+                         FormatDuration(end)),
             "set duration");
   } else if (item.length && item.latest() + *item.length > end) {
     const TreeNode& node = *reader.Value("for");
@@ -393,51 +315,37 @@ void CheckTimes(const MapReader& reader, const LoadContext& context, const Timel
 bool LoadItem(const TreeNode& node, LoadContext* context, std::vector<TimelineItem>* items) {
   TimelineItem made;
   TimelineItem* item = &made;
-  const MapReader reader(node, Section::kTimelineItem, context->sink);
+  MapReader reader(node, Section::kTimelineItem, context);
   if (!reader.ok()) return false;
   item->place = node.place;
-  const bool has_time = ReadAt(reader, item);
+  item->concurrent = reader.Has("during");
   const KindInfo* kind = ReadKind(reader, item);
+  context->has_trigger = reader.Has("when");
+  reader.ReadKeys({"target"}, item);
+  context->has_trigger = false;
+  reader.ReadAll(item);
+  const bool has_time = reader.Took("at");
   if (kind != nullptr) CheckKeys(reader, *kind);
-  reader.Read("for", &item->length);
-  ReadTarget(reader, context, kind != nullptr && kind->link, item);
-  ReadSides(reader, context, item);
-  ReadDirection(reader, item);
-  ReadShape(reader, item);
-  reader.Read("latency", &item->latency);
-  reader.Read("jitter", &item->jitter);
-  reader.Read("burst", &item->burst);
-  reader.Read("correlation", &item->correlation);
-  reader.Read("size", &item->piece_bytes);
-  reader.Read("rate", &item->rate_bytes_per_s);
-  reader.Read("factor", &item->factor);
-  ReadPod(reader, item);
-  LoadItemFiles(reader, *context, item);
-  reader.Read("slots", &item->slots);
-  CheckValues(reader, item);
-  ReadTo(reader, context, item);
-  ReadCommand(reader, item);
-  ReadProcedure(reader, item);
-  ReadUntil(reader, *context, item);
-  reader.Read("reset_first", &item->reset_first);
-  if (const TreeNode* server = reader.Value("server"))
-    LoadDirectives(*server, context->sink, &item->server, context->settings);
+  CheckLinks(reader, kind != nullptr && kind->link, *item);
+  CheckPod(reader, *item);
+  CheckItemFiles(reader, *item);
+  CheckValues(reader, *item);
+  CheckCommand(reader, *item);
+  CheckProcedure(reader, *item);
+  CheckUntil(reader, *context, *item);
   if (kind != nullptr) {
-    ReadMode(reader, *kind, item);
+    CompleteMode(reader, *kind, item);
     CheckDataNodes(reader, *context, *item);
     CheckMonotonicClock(reader, *context, *item);
   }
-  if (const TreeNode* config = reader.Value("config")) {
-    LoadConfig(*config, true, context->sink, &item->config, context->settings);
-  }
   if (has_time) {
-    ReadTrigger(reader, *context, item);
+    CheckTrigger(reader, *context, *item);
     CheckTimes(reader, *context, *item);
   }
   Duration every;
   int64_t times = 1;
   const bool good = ReadRepeat(reader, *context, item->latest(), &every, &times);
-  ReadAddedNodes(reader, times, context, item);
+  CountAddedNodes(reader, times, context, *item);
   if (kind == nullptr || !has_time || !good) return false;
   if (context->scenario->group) AdaptItemToGroup(reader, *context->scenario->group, item);
   item->text = Describe(*item);
@@ -450,22 +358,23 @@ bool LoadItem(const TreeNode& node, LoadContext* context, std::vector<TimelineIt
 
 }  // namespace
 
-void LoadTimeline(const MapReader& root, LoadContext* context) {
+void LoadTimeline(const MapReader& root, Scenario* scenario) {
+  LoadContext* const context = root.context();
   context->timeline_known = !root.Has("timeline");
   if (context->timeline_known) return;
   const std::vector<const TreeNode*> nodes = root.List("timeline");
   if (nodes.size() > kMaxItems) {
     ErrorAt(context->sink, *nodes[kMaxItems],
-            "more than " + std::to_string(kMaxItems) + " items in the timeline");
+            absl::StrCat("more than ", kMaxItems, " items in the timeline"));
     return;
   }
-  std::vector<TimelineItem>& items = context->scenario->timeline;
+  std::vector<TimelineItem>& items = scenario->timeline;
   size_t loaded = 0;
   for (const TreeNode* node : nodes) {
     if (LoadItem(*node, context, &items)) ++loaded;
     if (items.size() <= kMaxItems) continue;
     ErrorAt(context->sink, *node,
-            "more than " + std::to_string(kMaxItems) + " items in the timeline, repeats counted");
+            absl::StrCat("more than ", kMaxItems, " items in the timeline, repeats counted"));
     return;
   }
   const TreeNode* list = root.Value("timeline");

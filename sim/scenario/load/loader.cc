@@ -6,8 +6,11 @@
 #include <string>
 #include <utility>
 
+#include "absl/strings/str_cat.h"
+#include "core/base/strings.h"
 #include "core/cluster/settings/rules.h"
 #include "sim/scenario/expect/run_length.h"
+#include "sim/scenario/load/fields.h"
 #include "sim/scenario/load/load_parts.h"
 #include "sim/scenario/load/reader.h"
 #include "sim/scenario/load/tree.h"
@@ -18,6 +21,16 @@ namespace gossamer::sim {
 namespace {
 
 constexpr size_t kMaxName = 100;
+
+// The rest of the program knows only what a version means.
+void ReadVersion(const MapReader& root, Scenario* scenario) {
+  int64_t version = 1;
+  root.Read("version", &version);
+  scenario->has_default_limits = version >= 2;
+}
+std::string VersionOfLanguage(const Scenario& scenario) {
+  return scenario.has_default_limits ? "2" : "1";
+}
 
 void LoadName(const MapReader& root, Scenario* scenario) {
   if (!root.Read("name", &scenario->name)) return;
@@ -31,8 +44,73 @@ void LoadName(const MapReader& root, Scenario* scenario) {
   }
   if (line && !name.empty() && name.size() <= kMaxName) return;
   ErrorAt(root.sink(), *root.Value("name"),
-          "a name is one line of 1 to " + std::to_string(kMaxName) + " bytes");
+          absl::StrCat("a name is one line of 1 to ", kMaxName, " bytes"));
 }
+
+void ReadRulesOfAll(const MapReader& root, Scenario* scenario) {
+  LoadRules(root, &scenario->rules, &scenario->bugs);
+}
+std::string RulesOfAllText(const Scenario& scenario) {
+  return scenario.group ? "" : RulesText(scenario.rules, scenario.bugs);
+}
+
+// A reader may use what the rows above its own have read, and the duration.
+constexpr KeyInfo kScenarioKeys[] = {
+    Key("version", ByHand<ReadVersion, VersionOfLanguage>(),
+        "version of the language; 2 has default limits on harm, and initial keys",
+        {.type = ValueType::kInteger,
+         .required = true,
+         .min = kScenarioVersion,
+         .max = kLatestScenarioVersion}),
+    Key("name", Member<&Scenario::name>().ReadBy<LoadName>(), "a title for reports",
+        {.required = true}),
+    Key("about", Member<&Scenario::about>(), "what the scenario shows, in a line or two"),
+    Key("seed", Member<&Scenario::seed>(),
+        "seed of every random choice; --seed and --seeds override it",
+        {.type = ValueType::kSeed, .always_written = true}),
+    Key("seeds", Expanded<Scenario>(), "seeds of a sweep; --seeds overrides them",
+        {.type = ValueType::kSeeds}),
+    Key("matrix", Expanded<Scenario>(),
+        "the axes of a study, by name: either a list of values, each substituted for `${name}`, or "
+        "a map from labels to partial scenarios, each merged over the file",
+        {.type = ValueType::kMatrix}),
+    Key("exclude", Expanded<Scenario>(),
+        "cells of the matrix that are left out: maps from axis to label",
+        {.type = ValueType::kExclusions}),
+    Key("rules", ByHand<ReadRulesOfAll, RulesOfAllText>(),
+        "rule set or server version that the nodes follow, or one with bugs to plant",
+        {.child = Section::kRules, .words = RuleNames}),
+    Key("cpu", ByHand<LoadCpu, CpuText>(), "the CPU cost model, or `none`",
+        {.child = Section::kCpu, .words = CpuPresetWords}),
+    Key("cluster", ByHand<LoadCluster, ClusterText>(), "the nodes",
+        {.type = ValueType::kSection, .always_written = true, .child = Section::kCluster}),
+    Key("sentinel", ByHand<LoadSentinel, SentinelText>(),
+        "in place of `cluster`: a primary with replicas and Sentinels",
+        {.type = ValueType::kSection, .child = Section::kSentinel}),
+    Key("standalone", ByHand<LoadStandalone, StandaloneText>(),
+        "in place of `cluster`: a primary with replicas, and perhaps a managed endpoint",
+        {.type = ValueType::kSection, .child = Section::kStandalone}),
+    Key("network", Nested<Scenario>().ReadBy<LoadNetwork>(), "the network between the nodes",
+        {.child = Section::kNetwork}),
+    Key("disk", Nested<Scenario>(), "their disks", {.child = Section::kDisk}),
+    Key("replication", Member<&Scenario::replication>().ReadBy<LoadReplication>(),
+        "the replication stream from primaries to replicas", {.child = Section::kReplication}),
+    Key("data", Member<&Scenario::data>().ReadBy<LoadData>(),
+        "the size of the data set, in a scenario without a workload", {.child = Section::kData}),
+    Key("workload", ByHand<LoadWorkload, WorkloadText>(),
+        "the application's clients and their requests",
+        {.type = ValueType::kSection, .child = Section::kWorkload}),
+    Key("app", Member<&Scenario::app>().ReadBy<LoadApp>(), "how the program of --app runs",
+        {.child = Section::kApp}),
+    Key("duration", Member<&Scenario::duration>(), "virtual time at which the run ends",
+        {.always_written = true, .min = 1, .max = 30 * kDayUs}),
+    Key("timeline", ByHand<LoadTimeline, TimelineText>(), "faults and actions",
+        {.type = ValueType::kSections, .child = Section::kTimelineItem}),
+    Key("expect", ByHand<LoadExpect, ExpectText>(),
+        "the conditions for a pass; in version 2 they add to the default limits, and in version 1 "
+        "they replace the defaults",
+        {.type = ValueType::kSections, .child = Section::kExpectation, .min = 1}),
+};
 
 // Warns of faults that come before a formed start has become a steady state.
 void WarnEarlyFault(const Scenario& scenario, DiagnosticSink* sink) {
@@ -48,9 +126,9 @@ void WarnEarlyFault(const Scenario& scenario, DiagnosticSink* sink) {
                               ? "2 T = " + FormatDuration(steady)
                               : "heartbeat waves have formed at this size and node timeout";
   sink->Add(Severity::kWarning, first->place, 1,
-            "the first fault comes at " + FormatDuration(first->at) + ", before " + why +
-                ": detection times may differ from those of a long-running cluster",
-            "inject faults at " + FormatDuration(steady) + " or later");
+            absl::StrCat("the first fault comes at ", FormatDuration(first->at), ", before ", why,
+                         ": detection times may differ from those of a long-running cluster"),
+            absl::StrCat("inject faults at ", FormatDuration(steady), " or later"));
 }
 
 // A cluster option, or one of its values, that the servers of older rule sets do not have.
@@ -78,7 +156,7 @@ void WarnOfNewerOptions(const TreeNode& node, const Rules& rules, DiagnosticSink
     if (option == std::end(kNewerOptions) || rules.*option->known) continue;
     if (!option->value.empty() && node.items[i].trimmed() != option->value) continue;
     sink->Add(Severity::kWarning, key.place, key.length,
-              key.text + option->effect + " under the rules of " + std::string(rules.name),
+              absl::StrCat(key.text, option->effect, " under the rules of ", ToAbsl(rules.name)),
               option->help);
   }
   for (const TreeNode& item : node.items) WarnOfNewerOptions(item, rules, sink);
@@ -97,30 +175,20 @@ void WarnOfNewerOptions(const TreeNode& root, const Scenario& scenario, Diagnost
 
 }  // namespace
 
+constexpr SectionInfo kScenarioSection = {
+    "scenario", "one simulated cluster, what happens to it, and what must hold", kScenarioKeys};
+
 void LoadTree(const TreeNode& tree, const TextReader& read, DiagnosticSink* sink,
               Scenario* scenario, const LoadOptions& options) {
-  const MapReader root(tree, Section::kScenario, sink);
+  LoadContext context = {.sink = sink,
+                         .scenario = scenario,
+                         .read = &read,
+                         .settings = options.settings,
+                         .has_application = options.has_application};
+  MapReader root(tree, Section::kScenario, &context);
   if (!root.ok()) return;
-  LoadContext context;
-  context.sink = sink;
-  context.scenario = scenario;
-  context.read = &read;
-  context.settings = options.settings;
-  context.has_application = options.has_application;
-  root.Read("version", &scenario->version);
-  LoadName(root, scenario);
-  root.Read("about", &scenario->about);
-  root.Read("seed", &scenario->seed);
-  context.duration_known = root.Read("duration", &scenario->duration) || !root.Has("duration");
-  LoadRulesAndCpu(root, &context);
-  if (!LoadGroup(root, &context)) LoadCluster(root, &context);
-  LoadNetwork(root, &context);
-  LoadData(root, &context);
-  LoadWorkload(root, &context);
-  LoadApp(root, &context);
-  if (scenario->group) LoadWorkloadOfGroup(root, &context);
-  LoadTimeline(root, &context);
-  LoadExpect(root, &context);
+  context.duration_known = root.ReadKeys({"duration"}, scenario);
+  root.ReadAll(scenario);
   if (!scenario->group) WarnEarlyFault(*scenario, sink);
   if (context.duration_known && !sink->has_errors()) WarnShortRun(*scenario, sink);
   WarnOfNewerOptions(tree, *scenario, sink);

@@ -3,10 +3,13 @@
 #include <algorithm>
 #include <utility>
 
+#include "absl/strings/str_cat.h"
 #include "core/base/check.h"
 #include "core/base/strings.h"
 #include "core/base/words.h"
 #include "sim/scenario/load/keywords.h"
+#include "sim/scenario/load/load_directives.h"
+#include "sim/scenario/load/load_parts.h"
 #include "sim/scenario/load/reader_help.h"
 #include "sim/scenario/types/client_library.h"
 #include "sim/scenario/types/units.h"
@@ -67,33 +70,33 @@ bool ReadRange(const TreeNode& node, const KeyInfo& row, DiagnosticSink* sink,
   const bool is_range = dash != std::string_view::npos && !IsNumber(text);
   if (node.kind != TreeNode::Kind::kScalar) {
     ErrorAt(sink, node,
-            std::string(row.key) + " takes " + std::string(ValueTypeText(row.type)) + ", not " +
-                std::string(KindText(node)));
+            absl::StrCat(ToAbsl(row.key), " takes ", ToAbsl(ValueTypeText(row.type)), ", not ",
+                         ToAbsl(KindText(node))));
     return false;
   }
   const Parsed<int64_t> first = ParseInteger(is_range ? text.substr(0, dash) : text);
   const Parsed<int64_t> last = is_range ? ParseInteger(text.substr(dash + 1)) : first;
   for (const Parsed<int64_t>& end : {first, last}) {
     if (!end.ok()) {
-      ErrorAt(sink, node, std::string(row.key) + ": " + end.error().message,
+      ErrorAt(sink, node, absl::StrCat(ToAbsl(row.key), ": ", end.error().message),
               end.error().help.empty() ? "write a number such as 3, or a range such as 0-9"
                                        : end.error().help);
       return false;
     }
     if (end.value() < row.min || end.value() > row.max) {
       ErrorAt(sink, node,
-              std::string(row.key) + " " + std::to_string(end.value()) +
-                  " is out of range, expected " + std::to_string(row.min) + " to " +
-                  std::to_string(row.max));
+              absl::StrCat(ToAbsl(row.key), " ", end.value(), " is out of range, expected ",
+                           row.min, " to ", row.max));
       return false;
     }
   }
   if (first.value() > last.value()) {
-    ErrorAt(sink, node, "range " + Quoted(text) + " falls", "the smaller number comes first");
+    ErrorAt(sink, node, absl::StrCat("range ", Quoted(text), " falls"),
+            "the smaller number comes first");
     return false;
   }
   if (out->size() + static_cast<size_t>(last.value() - first.value()) >= 2 * kMaxNumbers) {
-    ErrorAt(sink, node, "more than " + std::to_string(2 * kMaxNumbers) + " numbers");
+    ErrorAt(sink, node, absl::StrCat("more than ", 2 * kMaxNumbers, " numbers"));
     return false;
   }
   for (int64_t n = first.value(); n <= last.value(); ++n) out->push_back(n);
@@ -105,105 +108,18 @@ bool ReadName(const TreeNode& node, const KeyInfo& row, DiagnosticSink* sink,
   if (node.refused) return false;
   std::optional<std::string_view> name = node.trimmed();
   if (node.kind != TreeNode::Kind::kScalar || !IsName(*name)) {
-    ErrorAt(sink, node, std::string(row.key) + " takes names of letters, digits, '-', '_' and '.'");
+    ErrorAt(sink, node,
+            absl::StrCat(ToAbsl(row.key), " takes names of letters, digits, '-', '_' and '.'"));
     return false;
   }
   if (row.words != nullptr) name = FindWord(*name, row.words());
   if (!name) {
-    ErrorAt(sink, node, "unknown name " + Quoted(node.text) + " in " + std::string(row.key),
+    ErrorAt(sink, node, absl::StrCat("unknown name ", Quoted(node.text), " in ", ToAbsl(row.key)),
             NearestHelp(node.text, row.words()));
     return false;
   }
   out->emplace_back(*name);
   return true;
-}
-
-// Returns the quantile that a key of a latency map names, in parts per million: p50, p99.9, min,
-// max.
-std::optional<uint32_t> QuantileOf(std::string_view key) {
-  if (key == "min") return 0;
-  if (key == "max") return 1'000'000;
-  if (key.size() < 2 || key.front() != 'p') return std::nullopt;
-  const Parsed<Ppm> share = ParseShare(std::string(key.substr(1)) + "%");
-  if (!share.ok()) return std::nullopt;
-  return share.value().value;
-}
-
-std::optional<Duration> LatencyOf(const TreeNode& node, DiagnosticSink* sink) {
-  if (node.refused) return std::nullopt;
-  if (node.kind != TreeNode::Kind::kScalar) {
-    ErrorAt(sink, node,
-            "latency takes " + std::string(ValueTypeText(ValueType::kLatency)) + "; here it has " +
-                std::string(KindText(node)));
-    return std::nullopt;
-  }
-  const Parsed<Duration> value = ParseDuration(node.trimmed());
-  if (!value.ok()) {
-    ErrorAt(sink, node, value.error().message, value.error().help);
-    return std::nullopt;
-  }
-  // A message that takes no time could be answered for ever at one instant.
-  // Nor can the network tell marks from old ones that are more than half an hour ahead.
-  if (value.value() < Micros(1) || value.value() > Seconds(600)) {
-    ErrorAt(sink, node, "latency " + Quoted(node.text) + " is out of range, expected 1us to 10m");
-    return std::nullopt;
-  }
-  return value.value();
-}
-
-bool ReadQuantiles(const TreeNode& node, DiagnosticSink* sink, LatencySpec* spec) {
-  bool good = true;
-  std::vector<std::pair<uint32_t, const TreeNode*>> order;
-  for (size_t i = 0; i < node.keys.size(); ++i) {
-    const TreeNode& key = node.keys[i];
-    const std::optional<uint32_t> quantile = QuantileOf(key.text);
-    if (quantile) order.emplace_back(*quantile, &node.items[i]);
-    if (quantile || key.refused) continue;
-    good = false;
-    ErrorAt(sink, key, "unknown key " + Quoted(key.text) + " in latency",
-            "quantiles are p0 to p100, such as p50, p99, p99.9; or min and max");
-  }
-  std::stable_sort(order.begin(), order.end(),
-                   [](const auto& a, const auto& b) { return a.first < b.first; });
-  for (const auto& [quantile, item] : order) {
-    const std::optional<Duration> value = LatencyOf(*item, sink);
-    if (!value) {
-      good = false;
-      continue;
-    }
-    if (!spec->quantiles.empty() &&
-        (spec->quantiles.back().second > *value || spec->quantiles.back().first == quantile)) {
-      ErrorAt(sink, *item, "latency quantiles do not increase at " + Quoted(item->text));
-      good = false;
-    }
-    spec->quantiles.emplace_back(quantile, *value);
-  }
-  return good && !order.empty();
-}
-
-bool ReadLatency(const TreeNode& node, DiagnosticSink* sink, LatencySpec* spec) {
-  if (node.kind == TreeNode::Kind::kMap && !node.keys.empty())
-    return ReadQuantiles(node, sink, spec);
-  if (node.kind == TreeNode::Kind::kList && node.items.size() == 2) {
-    const std::optional<Duration> low = LatencyOf(node.items[0], sink);
-    const std::optional<Duration> high = LatencyOf(node.items[1], sink);
-    if (!low || !high) return false;
-    if (*low > *high) {
-      ErrorAt(sink, node.items[0],
-              "latency falls from " + FormatDuration(*low) + " to " + FormatDuration(*high),
-              "write [min, max]");
-      return false;
-    }
-    spec->quantiles = {{0, *low}, {1'000'000, *high}};
-    return true;
-  }
-  if (node.kind != TreeNode::Kind::kScalar) {
-    ErrorAt(sink, node, "latency takes " + std::string(ValueTypeText(ValueType::kLatency)));
-    return false;
-  }
-  const std::optional<Duration> value = LatencyOf(node, sink);
-  if (value) spec->quantiles = {{500'000, *value}};
-  return value.has_value();
 }
 
 }  // namespace
@@ -260,13 +176,13 @@ std::string HelpForNoMap(const TreeNode& node, const SectionInfo& section) {
 
 }  // namespace
 
-MapReader::MapReader(const TreeNode& node, Section section, DiagnosticSink* sink)
-    : node_(&node), section_(&SchemaSection(section)), sink_(sink) {
+MapReader::MapReader(const TreeNode& node, Section section, LoadContext* context)
+    : node_(&node), section_(&SchemaSection(section)), context_(context) {
   if (ok()) {
     CheckKeys();
   } else if (!node.refused) {
-    ErrorAt(sink_, node,
-            "a " + std::string(section_->name) + " is a map, not " + std::string(KindText(node)),
+    ErrorAt(sink(), node,
+            absl::StrCat("a ", ToAbsl(section_->name), " is a map, not ", ToAbsl(KindText(node))),
             HelpForNoMap(node, *section_));
   }
 }
@@ -274,14 +190,15 @@ MapReader::MapReader(const TreeNode& node, Section section, DiagnosticSink* sink
 void MapReader::CheckKeys() {
   for (const TreeNode& key : node_->keys) {
     if (key.refused || section_->Find(key.text) != nullptr) continue;
-    ErrorAt(sink_, key, "unknown key " + Quoted(key.text) + " in " + std::string(section_->name),
+    ErrorAt(sink(), key,
+            absl::StrCat("unknown key ", Quoted(key.text), " in ", ToAbsl(section_->name)),
             HelpForKey(*section_, key.text));
   }
   for (const KeyInfo& row : section_->keys) {
     if (!row.required || Has(row.key)) continue;
     std::string help = std::string(row.key) + ": " + std::string(row.about);
     if (row.key == "version") help = "write version: " + std::to_string(row.max);
-    ErrorAt(sink_, *node_, std::string(section_->name) + " has no '" + std::string(row.key) + "'",
+    ErrorAt(sink(), *node_, absl::StrCat(ToAbsl(section_->name), " has no '", ToAbsl(row.key), "'"),
             std::move(help));
   }
 }
@@ -295,16 +212,58 @@ void MapReader::RefuseForeignKeys(const KindInfo& kind,
   for (const TreeNode& key : node_->keys) {
     if (key.refused || section_->Find(key.text) == nullptr) continue;
     if (has(common, key.text) || has(own, key.text)) continue;
-    ErrorAt(sink_, key, "'" + std::string(kind.word) + "' has no '" + key.text + "'",
-            std::string(kind.word) + " takes " + (own.empty() ? "nothing else" : Joined(own)));
+    ErrorAt(sink(), key, absl::StrCat("'", ToAbsl(kind.word), "' has no '", key.text, "'"),
+            absl::StrCat(ToAbsl(kind.word), " takes ", own.empty() ? "nothing else" : Joined(own)));
   }
 }
 
 const KeyInfo& MapReader::Row(std::string_view key, std::initializer_list<ValueType> types) const {
   const KeyInfo* row = section_->Find(key);
   GOSSAMER_CHECK(row != nullptr);
-  GOSSAMER_CHECK(std::find(types.begin(), types.end(), row->type) != types.end());
+  GOSSAMER_CHECK(types.size() == 0 || std::ranges::contains(types, row->type));
   return *row;
+}
+
+bool MapReader::ReadRow(const KeyInfo& row, DefaultObjectOf type, void* object) {
+  GOSSAMER_CHECK(row.field.default_object == type);
+  read_.push_back(row.key);
+  if (row.field.read(*this, row, object) || !Has(row.key)) return true;
+  rejected_.push_back(row.key);
+  return false;
+}
+
+bool MapReader::ReadRows(std::initializer_list<std::string_view> keys, DefaultObjectOf type,
+                         void* object) {
+  bool good = true;
+  for (const std::string_view key : keys) good &= ReadRow(Row(key), type, object);
+  return good;
+}
+
+bool MapReader::ReadOtherRows(DefaultObjectOf type, void* object) {
+  const std::vector<std::string_view> earlier = read_;
+  bool good = true;
+  for (const KeyInfo& row : section_->keys) {
+    if (!std::ranges::contains(earlier, row.key)) good &= ReadRow(row, type, object);
+  }
+  return good;
+}
+
+bool MapReader::Rejected(std::string_view key) const {
+  GOSSAMER_CHECK(std::ranges::contains(read_, key));
+  return std::ranges::contains(rejected_, key);
+}
+
+std::optional<MapReader> MapReader::Child(std::string_view key) const {
+  const TreeNode* value = Value(key);
+  if (value == nullptr) return std::nullopt;
+  MapReader child(*value, Row(key).child, context_);
+  if (!child.ok()) return std::nullopt;
+  return child;
+}
+
+bool MapReader::ReadChild(std::string_view key, DefaultObjectOf type, void* object) const {
+  std::optional<MapReader> child = Child(key);
+  return child && child->ReadOtherRows(type, object);
 }
 
 const TreeNode& MapReader::KeyNode(std::string_view key) const {
@@ -318,7 +277,7 @@ const TreeNode* MapReader::Value(std::string_view key) const {
   const TreeNode* value = node_->Find(key);
   if (value == nullptr || value->refused) return nullptr;
   if (value->kind == TreeNode::Kind::kNull) {
-    ErrorAt(sink_, *value, "'" + std::string(key) + "' has no value");
+    ErrorAt(sink(), *value, absl::StrCat("'", ToAbsl(key), "' has no value"));
     return nullptr;
   }
   return value;
@@ -330,9 +289,9 @@ const TreeNode* MapReader::Scalar(std::string_view key, bool number) const {
   const bool fits = value->kind == TreeNode::Kind::kScalar && !(number && value->quoted);
   if (!fits) {
     const KeyInfo* row = section_->Find(key);
-    ErrorAt(sink_, *value,
-            std::string(key) + " takes " + std::string(ValueTypeText(row->type)) + ", not " +
-                std::string(KindText(*value)));
+    ErrorAt(sink(), *value,
+            absl::StrCat(ToAbsl(key), " takes ", ToAbsl(ValueTypeText(row->type)), ", not ",
+                         ToAbsl(KindText(*value))));
     return nullptr;
   }
   return value;
@@ -343,8 +302,8 @@ std::vector<const TreeNode*> MapReader::List(std::string_view key) const {
   std::vector<const TreeNode*> items;
   if (value == nullptr) return items;
   if (value->kind != TreeNode::Kind::kList) {
-    ErrorAt(sink_, *value,
-            std::string(key) + " takes a list, not " + std::string(KindText(*value)));
+    ErrorAt(sink(), *value,
+            absl::StrCat(ToAbsl(key), " takes a list, not ", ToAbsl(KindText(*value))));
     return items;
   }
   for (const TreeNode& item : value->items) {
@@ -359,15 +318,15 @@ bool MapReader::Read(std::string_view key, std::string* out) const {
   const TreeNode* value = Scalar(key);
   if (value == nullptr) return false;
   if (value->text.size() > kMaxTextLength) {
-    ErrorAt(sink_, *value,
-            std::string(key) + " is longer than " + std::to_string(kMaxTextLength) + " bytes");
+    ErrorAt(sink(), *value,
+            absl::StrCat(ToAbsl(key), " is longer than ", kMaxTextLength, " bytes"));
     return false;
   }
   std::optional<std::string_view> text = value->text;
   if (row.words != nullptr) text = FindWord(*text, row.words());
   if (!text) {
     ErrorAt(
-        sink_, *value, "unknown " + std::string(key) + " " + Quoted(value->text),
+        sink(), *value, absl::StrCat("unknown ", ToAbsl(key), " ", Quoted(value->text)),
         row.words == LibraryWords ? UnknownLibraryHelp() : NearestHelp(value->text, row.words()));
     return false;
   }
@@ -399,8 +358,8 @@ bool ReadSize(const TreeNode* node, const KeyInfo& row, DiagnosticSink* sink, ui
   const auto max = static_cast<uint64_t>(row.max);
   if (bytes < min || bytes > max) {
     ErrorAt(sink, *node,
-            std::string(row.key) + " " + Quoted(node->text) + " is out of range, expected " +
-                FormatSize(min) + " to " + FormatSize(max));
+            absl::StrCat(ToAbsl(row.key), " ", Quoted(node->text), " is out of range, expected ",
+                         FormatSize(min), " to ", FormatSize(max)));
     return false;
   }
   *out = bytes;
@@ -412,22 +371,21 @@ bool ReadSize(const TreeNode* node, const KeyInfo& row, DiagnosticSink* sink, ui
 bool MapReader::Read(std::string_view key, bool* out) const {
   Row(key, {ValueType::kBoolean});
   const TreeNode* value = Scalar(key);
-  return value != nullptr && Take(ParseBoolean(value->trimmed()), key, *value, sink_, out);
+  return value != nullptr && Take(ParseBoolean(value->trimmed()), key, *value, sink(), out);
 }
 
 bool MapReader::Read(std::string_view key, int64_t* out) const {
   const KeyInfo& row = Row(key, {ValueType::kInteger, ValueType::kHosts});
   const TreeNode* value = Scalar(key);
   int64_t number = 0;
-  if (value == nullptr || !Take(ParseInteger(value->trimmed()), key, *value, sink_, &number))
+  if (value == nullptr || !Take(ParseInteger(value->trimmed()), key, *value, sink(), &number))
     return false;
   if (number < row.min || number > row.max) {
     const std::string range = row.min == row.max
                                   ? std::to_string(row.min)
                                   : std::to_string(row.min) + " to " + std::to_string(row.max);
-    ErrorAt(
-        sink_, *value,
-        std::string(key) + " " + std::to_string(number) + " is out of range, expected " + range);
+    ErrorAt(sink(), *value,
+            absl::StrCat(ToAbsl(key), " ", number, " is out of range, expected ", range));
     return false;
   }
   *out = number;
@@ -438,7 +396,7 @@ bool MapReader::Read(std::string_view key, uint32_t* out) const {
   const KeyInfo& row = Row(key, {ValueType::kInteger, ValueType::kFactor});
   if (row.type == ValueType::kFactor) {
     const TreeNode* value = Scalar(key);
-    return value != nullptr && Take(ParseFactor(value->trimmed()), key, *value, sink_, out);
+    return value != nullptr && Take(ParseFactor(value->trimmed()), key, *value, sink(), out);
   }
   int64_t number = 0;
   if (!Read(key, &number)) return false;
@@ -448,21 +406,21 @@ bool MapReader::Read(std::string_view key, uint32_t* out) const {
 
 bool MapReader::Read(std::string_view key, uint64_t* out) const {
   const KeyInfo& row = Row(key, {ValueType::kSeed, ValueType::kRate, ValueType::kSize});
-  if (row.type == ValueType::kSize) return ReadSize(Scalar(key), row, sink_, out);
+  if (row.type == ValueType::kSize) return ReadSize(Scalar(key), row, sink(), out);
   const bool seed = row.type == ValueType::kSeed;
   const TreeNode* value = Scalar(key);
   if (value == nullptr) return false;
   uint64_t number = 0;
   if (!Take(seed ? ParseUnsigned(value->trimmed()) : ParseRate(value->trimmed()), key, *value,
-            sink_, &number)) {
+            sink(), &number)) {
     return false;
   }
   if (!seed && number == 0) {
-    ErrorAt(sink_, *value, std::string(key) + ": a rate of zero", "remove the key");
+    ErrorAt(sink(), *value, absl::StrCat(ToAbsl(key), ": a rate of zero"), "remove the key");
     return false;
   }
   if (!seed && number < static_cast<uint64_t>(row.min)) {
-    ErrorAt(sink_, *value, std::string(key) + " " + Quoted(value->text) + " is too slow",
+    ErrorAt(sink(), *value, absl::StrCat(ToAbsl(key), " ", Quoted(value->text), " is too slow"),
             "at least " + FormatRate(static_cast<uint64_t>(row.min)));
     return false;
   }
@@ -481,8 +439,8 @@ bool ReadDuration(const TreeNode& node, const KeyInfo& row, DiagnosticSink* sink
   }
   if (!offset && (length.us < row.min || length.us > row.max)) {
     ErrorAt(sink, node,
-            std::string(row.key) + " " + Quoted(node.text) + " is out of range, expected " +
-                FormatDuration(Micros(row.min)) + " to " + FormatDuration(Micros(row.max)));
+            absl::StrCat(ToAbsl(row.key), " ", Quoted(node.text), " is out of range, expected ",
+                         FormatDuration(Micros(row.min)), " to ", FormatDuration(Micros(row.max))));
     return false;
   }
   *out = length;
@@ -496,7 +454,7 @@ bool ReadTimeRange(const TreeNode& list, const KeyInfo& row, DiagnosticSink* sin
     return false;
   }
   if (list.items.size() != 2 || !std::all_of(list.items.begin(), list.items.end(), scalar)) {
-    ErrorAt(sink, list, std::string(row.key) + " takes " + std::string(ValueTypeText(row.type)));
+    ErrorAt(sink, list, absl::StrCat(ToAbsl(row.key), " takes ", ToAbsl(ValueTypeText(row.type))));
     return false;
   }
   TimeRange range;
@@ -504,8 +462,8 @@ bool ReadTimeRange(const TreeNode& list, const KeyInfo& row, DiagnosticSink* sin
   if (!ReadDuration(list.items[1], row, sink, &range.to) || !first) return false;
   if (range.from > range.to) {
     ErrorAt(sink, list.items[0],
-            std::string(row.key) + " falls from " + FormatDuration(range.from) + " to " +
-                FormatDuration(range.to),
+            absl::StrCat(ToAbsl(row.key), " falls from ", FormatDuration(range.from), " to ",
+                         FormatDuration(range.to)),
             "write [from, to]");
     return false;
   }
@@ -518,18 +476,18 @@ bool ReadTimeRange(const TreeNode& list, const KeyInfo& row, DiagnosticSink* sin
 bool MapReader::Read(std::string_view key, Duration* out) const {
   const KeyInfo& row = Row(key, {ValueType::kDuration, ValueType::kOffset, ValueType::kMoment});
   const TreeNode* value = Scalar(key);
-  return value != nullptr && ReadDuration(*value, row, sink_, out);
+  return value != nullptr && ReadDuration(*value, row, sink(), out);
 }
 
 bool MapReader::Read(std::string_view key, TimeRange* out) const {
   const KeyInfo& row = Row(key, {ValueType::kMoments});
   const TreeNode* value = Value(key);
   if (value != nullptr && value->kind == TreeNode::Kind::kList) {
-    return ReadTimeRange(*value, row, sink_, out);
+    return ReadTimeRange(*value, row, sink(), out);
   }
   if (value == nullptr || Scalar(key) == nullptr) return false;
   Duration moment;
-  if (!ReadDuration(*value, row, sink_, &moment)) return false;
+  if (!ReadDuration(*value, row, sink(), &moment)) return false;
   *out = {moment, moment};
   return true;
 }
@@ -537,14 +495,14 @@ bool MapReader::Read(std::string_view key, TimeRange* out) const {
 bool MapReader::Read(std::string_view key, Ppm* out) const {
   Row(key, {ValueType::kShare});
   const TreeNode* value = Scalar(key);
-  return value != nullptr && Take(ParseShare(value->trimmed()), key, *value, sink_, out);
+  return value != nullptr && Take(ParseShare(value->trimmed()), key, *value, sink(), out);
 }
 
 bool MapReader::Read(std::string_view key, LatencySpec* out) const {
   Row(key, {ValueType::kLatency});
   const TreeNode* value = Value(key);
   LatencySpec spec;
-  if (value == nullptr || !ReadLatency(*value, sink_, &spec)) return false;
+  if (value == nullptr || !LoadLatency(*value, sink(), &spec)) return false;
   *out = std::move(spec);
   return true;
 }
@@ -556,10 +514,11 @@ bool MapReader::Read(std::string_view key, std::vector<int64_t>* out) const {
   std::vector<int64_t> numbers;
   bool good = true;
   if (value->kind == TreeNode::Kind::kList) {
-    for (const TreeNode& item : value->items) good &= ReadRange(item, row, sink_, &numbers);
-    if (value->items.empty()) ErrorAt(sink_, *value, std::string(key) + " is an empty list");
+    for (const TreeNode& item : value->items) good &= ReadRange(item, row, sink(), &numbers);
+    if (value->items.empty())
+      ErrorAt(sink(), *value, absl::StrCat(ToAbsl(key), " is an empty list"));
   } else {
-    good = ReadRange(*value, row, sink_, &numbers);
+    good = ReadRange(*value, row, sink(), &numbers);
   }
   if (!good || numbers.empty()) return false;
   std::sort(numbers.begin(), numbers.end());
@@ -575,13 +534,37 @@ bool MapReader::Read(std::string_view key, std::vector<std::string>* out) const 
   std::vector<std::string> names;
   bool good = true;
   if (value->kind == TreeNode::Kind::kList) {
-    for (const TreeNode& item : value->items) good &= ReadName(item, row, sink_, &names);
+    for (const TreeNode& item : value->items) good &= ReadName(item, row, sink(), &names);
   } else {
-    good = ReadName(*value, row, sink_, &names);
+    good = ReadName(*value, row, sink(), &names);
   }
   if (!good) return false;
   *out = std::move(names);
   return true;
+}
+
+bool MapReader::Read(std::string_view key, std::map<std::string, std::string>* out) const {
+  const KeyInfo& row = Row(key, {ValueType::kConfig, ValueType::kDirectives});
+  const TreeNode* value = Value(key);
+  if (value == nullptr) return false;
+  if (row.type == ValueType::kConfig) {
+    LoadConfig(*value, section_ == &kTimelineItemSection, sink(), out, context_->settings);
+  } else {
+    LoadDirectives(*value, sink(), out, context_->settings);
+  }
+  return true;
+}
+
+bool MapReader::Read(std::string_view key, Target* out) const {
+  const TreeNode* value = Value(key);
+  return value != nullptr && LoadTarget(*value, context_, out);
+}
+
+std::optional<size_t> MapReader::WordIndex(std::string_view key) const {
+  std::string word;
+  if (!Read(key, &word)) return std::nullopt;
+  const std::vector<std::string_view> words = Row(key).words();
+  return static_cast<size_t>(std::ranges::find(words, word) - words.begin());
 }
 
 }  // namespace gossamer::sim

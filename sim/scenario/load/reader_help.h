@@ -8,7 +8,7 @@
 #include <string>
 #include <string_view>
 
-#include "sim/scenario/schema/schema_table.h"
+#include "sim/scenario/load/keys.h"
 
 namespace gossamer::sim {
 

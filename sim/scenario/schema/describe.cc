@@ -4,6 +4,9 @@
 #include <string_view>
 #include <vector>
 
+#include "absl/strings/str_cat.h"
+#include "core/base/enum_names.h"
+#include "core/base/strings.h"
 #include "core/base/words.h"
 #include "sim/scenario/expect/expectations.h"
 #include "sim/scenario/schema/schema_table.h"
@@ -73,9 +76,8 @@ std::vector<std::string> PodParameters(const PodSpec& pod) {
 }
 
 std::string DamageText(const FileDamage& damage) {
-  const SectionInfo& section = SchemaSection(Section::kTimelineItem);
-  return std::string(section.Find("damage")->words()[static_cast<size_t>(damage.kind)]) + " " +
-         std::string(section.Find("file")->words()[static_cast<size_t>(damage.files)]);
+  return absl::StrCat(ToAbsl(NameOf(damage.kind)), " ",
+                      ToAbsl(DamagedFileWords()[static_cast<size_t>(damage.files)]));
 }
 
 std::string Parameters(const TimelineItem& item) {
@@ -195,10 +197,7 @@ std::string Describe(const TimelineItem& item) {
   }
   out += Parameters(item);
   if (item.length) out += " for " + FormatDuration(*item.length);
-  if (item.until) {
-    const auto words = SchemaSection(Section::kTimelineItem).Find("until")->words();
-    out += " until " + std::string(words[static_cast<size_t>(*item.until)]);
-  }
+  if (item.until) absl::StrAppend(&out, " until ", ToAbsl(NameOf(*item.until)));
   if (item.when.empty()) return out;
   if (item.delay.us > 0) return out + ", " + FormatDuration(item.delay) + " after " + item.when;
   return out + ", on " + item.when;

@@ -4,6 +4,7 @@
 #include <string_view>
 #include <vector>
 
+#include "core/base/enum_names.h"
 #include "core/base/strings.h"
 #include "sim/scenario/schema/schema_table.h"
 #include "sim/scenario/types/scenario.h"
@@ -85,7 +86,7 @@ constexpr KindInfo kActions[] = {
      .optional = "mode timeout",
      .modes = "heal recreate apply retire recover pods upgrade"},
 };
-static_assert(std::size(kActions) == static_cast<size_t>(ActionKind::kReconcile) + 1);
+static_assert(std::size(kActions) == kCount<ActionKind>);
 
 constexpr KindInfo kExpects[] = {
     {.word = "state",
@@ -103,7 +104,7 @@ constexpr KindInfo kExpects[] = {
               "least one",
      .optional = "never min max"},
 };
-static_assert(std::size(kExpects) == static_cast<size_t>(ExpectKind::kOutput) + 1);
+static_assert(std::size(kExpects) == kCount<ExpectKind>);
 
 }  // namespace
 

@@ -1,9 +1,6 @@
-// The schema table holds every key of the scenario language with its type, section, range, default
-// and meaning.
-//
-// It is the one home of the language's words. The loader takes unknown-key errors, types, ranges
-// and word lists from here; the editor's JSON Schema, the lists of the command line and the
-// reference come from it. SOURCE: tools/manual/simulator/scenarios.md. Thread safety: constants.
+// The types of values in the scenario language, its kinds of timeline items and expectations, and
+// what its words mean. The keys are in sim/scenario/load/keys.h. SOURCE:
+// tools/manual/simulator/scenarios.md. Thread safety: constants.
 #ifndef GOSSAMER_SIM_SCENARIO_SCHEMA_SCHEMA_TABLE_H_
 #define GOSSAMER_SIM_SCENARIO_SCHEMA_SCHEMA_TABLE_H_
 
@@ -22,6 +19,7 @@ namespace gossamer::sim {
 inline constexpr int64_t kScenarioVersion = 1;  // the first one
 inline constexpr int64_t kLatestScenarioVersion = 2;
 inline constexpr int64_t kMaxScenarioNodes = 16384;
+inline constexpr int64_t kMaxDataBytes = 10'000'000'000'000;
 
 enum class ValueType : uint8_t {
   kText,           // any text
@@ -59,58 +57,6 @@ enum class ValueType : uint8_t {
 // 15s".
 std::string_view ValueTypeText(ValueType type);
 
-enum class Section : uint8_t {
-  kNone,
-  kScenario,
-  kRules,
-  kCpu,
-  kCluster,
-  kStart,
-  kNodeOverride,
-  kNetwork,
-  kBetweenZones,
-  kDisk,
-  kReplication,
-  kData,
-  kWorkload,
-  kMixed,
-  kTimelineItem,
-  kTarget,
-  kExpectation,
-  kApp,
-  kHttp,
-  kSentinel,
-  kSentinelConfig,
-  kStandalone,
-  kEndpoint,
-};
-inline constexpr size_t kSectionCount = static_cast<size_t>(Section::kEndpoint) + 1;
-
-using WordList = std::vector<std::string_view> (*)();
-
-struct KeyInfo {
-  std::string_view key;
-  ValueType type = ValueType::kText;
-  std::string_view about;
-  bool required = false;
-  std::string_view default_text = "";  // as one would write it; empty: none
-  Section child = Section::kNone;
-  WordList words = nullptr;
-  int64_t min = 0;
-  int64_t max = INT64_MAX;
-};
-
-struct SectionInfo {
-  std::string_view name;  // "timeline item"
-  std::string_view about;
-  std::span<const KeyInfo> keys;
-
-  // Returns the key's row, or null.
-  const KeyInfo* Find(std::string_view key) const;
-  std::vector<std::string_view> KeyNames() const;
-};
-const SectionInfo& SchemaSection(Section section);
-
 // KindInfo says what a timeline item or an expectation of one kind takes, beside `at` and the key
 // that names the kind.
 struct KindInfo {
@@ -134,9 +80,14 @@ inline std::string_view FaultName(FaultKind kind) {
 inline std::string_view ActionName(ActionKind kind) {
   return ActionKinds()[static_cast<size_t>(kind)].word;
 }
-inline std::string_view WordOf(const TimelineItem& item) {
-  return item.is_fault ? FaultName(item.fault) : ActionName(item.action);
+inline const KindInfo& KindOf(const TimelineItem& item) {
+  return item.is_fault ? FaultKinds()[static_cast<size_t>(item.fault)]
+                       : ActionKinds()[static_cast<size_t>(item.action)];
 }
+inline std::string_view WordOf(const TimelineItem& item) { return KindOf(item).word; }
+
+// Returns the words of FileDamage::Files, in its order.
+std::vector<std::string_view> DamagedFileWords();
 
 // Says in a few words what `word` means as a value of `key` ("role", "fault", "event", ...). It is
 // empty for words that speak for themselves.

@@ -8,6 +8,7 @@
 #include <string_view>
 #include <utility>
 
+#include "core/base/enum_names.h"
 #include "core/cluster/settings/bugs.h"
 #include "core/cluster/settings/config_options.h"
 #include "core/cluster/state/event.h"
@@ -312,8 +313,13 @@ std::string_view ValueTypeText(ValueType type) {
       "a number, a list of names, or a map {worker-1: [10.0.0.1:6379, 10.0.0.2:6379]}",
       "a size with its unit, such as 4GB or 256MiB",
       "a text or a list of texts"};
-  static_assert(std::size(kTexts) == static_cast<size_t>(ValueType::kTexts) + 1);
+  static_assert(std::size(kTexts) == kCount<ValueType>);
   return kTexts[static_cast<size_t>(type)];
+}
+
+std::vector<std::string_view> DamagedFileWords() {
+  return {"all", "data",       "aof",       "aof-base",       "aof-manifest",
+          "rdb", "nodes.conf", "sync.conf", "nodes.conf.mode"};
 }
 
 std::string_view WordAbout(std::string_view key, std::string_view word) {

@@ -15,6 +15,7 @@
 #include <utility>
 #include <vector>
 
+#include "core/base/enum_names.h"
 #include "core/base/time.h"
 #include "core/cluster/settings/bugs.h"
 #include "core/cluster/settings/options.h"
@@ -100,7 +101,7 @@ enum class FaultKind : uint8_t {
   kFileDamage,
 };
 // Each kind has a row in the fault table (sim/scenario/schema/fault_table.h).
-inline constexpr size_t kFaultKinds = static_cast<size_t>(FaultKind::kFileDamage) + 1;
+inline constexpr size_t kFaultKinds = kCount<FaultKind>;
 enum class ActionKind : uint8_t {
   kRestart,
   kFailover,
@@ -348,7 +349,7 @@ struct DataSpec {
 };
 
 // A ClientPolicy is what a client library does when something goes wrong.
-// The keys of sim/scenario/schema/schema_workload.h describe the fields.
+// The keys of sim/scenario/load/load_workload.cc describe the fields.
 struct ClientPolicy {
   enum class OnClusterDown : uint8_t { kRefresh, kRetry, kFail };
   enum class RetryTarget : uint8_t { kOwner, kAnyPrimary, kSameNode, kAnyConnected };
@@ -403,7 +404,7 @@ struct MixedSpec {
   int64_t clients = 3;
   int64_t rate = 100;                 // pipelines a second, of all clients together
   int64_t tags = 3;                   // hash tags, each with one or two keys of every data type
-  std::vector<std::string> commands;  // of CommandFamilyWords(); empty: all
+  std::vector<std::string> commands;  // names of families; empty: all
   // The rest needs real programs.
   int64_t databases = 1;
   int64_t subscribers = 0;
@@ -540,7 +541,7 @@ struct Scenario {
   std::shared_ptr<const NodesConf> layout;
   int64_t layout_nodes = 0;
   std::vector<NodeOverride> overrides;
-  LatencySpec latency;  // one way, within a zone
+  LatencySpec latency = {.quantiles = {{500'000, Micros(300)}}};  // one way, within a zone
   std::optional<LatencySpec> between_zones;
   Ppm loss;
   uint64_t bandwidth_bytes_per_s = 0;  // per node, 0: unlimited
@@ -555,8 +556,8 @@ struct Scenario {
   std::vector<Expectation> expect;     // includes the defaults of its version
 
   std::optional<AppSpec> app = std::nullopt;  // only beside a workload, which may have no clients
-  int64_t version = 1;                        // of the language
-  Duration thread_delay = {};                 // the longest; only for real programs
+  bool has_default_limits = false;  // on harm (default_limits.h); a file asks with `version: 2`
+  Duration thread_delay = {};       // the longest; only for real programs
   // An application's connects to a lost machine or a vacant address fail with EHOSTUNREACH.
   bool unreachable_vanished = false;
   std::optional<GroupSpec> group = std::nullopt;  // in place of a cluster; see MakeGroup

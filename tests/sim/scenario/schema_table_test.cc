@@ -8,6 +8,7 @@
 #include <string_view>
 #include <vector>
 
+#include "sim/scenario/load/keys.h"
 #include "sim/scenario/load/loader.h"
 #include "sim/scenario/types/diagnostics.h"
 #include "sim/scenario/types/units.h"
@@ -34,11 +35,11 @@ TEST(SchemaTableTest, RowsAreComplete) {
       const bool has_words = row.type == ValueType::kWord || row.type == ValueType::kWordOrSection;
       EXPECT_TRUE(row.words != nullptr ? has_words || row.type == ValueType::kNames : !has_words);
       EXPECT_TRUE(!has_words || !row.words().empty());
-      if (has_words && !row.default_text.empty()) {
+      if (has_words && !row.DefaultText().empty()) {
         const std::vector<std::string_view> words = row.words();
-        EXPECT_NE(std::find(words.begin(), words.end(), row.default_text), words.end());
+        EXPECT_NE(std::find(words.begin(), words.end(), row.DefaultText()), words.end());
       }
-      EXPECT_FALSE(row.required && !row.default_text.empty());
+      EXPECT_FALSE(row.required && !row.DefaultText().empty());
     }
   }
 }
@@ -67,28 +68,28 @@ TEST(SchemaTableTest, EverySectionIsReachable) {
 TEST(SchemaTableTest, DefaultsAreValuesOfTheirType) {
   for (size_t i = 1; i < kSectionCount; ++i) {
     for (const KeyInfo& row : SchemaSection(AllSections(i)).keys) {
-      if (row.default_text.empty()) continue;
+      if (row.DefaultText().empty()) continue;
       SCOPED_TRACE(row.key);
       switch (row.type) {
         case ValueType::kDuration:
         case ValueType::kLatency:
-          EXPECT_TRUE(ParseDuration(row.default_text).ok());
+          EXPECT_TRUE(ParseDuration(row.DefaultText()).ok());
           break;
         case ValueType::kShare:
-          EXPECT_TRUE(ParseShare(row.default_text).ok());
+          EXPECT_TRUE(ParseShare(row.DefaultText()).ok());
           break;
         case ValueType::kInteger:
         case ValueType::kSeed:
-          EXPECT_TRUE(ParseInteger(row.default_text).ok());
+          EXPECT_TRUE(ParseInteger(row.DefaultText()).ok());
           break;
         case ValueType::kBoolean:
-          EXPECT_TRUE(ParseBoolean(row.default_text).ok());
+          EXPECT_TRUE(ParseBoolean(row.DefaultText()).ok());
           break;
         case ValueType::kSize:
-          EXPECT_TRUE(ParseSize(row.default_text).ok());
+          EXPECT_TRUE(ParseSize(row.DefaultText()).ok());
           break;
         case ValueType::kFactor:
-          EXPECT_TRUE(ParseFactor(row.default_text).ok());
+          EXPECT_TRUE(ParseFactor(row.DefaultText()).ok());
           break;
         default:
           EXPECT_NE(row.words, nullptr);

@@ -11,7 +11,7 @@
 #include "core/cluster/settings/config_options.h"
 #include "sim/inventory/describe/cluster_address.h"
 #include "sim/inventory/describe/node_report.h"
-#include "sim/scenario/schema/schema_data.h"
+#include "sim/scenario/schema/schema_table.h"
 #include "sim/scenario/types/releases.h"
 #include "sim/scenario/types/units.h"
 #include "tools/gossamer_sim/cli/shared_options.h"

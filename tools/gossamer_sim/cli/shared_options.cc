@@ -9,7 +9,7 @@
 #include "core/base/strings.h"
 #include "core/base/words.h"
 #include "core/cluster/settings/bugs.h"
-#include "sim/scenario/schema/schema_table.h"
+#include "sim/scenario/load/keys.h"
 #include "sim/scenario/types/releases.h"
 
 namespace gossamer::tool {

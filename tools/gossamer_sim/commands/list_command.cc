@@ -14,6 +14,7 @@
 #include "core/cluster/settings/config_options.h"
 #include "sim/scenario/expect/expectations.h"
 #include "sim/scenario/generate/reference.h"
+#include "sim/scenario/load/keys.h"
 #include "sim/scenario/schema/schema_table.h"
 #include "sim/scenario/types/moment_names.h"
 #include "sim/scenario/types/releases.h"

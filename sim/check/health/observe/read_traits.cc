@@ -9,11 +9,12 @@
 
 #include "absl/strings/str_cat.h"
 #include "core/base/integer_text.h"
+#include "core/base/strings.h"
 #include "core/base/words.h"
 #include "sim/inventory/describe/cluster_address.h"
 #include "sim/inventory/describe/node_contents.h"
 #include "sim/inventory/describe/node_values.h"
-#include "sim/scenario/schema/schema_data.h"
+#include "sim/scenario/schema/schema_table.h"
 
 namespace gossamer::sim::audit {
 namespace {
