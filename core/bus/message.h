@@ -39,7 +39,7 @@ struct Header {
   Epoch config_epoch;
   int64_t repl_offset = 0;
   SlotSetRef slots;  // never null in a built message
-  // Both are zero without signal_bit::kLeases, and from release 402731e.
+  // Both are zero without signal_bit::kLeases.
   uint32_t lease_ms = 0;
   uint8_t status = 0;
   // Both are empty without status_bit::kFences. On the wire, the fences follow the body.

@@ -1,7 +1,6 @@
 #include "core/reconcile/step_run.h"
 
 #include <algorithm>
-#include <array>
 
 #include "core/base/strings.h"
 
@@ -16,11 +15,7 @@ constexpr int64_t kOptionalAttempts = 3;
 
 // The values may ask for a single copy or a small cluster. SOURCE: tools/manual/server/cluster.md.
 bool IsWantedRisk(std::string_view reason) {
-  // Release 0.5.0 has no codes, and its wording can no longer change.
-  const std::array endings = {"[single-copy]", "[few-nodes]",
-                              "its primary would have the only copy",
-                              "needs three nodes for a failover"};
-  return std::ranges::any_of(endings, [reason](const char* end) { return reason.ends_with(end); });
+  return reason.ends_with("[single-copy]") || reason.ends_with("[few-nodes]");
 }
 
 bool IsHarmless(const Command& command, const std::string& error) {

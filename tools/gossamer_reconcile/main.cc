@@ -144,7 +144,6 @@ int Main(std::span<const std::string> arguments) {
     return 0;
   }
   Settings settings;
-  // Releases up to 0.5.0 reject the option, so their job restarts no pod either.
   if (arguments.size() > 1 && arguments.back().starts_with(kNeedsVersion)) {
     const std::string needed = arguments.back().substr(kNeedsVersion.size());
     settings.Require(NumbersOf(GOSSAMER_VERSION) >= NumbersOf(needed),

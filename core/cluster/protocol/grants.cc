@@ -189,7 +189,7 @@ void VoteAgainst(Turn& t, NodeKey primary, const Header& request, Header* vote) 
   if (!binding || !SupportsFences(s, primary)) {
     s.peers.SetMoment(primary, Moment::kVoted, t.ms);
   }
-  // A candidate of release 402731e takes the number for a part of its own lease.
+  // The number is what is left, in 255ths of `whole_ms`.
   const int64_t whole_ms = std::max(left_ms, LeaseMs(t.s));
   vote->lease_ms = static_cast<uint32_t>(whole_ms);
   vote->mflags[signal_byte::kNumber] =

@@ -295,7 +295,7 @@ void BecomeReplicaOf(Turn& t, NodeKey primary, bool close_slots, bool full_sync)
   ForgetVoteAgainst(s, s.myself);
   s.leases.primary_lease_ms = 0;
   s.leases.primary_may_wait = true;
-  // FORCE, TAKEOVER and release 402731e give a first lease that no voter counts as a grant.
+  // FORCE and TAKEOVER give a first lease that no voter counts as a grant.
   if (s.rules.leases) s.leases.granted_unasked = t.ms;
   t.Event({.type = EventType::kBecameReplica, .subject = primary, .other = old});
 }

@@ -141,7 +141,7 @@ void CheckClaims(Turn& t, Ticket failed) {
   }
 }
 
-// False for Valkey, Redis and release 0.3.0. They set no fence in an election, and ignore an
+// False for Valkey and Redis. They set no fence in an election, and ignore an
 // MFSTART from their primary.
 bool HasCurrentRules(const State& s, NodeKey replica) {
   return s.peers.KnowsLeases(replica) && SupportsFences(s, replica);

@@ -169,7 +169,7 @@ void RestoreSuccession(Turn& t, const SavedLeases& saved) {
   if (t.s.i_am_voting() && HasOwnFence(t.s, epoch) && !IsFenced(t.s, t.s.myself))
     t.s.election.epoch = epoch;
   if (saved.wait_ms > 0 || saved.provisional) return Reopen(t, saved.wait_ms, saved.provisional);
-  // Valkey and earlier releases save neither a wait nor a fence.
+  // The files of Valkey, and of releases up to 0.3.0, have neither a wait nor a fence.
   if (!HasOwnFence(t.s) || t.s.rules.bugs.Has(Bug::kRestartReopensSuccession)) RestoreSuccession(t);
 }
 

@@ -162,7 +162,7 @@ struct PopOptions {
 std::optional<PopOptions> ReadPopOptions(Call& call, std::string_view first, std::string_view last,
                                          size_t at = 1);
 // Replies with the name of the first key that has elements and with what pop(&value) takes of it,
-// and logs it as `command`, which older releases know, too. `pop` returns how many it took.
+// and logs it as `command`, which every replica knows. `pop` returns how many it took.
 template <class Value, class Pop>
 void PopFromFirst(Call& call, std::string_view command, Pop pop) {
   for (const Key& key : call.keys) {

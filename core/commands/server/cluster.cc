@@ -243,7 +243,7 @@ void Cluster(Call& call) {
   call.reply.Raw(view.reply);
 }
 
-// CLUSTER FLUSHSLOT slot [ASYNC|SYNC]. Replicas of older releases do not know it, so they are told
+// CLUSTER FLUSHSLOT slot [ASYNC|SYNC]. Replicas before Valkey 9.0 do not know it, so they are told
 // of each key.
 void FlushSlots(Call& call, const SlotSet& slots) {
   call.data.migrations.OnFlush(slots);

@@ -94,7 +94,7 @@ struct Payload final : RdbSink {
     absl::Status added = OnPart(database, key, value_type, elements, facts);
     ++values;
     if (!added.ok() || type == ValueType::kList) return added;
-    // A primary of an older release may have taken it.
+    // The log of an older release may have duplicates.
     const bool distinct =
         call.session.replays() || CountElements(type, *collection) == elements.size();
     return distinct ? absl::OkStatus() : absl::DataLossError("a duplicate element");

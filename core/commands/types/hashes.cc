@@ -58,7 +58,7 @@ void HDel(Call& call) {
   if (names.empty()) return;
   HashKey hash(call, call.keys[0]);
   if (!hash.ok()) return;
-  // Replicas of older releases know HDEL.
+  // Not every replica knows HGETDEL.
   std::vector<std::string_view> removed;
   if (gets || hash.expires()) removed = {"HDEL", hash.name()};
   if (gets) call.reply.Array(names.size());

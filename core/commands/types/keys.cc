@@ -126,7 +126,7 @@ void Copy(Call& call) {
   call.reply.Integer(1);
 }
 
-// Replicas of older releases do not know REPLACE, so they delete the other key first.
+// Not every replica knows REPLACE, so they delete the other key first.
 void LogReplacingMove(Call& call, DatabaseId target, bool replaces) {
   call.data.log.BeginTransaction();
   if (replaces) {

@@ -146,7 +146,7 @@ void Set(Call& call) {
   const bool keep = options.expiry.kind == ExpiryOption::Kind::kKeep;
   if (keep && old != nullptr) expiry = old->expiry();
   SetValue(call, old, call.words[2], expiry, keep);
-  // Replicas of older releases know neither IFEQ nor IFNE.
+  // Not every replica knows IFEQ and IFNE.
   if (options.compared && !expiry.exists()) LogAs(call, {"SET", call.words[1], call.words[2]});
   if (!options.get) call.reply.Simple("OK");
 }

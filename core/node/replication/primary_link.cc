@@ -285,7 +285,7 @@ Loss PrimaryLink::LossBy(const ReplicationPosition& snapshot) const {
     return {.cause = kLacks, .fork = fork};
   if (IsSameHistory(data_.log.id(), snapshot.id)) {
     if (snapshot.offset < data_.log.last_write_end()) return {.cause = kLacks};
-    // Otherwise each full sync from an earlier release would leave a file.
+    // Otherwise each full sync from a primary that tells no lineage would leave a file.
     if (!told) return {.fork = data_.log.end()};
   }
   return {Loss::Kind::kPossible, "The primary's data may not include all of those of this node"};

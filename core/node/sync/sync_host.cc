@@ -514,7 +514,6 @@ void SyncHost::TakeAnswers() {
     if (const std::optional<sync_replication::Answer> answer = contact.link->TakeAnswer()) {
       participant_.OnAnswer(node, contact.question, *answer);
       contact.clock_offset_ms.reset();
-      // The hint is absent, and so far behind, on release 0.3.0.
       const auto unix_ms = static_cast<int64_t>(std::min<uint64_t>(answer->unix_ms, INT64_MAX / 2));
       if (answer->copy != 0) contact.clock_offset_ms = unix_ms - data_.now.mono.us / 1000 - 1;
     }

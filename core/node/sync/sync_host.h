@@ -116,7 +116,6 @@ class SyncHost final : private sync_replication::Participant::Host, private Prim
     uint64_t write = 0;  // as StateWriter counts them
     uint64_t client = 0;
     sync_replication::Answer answer;
-    sync_replication::Version version = {};
   };
 
   // The state of ConfirmPause's wait for held replies to be sent.

@@ -39,13 +39,8 @@ void SyncLink::OnConnected() {
                      : WireCommand({"AUTH", user, config_.primary_auth}));
 }
 
-void SyncLink::Send(sync_replication::Request request) {
+void SyncLink::Send(const sync_replication::Request& request) {
   GOSSAMER_CHECK(!asking_);
-  if (version_) {
-    request.version = *version_;
-  } else {
-    first_request_ = request;
-  }
   asking_ = true;
   waiting_since_ = now_;
   Write(WireCommand({"REPLCONF", "SYNC", node_, RequestText(request)}));
@@ -87,12 +82,6 @@ void SyncLink::OnLine(std::string_view line) {
     failure_ = loading ? Failure::kLoading : Failure::kBusy;
     return;
   }
-  // Release 0.3.0 knows only version 1.
-  if (asking_ && !version_ && line.starts_with("-ERR Invalid sync request")) {
-    version_ = sync_replication::Version::kV1;
-    asking_ = false;
-    return Send(*first_request_);
-  }
   if (!line.starts_with('+')) {
     const bool denied =
         authenticating_ || line.starts_with("-NOAUTH") || line.starts_with("-NOPERM");
@@ -109,7 +98,6 @@ void SyncLink::OnLine(std::string_view line) {
     return Refuse("its reply is invalid: " + std::string(answer.status().message()));
   answer_ = *std::move(answer);
   pause_ = {};
-  version_ = version_.value_or(sync_replication::Version::kV2);
   problem_.clear();
   logged_problem_.clear();
 }
@@ -125,7 +113,6 @@ void SyncLink::Refuse(const std::string& why) {
 
 void SyncLink::OnLost(const std::string& why) {
   if (!why.empty()) problem_ = "node " + AddressText(host_, port_) + " does not answer: " + why;
-  version_.reset();
   link_->Close();
   out_.clear();
   in_.clear();

@@ -29,7 +29,7 @@ class SyncLink final : private OutboundLink::Owner {
   bool established() const { return link_->established(); }
   bool ready() const { return established() && !asking_; }
   // REQUIRES: ready().
-  void Send(sync_replication::Request request);
+  void Send(const sync_replication::Request& request);
 
   // Returns the answer to the last request once it has come. A lost connection brings none.
   std::optional<sync_replication::Answer> TakeAnswer();
@@ -64,9 +64,6 @@ class SyncLink final : private OutboundLink::Owner {
   Instant next_attempt_;
   Duration pause_;  // the reconnect backoff after the next attempt
   std::optional<sync_replication::Failure> failure_;
-  // The protocol version that the peer understands, once it has answered on this connection.
-  std::optional<sync_replication::Version> version_;
-  std::optional<sync_replication::Request> first_request_;  // to be repeated in version 1
   std::string logged_problem_;
   std::string problem_;
   std::optional<sync_replication::Answer> answer_;

@@ -56,18 +56,16 @@ void SyncHost::OnRequest(Call& call) {
   }
   if (request->shard == participant_.store().state().shard ||
       writer_.ended() == writer_.requested()) {
-    return call.reply.Simple(AnswerText(answer, request->version));
+    return call.reply.Simple(AnswerText(answer));
   }
   std::erase_if(held_answers_, [this](const HeldAnswer& held) {
     return parts_.clients->Find(held.client) == nullptr;
   });
-  held_answers_.push_back({writer_.requested(), call.session.id, answer, request->version});
+  held_answers_.push_back({writer_.requested(), call.session.id, answer});
 }
 
 void SyncHost::OnHeartbeat(const sync_replication::Request& request) {
   if (request.term != followed_term_) return;
-  // Release 0.3.0 never says what is committed.
-  if (request.version == sync_replication::Version::kV1) uncommitted_from_ = INT64_MAX;
   // After a partition a new connection is up sooner than TCP retransmits on the old one. A primary
   // that prepares a full sync sends an empty line every second.
   constexpr Duration kSilence = Seconds(2);
@@ -168,8 +166,7 @@ void SyncHost::OnWriteEnded(bool saved) {
     if (held.write > writer_.ended()) return false;
     if (Connection* const client = parts_.clients->Find(held.client)) {
       // An answer without a seat counts for nothing.
-      const std::string text =
-          AnswerText(saved ? held.answer : sync_replication::Answer{}, held.version);
+      const std::string text = AnswerText(saved ? held.answer : sync_replication::Answer{});
       parts_.clients->Push(&client->session(), "+" + text + "\r\n");
     }
     return true;

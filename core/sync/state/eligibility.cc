@@ -51,7 +51,7 @@ const NodeView* BestLog(const ShardFacts& facts) {
   LogPosition best_log = facts.log;
   for (const NodeView& node : facts.view.nodes) {
     const Answer* const answer = facts.peers.AnswerOf(node.id);
-    if (answer == nullptr || !answer->copyable) continue;
+    if (answer == nullptr) continue;
     // The terms of this record would stay below that of a later generation.
     if (NextGeneration(answer->data_term) > NextGeneration(record.term)) continue;
     const LogPosition log = LogOf(*answer);

@@ -93,11 +93,10 @@ absl::Status ReadLastRecord(Fields* fields, std::optional<Record>* record) {
 }  // namespace
 
 std::string RequestText(const Request& request) {
-  std::string text = (request.version == Version::kV1 ? "v1=" : "v2=") +
-                     std::string(NameOf(request.kind)) + " about=" + request.shard +
+  std::string text = "v2=" + std::string(NameOf(request.kind)) + " about=" + request.shard +
                      " in-term=" + std::to_string(request.term);
   if (!request.suspect.empty()) text += " suspect=" + request.suspect;
-  if (request.version != Version::kV1) text += NumberHintsText(request, kRequestHints);
+  text += NumberHintsText(request, kRequestHints);
   if (request.record) text += " " + RecordText(*request.record);
   return text;
 }
@@ -109,9 +108,7 @@ absl::StatusOr<Request> ParseRequest(std::string_view text) {
   if (text.size() > kMaxBytes) return absl::InvalidArgumentError("expected at most 1 MiB");
   Fields fields(text);
   Request request;
-  const bool v2 = fields.Has("v2");
-  request.version = v2 ? Version::kV2 : Version::kV1;
-  request.kind = fields.Choice<Request::Kind>(v2 ? "v2" : "v1");
+  request.kind = fields.Choice<Request::Kind>("v2");
   request.shard = fields.Name("about");
   request.term = fields.Number("in-term", kMaxTerm);
   if (request.kind == kSuspect) request.suspect = fields.Name("suspect");
@@ -130,7 +127,7 @@ absl::StatusOr<Request> ParseRequest(std::string_view text) {
   return request;
 }
 
-std::string AnswerText(const Answer& answer, Version version) {
+std::string AnswerText(const Answer& answer) {
   std::string text =
       "seat=" + std::to_string(answer.seat) + " copy=" + std::to_string(answer.copy) +
       " offset=" + std::to_string(answer.offset) + " in-term=" + std::to_string(answer.term) +
@@ -140,7 +137,7 @@ std::string AnswerText(const Answer& answer, Version version) {
       " eligible=" + (answer.eligible ? "1" : "0") +
       " needs-successor=" + (answer.needs_successor ? "1" : "0");
   if (answer.no_failover) text += " no-failover=1";
-  if (version != Version::kV1) text += HintsText(answer);
+  text += HintsText(answer);
   if (answer.newer_record) text += " " + RecordText(*answer.newer_record);
   return text;
 }

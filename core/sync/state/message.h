@@ -19,13 +19,10 @@ namespace gossamer::sync_replication {
 // read without a lease only takes one more round trip, whereas a failover has to wait for it.
 inline constexpr Duration kLease = Millis(150);
 
-// Version 2 adds hints: optional fields that a receiver may skip, since their absence is always
-// safe.
-enum class Version : uint8_t { kV1, kV2 };
-
 // The most bytes of a log in one answer.
 inline constexpr size_t kMaxTailBytes = size_t{1} << 20;
 
+// A hint is an optional field that a receiver may skip, since its absence is always safe.
 struct Request {
   enum class Kind : uint8_t {
     kQuery,     // asks for a newer record
@@ -42,7 +39,6 @@ struct Request {
   std::string suspect = {};
   // The sender's. Only kQuery and kLead may come without one.
   std::optional<Record> record = {};
-  Version version = Version::kV2;
   uint64_t committed = 0;  // a hint with kLead: an offset that all in-sync copies have
   uint64_t stalled = 0;    // a hint with kLead: 1 if the sender can commit nothing
   // Hints with kVote. They ask a copy for what its log has beyond that offset of that stream.
@@ -94,7 +90,7 @@ struct Answer {
   // Instead of a tail: the replication ID of its log, which continues the requested stream.
   std::string later_id = {};
   bool owner = false;     // it has no record, and is a primary of the shard with slots
-  bool copyable = false;  // it serves its log to a candidate, unlike releases up to 0.5.0
+  bool copyable = false;  // only sent: release 0.6.0 copies no log from a member without it
   bool copying = false;   // it is a candidate that takes another member's log by a full sync
   std::string data_primary = {};  // the primary of `data_term`
 };
@@ -102,7 +98,7 @@ struct Answer {
 // The texts are single lines. InvalidArgument names the field that is wrong.
 std::string RequestText(const Request& request);
 absl::StatusOr<Request> ParseRequest(std::string_view text);
-std::string AnswerText(const Answer& answer, Version version = Version::kV2);
+std::string AnswerText(const Answer& answer);
 absl::StatusOr<Answer> ParseAnswer(std::string_view text);
 
 }  // namespace gossamer::sync_replication

@@ -96,7 +96,7 @@ bool Proves(const CopyProof& proof, const LoadedFiles& loaded) {
 }
 
 std::string StateText(const StoredState& state) {
-  // Release 0.3.0 reads only format 1, which has no own-seat.
+  // Only format 2 has own-seat.
   const bool own_seats =
       std::ranges::any_of(state.entries, [](const auto& one) { return one.second.seat != 0; });
   std::string text =

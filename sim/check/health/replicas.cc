@@ -297,14 +297,12 @@ void CheckPrimariesOfReplicas(Diagnosis& d) {
   d.AddForNodes(std::move(chained));
 }
 
-// True for a replica of a synchronous shard that runs Valkey, Redis or a release without that mode.
+// True for a replica of a synchronous shard that runs Valkey or Redis.
 bool LacksSyncMode(const Diagnosis& d, const ObservedNode& node) {
   using enum ServerVersion::Product;
   const ServerVersion::Product product = node.traits.version.product;
-  // Release 0.3.0 added both the mode and this field. A new replica has no sync fields yet.
-  const bool supported = product == kGossamer && !node.Info("valkey_version").empty();
   return node.primary && d.node(*node.primary).Info("sync_enabled") == "1" && product != kUnknown &&
-         !supported && node.Info("sync_enabled").empty();
+         product != kGossamer && node.Info("sync_enabled").empty();
 }
 
 Remedy SetNoFailover(const Diagnosis& d, const Nodes& nodes, const std::string& value,

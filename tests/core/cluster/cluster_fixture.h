@@ -42,7 +42,7 @@ struct ClusterSetup {
   std::string my_label = "m";
   uint64_t seed = 1;
   Now start = {Instant{1000 * 1000000ll}, WallTime{1700000000 * 1000000ll}};
-  bool peers_use_fences = false;  // otherwise peers with leases are those of release 0.3.0
+  bool peers_use_fences = false;  // otherwise the votes of peers with leases do not bind
 };
 
 // The default setup with the rules of that name.

@@ -334,9 +334,6 @@ TEST(StepRunTest, ARefusedCheckSkipsTheRemoval) {
   EXPECT_FALSE(forgets("ERR in any wording [single-copy]; or this one [committee]"));
   EXPECT_FALSE(forgets("ERR its primary would have the only copy [another-code]"));
   EXPECT_FALSE(forgets("LOADING"));
-  // Release 0.5.0.
-  EXPECT_TRUE(forgets("ERR its primary would have the only copy"));
-  EXPECT_FALSE(forgets("ERR its primary would have the only copy; it has a seat"));
 }
 
 TEST(StepRunTest, OnlyTheTableShowsThatANodeIsForgotten) {

@@ -140,17 +140,13 @@ TEST(EligibilityTest, ARestartedNodeCopiesOnlyALogThatHasAllItsAcknowledgedWrite
     SCOPED_TRACE(one.name);
     Situation situation;
     situation.facts.log = one.own;
-    Answer answer{.copy = one.in_set ? 2U : 9U,
-                  .offset = one.other.offset,
-                  .data_term = one.other.term,
-                  .copyable = true,
-                  .data_primary = one.other.primary};
+    const Answer answer{.copy = one.in_set ? 2U : 9U,
+                        .offset = one.other.offset,
+                        .data_term = one.other.term,
+                        .data_primary = one.other.primary};
     situation.facts.peers.Set("b", {ParseAnswer(AnswerText(answer)).value()});
     EXPECT_EQ(BestLog(situation.facts), nullptr);
     EXPECT_EQ(BestLog(situation.Restart().facts) != nullptr, one.copied);
-    answer.copyable = false;
-    situation.facts.peers.Set("b", {answer});
-    EXPECT_EQ(BestLog(situation.facts), nullptr);
   }
 }
 

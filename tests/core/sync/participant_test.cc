@@ -448,16 +448,22 @@ TEST(DataRankTest, TheSetComesBeforeTheTermAndTheTermBeforeTheOffset) {
   EXPECT_FALSE(peers.BetterCopy({}, 0, {.term = 2, .offset = 500}));
 }
 
-TEST(HintsTest, UnknownOnesAreSkippedAndVersionOneHasNone) {
+TEST(HintsTest, UnknownOnesAreSkipped) {
   const Answer answer{.data_term = 7, .cut_off = true};
   const Answer parsed = ParseAnswer(AnswerText(answer) + " +future=x").value();
   EXPECT_EQ(parsed.data_term, 7U);
   EXPECT_TRUE(parsed.cut_off && !parsed.serving);
-  EXPECT_EQ(AnswerText(answer, Version::kV1), AnswerText({}));
-  EXPECT_EQ(ParseRequest("v1=query about=s in-term=0").value().version, Version::kV1);
+  EXPECT_FALSE(ParseRequest("v1=query about=s in-term=0").ok());
   EXPECT_TRUE(ParseRequest("v2=query about=s in-term=0 +future=1").ok());
   EXPECT_FALSE(ParseRequest("v2=query about=s in-term=0 future=1").ok());
   EXPECT_FALSE(ParseRequest("v2=query about=s in-term=0 +future").ok());
+}
+
+// Release 0.6.0 copies no log from a member without this hint.
+TEST_F(ParticipantTest, AMemberSaysThatItsLogCanBeCopied) {
+  Enable();
+  const Answer answer = b().OnRequest({.shard = b().view().shard}, false, b().facts().now);
+  EXPECT_TRUE(AnswerText(answer).contains(" +copyable=1"));
 }
 
 TEST_F(ParticipantTest, ANodeNoticesThatItsDiskWorksAgain) {

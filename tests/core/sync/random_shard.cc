@@ -241,7 +241,7 @@ class RandomShard {
     for (size_t i = 0; i < members_; ++i) Load(i, /*proven=*/i != unproven);
   }
 
-  // Unlike a query, this request has the record stored, as any request does in release 0.3.0.
+  // Unlike a query, this request has the record stored.
   void PassOnRecord(size_t from, size_t to) {
     const Record* const record = nodes_[from].participant->record();
     if (record == nullptr) return;

@@ -32,7 +32,7 @@ bool UsesFences(const State& s) {
          !HasVoterWithoutLeases(s);
 }
 
-// A node of an earlier release would never seek re-election.
+// A node without fences would never seek re-election.
 bool CanBeFenced(const State& s, NodeKey primary) {
   return UsesFences(s) && SupportsFences(s, primary);
 }

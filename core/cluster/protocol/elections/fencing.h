@@ -12,7 +12,7 @@
 
 namespace gossamer {
 
-// False for a node that is known to run a release with leases but without fences.
+// False for a node that is known to have leases but no fences, as with Bug::kVotesExpire.
 bool SupportsFences(const State& s, NodeKey node);
 // True if a voter is known to run without leases, so that nothing is guaranteed.
 bool HasVoterWithoutLeases(const State& s);
