@@ -7,6 +7,7 @@
 #include <vector>
 
 #include "core/base/cache_line.h"
+#include "core/base/check.h"
 #include "core/base/hash.h"
 #include "core/commands/dispatch/data_orders.h"
 #include "core/commands/dispatch/slot_import.h"
@@ -74,6 +75,7 @@ DataNode::~DataNode() = default;
 // ---- Start and end ----
 
 absl::Status DataNode::Start() {
+  GOSSAMER_CHECK(data_.loading && loader_ == nullptr);
   absl::Status read = LoadUsers(config_, env_.disk.reader(), data_.commands, &data_.users);
   if (!read.ok()) return read;
   if (!config_.requirepass.empty() && data_.users.open()) {
@@ -153,6 +155,7 @@ void DataNode::ContinueLog(const std::optional<ShutdownMarker>& marker) {
 }
 
 absl::Status DataNode::EndLoading() {
+  GOSSAMER_CHECK(data_.loading);
   const absl::StatusOr<std::optional<ShutdownMarker>> taken = TakeMarker(data_, config_, env_);
   if (!taken.ok()) return taken.status();
   const std::optional<ShutdownMarker>& marker = *taken;
@@ -189,6 +192,7 @@ absl::Status DataNode::EndLoading() {
 }
 
 void DataNode::Open() {
+  GOSSAMER_CHECK(loader_ == nullptr);
   data_.loading = false;
   if (old_sync_offset_ && config_.cluster_enabled && data_.replica)
     saver_.NoteReceived(DumpPath(config_));
@@ -299,6 +303,7 @@ Instant DataNode::Work() {
   const int64_t needed = std::min({replica_links_.needed(), append_only_.needed(),
                                    migrations_.needed(), data_.commit.kept_from});
   if (!data_.Has(Bug::kBacklogUnbounded)) data_.log.Trim(config_.backlog_bytes, needed);
+  GOSSAMER_CHECK(append_only_.needed() >= data_.log.begin());
   PublishStatus();
   const bool more = evicting || feeding || saving || freeing;
   if (more) return data_.now.mono;
@@ -490,6 +495,7 @@ void DataNode::Obey(const order::Promote& /*promote*/) {
   const bool as_loaded = log.id() == loaded_id_ && log.id_to_follow() != loaded_id_;
   if (as_loaded) log.Fork(log.id_to_follow());
   TakeOver(env_.NewIdAfter(data_.log.id()), &data_);
+  GOSSAMER_CHECK(data_.complete && !data_.loading_sync && !primary_.following());
   // This promotion may be undone, and another may follow before the first write.
   if (as_loaded) loaded_id_ = log.id();
 }

@@ -3,6 +3,7 @@
 #include <utility>
 
 #include "absl/strings/escaping.h"
+#include "core/base/check.h"
 #include "core/base/enum_names.h"
 #include "core/persistence/compression_frames.h"
 
@@ -30,6 +31,8 @@ Compressor::~Compressor() = default;
 
 void Compressor::Add(std::string_view bytes, std::string* out) {
   if (bytes.empty()) return;
+  // RDB data are one frame.
+  GOSSAMER_CHECK(content_ != CompressedContent::kRdb || !has_header_ || frame_bytes_ != 0);
   if (!std::exchange(has_header_, true)) *out += CompressedHeader(compression_, content_);
   frame_bytes_ += bytes.size();
   encoder_->Encode(bytes, FrameEncoder::Then::kContinue, out);
@@ -97,6 +100,7 @@ absl::StatusOr<std::string_view> Decompressor::Decode() {
                                  ": " + std::string(progress.error));
     return error_;
   }
+  GOSSAMER_CHECK(progress.read_bytes <= in_.size() - at_ && progress.written_bytes <= out_.size());
   at_ += progress.read_bytes;
   ended_ = progress.frame_ended && content_ == CompressedContent::kRdb;
   behind_ = !ended_ && (at_ < in_.size() || progress.written_bytes == out_.size());

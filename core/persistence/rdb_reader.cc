@@ -7,6 +7,7 @@
 #include <utility>
 
 #include "absl/strings/str_cat.h"
+#include "core/base/check.h"
 #include "core/base/ids.h"
 #include "core/persistence/crc64.h"
 #include "core/persistence/packed_values.h"
@@ -152,6 +153,7 @@ absl::Status RdbReader::Feed(std::string_view bytes) {
     if (stage_ == Stage::kChecksum) update_crc();
     const size_t taken = ReadItem(bytes);
     if (taken == 0) break;
+    GOSSAMER_CHECK(taken <= bytes.size());
     bytes.remove_prefix(taken);
     position_ += taken;
   }

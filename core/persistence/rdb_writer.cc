@@ -10,6 +10,7 @@
 #include "absl/functional/function_ref.h"
 #include "absl/strings/str_cat.h"
 #include "core/base/bytes.h"
+#include "core/base/check.h"
 #include "core/base/integer_text.h"
 #include "core/persistence/crc64.h"
 #include "core/persistence/lzf.h"
@@ -141,6 +142,8 @@ class LargeString {
     if (compress_ && !piece.empty()) {
       const size_t most = first ? piece.size() / 8 * 7 : 2 * piece.size();
       compress_ = LzfCompress(piece, most, &packed_.emplace_back());
+      // The pieces so far are compressed, and one string cannot have both forms.
+      GOSSAMER_CHECK(compress_ || first);
       packed_bytes_ += packed_.back().size();
       if (compress_) return true;
     }
@@ -225,6 +228,7 @@ void AppendRdbString(std::string_view text, bool compress, std::string* out) {
 }
 
 void AppendPayloadFooter(size_t from, std::string* out, int version) {
+  GOSSAMER_CHECK(from <= out->size());
   AppendLittle(static_cast<uint16_t>(version), out);
   AppendLittle(Crc64(0, std::string_view(*out).substr(from)), out);
 }
@@ -260,6 +264,8 @@ void AppendDumpPayload(const Entry& entry, std::string* out) {
 }
 
 void RdbWriter::BeginAs(int version) {
+  GOSSAMER_CHECK(out_.empty() && !database_);
+  GOSSAMER_CHECK(version >= rdb::kWrittenVersion);
   out_ += version >= rdb::kFirstValkeyOnlyVersion
               ? absl::StrCat("VALKEY", absl::Dec(version, absl::kZeroPad3))
               : absl::StrCat("REDIS", absl::Dec(version, absl::kZeroPad4));
@@ -324,6 +330,7 @@ void RdbWriter::WriteKey(DatabaseId database, const Entry& entry, const KeyUsage
 std::unique_ptr<ValueEncoder> RdbWriter::WriteLarge(DatabaseId database, const Entry& entry,
                                                     const KeyUsage& usage,
                                                     std::unique_ptr<FrozenValue> value) {
+  GOSSAMER_CHECK(value != nullptr);
   WriteKey(database, entry, usage);
   auto encoder = std::make_unique<ValueEncoder>(std::move(value));
   EncodeLarge(TypeOf(entry), options_.compress, encoder.get());

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "core/base/check.h"
 #include "core/persistence/aof_checksum.h"
 #include "core/persistence/crc64.h"
 #include "core/persistence/value_encoder.h"
@@ -51,6 +52,7 @@ Snapshot::~Snapshot() {
 }
 
 void Snapshot::Save(DatabaseId database, const Entry& entry) {
+  GOSSAMER_CHECK(!done_);
   ++saved_;
   const KeyUsage usage = usage_ == nullptr ? KeyUsage() : usage_(entry);
   std::unique_ptr<FrozenValue> large = freezes_ ? keys_.Freeze(entry) : nullptr;
@@ -106,6 +108,7 @@ void Snapshot::Output(std::string bytes) {
 
 void Snapshot::StepQueue() {
   Part& part = queue_.front();
+  GOSSAMER_CHECK(queue_bytes_ >= part.bytes.size());
   queue_bytes_ -= part.bytes.size();
   if (!part.bytes.empty()) Output(std::exchange(part.bytes, {}));
   if (part.value == nullptr || !part.value->Step(&out_)) queue_.pop_front();
@@ -124,6 +127,8 @@ bool Snapshot::Step(size_t keys) {
 }
 
 void Snapshot::Finish() {
+  GOSSAMER_CHECK(database_.value == keys_.databases());
+  GOSSAMER_CHECK(queue_.empty() && queue_bytes_ == 0);
   done_ = true;
   keys_.EndCut();
   if (!commands_) writer_.End();
@@ -135,6 +140,7 @@ void Snapshot::Finish() {
     return;
   }
   // The writer has left room for it.
+  GOSSAMER_CHECK(out_.size() > sizeof(crc_));
   out_.resize(out_.size() - sizeof(crc_));
   AppendLittle(Crc64(crc_, out_), &out_);
 }

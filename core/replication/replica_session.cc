@@ -7,6 +7,7 @@
 
 #include "core/base/check.h"
 #include "core/base/strings.h"
+#include "core/replication/replication_log.h"
 
 namespace gossamer {
 namespace {
@@ -96,6 +97,8 @@ std::string AckOf(const ReplicationSink& sink) {
 }
 
 std::string ReplicaSession::Ack() const {
+  // It would acknowledge a snapshot that has not arrived.
+  GOSSAMER_CHECK(streaming());
   if (options_.sink != nullptr) return AckOf(*options_.sink);
   return Request({"REPLCONF", "ACK", std::to_string(position_.offset)});
 }
@@ -201,6 +204,7 @@ absl::Status ReplicaSession::OnLine(const std::string& line, std::string* out) {
 }
 
 absl::Status ReplicaSession::OnReplconfReply(const std::string& line, std::string* out) {
+  GOSSAMER_CHECK(replconfs_left_ > 0);
   if (line.find(kLineageReply) == 1) lineage_ = line.substr(1 + kLineageReply.size());
   if (--replconfs_left_ > 0) return absl::OkStatus();
   if (options_.asks_for_offer && line[0] != '+')
@@ -230,7 +234,7 @@ absl::Status ReplicaSession::OnOffer(const std::string& line) {
       SplitWords(std::string_view(line).substr(kPrefix.size()), " ");
   int64_t offset = 0;
   int64_t client_id = 0;
-  if (words.size() != 4 || !ParseNumber(words[0], &offset) || offset == INT64_MAX ||
+  if (words.size() != 4 || !ParseNumber(words[0], &offset) || offset > kLargestOffset ||
       !IsId(words[1]) || !ParseNumber(words[3], &client_id)) {
     return absl::InvalidArgumentError(
         "expected an offset, a replication ID, a database and a client ID in " + line);
@@ -267,7 +271,7 @@ absl::Status ReplicaSession::OnSyncReply(const std::string& line) {
     const std::string_view id = rest.substr(0, space);
     int64_t offset = 0;
     if (space == std::string_view::npos || !IsId(id) ||
-        !ParseNumber(rest.substr(space + 1), &offset)) {
+        !ParseNumber(rest.substr(space + 1), &offset) || offset > kLargestOffset) {
       return absl::InvalidArgumentError("unexpected reply to PSYNC: " + line);
     }
     position_ = {std::string(id), offset};
@@ -294,6 +298,7 @@ absl::Status ReplicaSession::OnSyncReply(const std::string& line) {
 }
 
 absl::Status ReplicaSession::OnPayloadHeader(const std::string& line) {
+  GOSSAMER_CHECK(stage_ == Stage::kPayloadHeader);
   const std::string_view text(line);
   if (text.starts_with("$EOF:") && text.size() == 5 + kMarkBytes) {
     mark_ = std::string(text.substr(5));
@@ -314,6 +319,7 @@ absl::Status ReplicaSession::OnPayloadHeader(const std::string& line) {
 }
 
 absl::Status ReplicaSession::StartStream(std::string* out) {
+  GOSSAMER_CHECK(receiving_payload() && payload_left_ == 0);
   if (options_.sink != nullptr && options_.sink->behind()) {
     stage_ = Stage::kPayloadReceived;
     return absl::OkStatus();
@@ -344,6 +350,7 @@ absl::Status ReplicaSession::TakeSized(std::string_view* bytes, std::string* out
 // The payload is over when its last bytes are the mark; nothing follows it before our first ACK. So
 // as many bytes as the mark has are held back.
 absl::Status ReplicaSession::TakeMarked(std::string_view* bytes, std::string* out) {
+  GOSSAMER_CHECK(mark_.size() == kMarkBytes && tail_.size() <= kMarkBytes);
   const size_t held = tail_.size() + bytes->size();
   const size_t free = held - std::min(held, kMarkBytes);
   const size_t of_tail = std::min(free, tail_.size());

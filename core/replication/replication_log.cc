@@ -116,6 +116,7 @@ void ReplicationLog::EndTransaction() {
 
 bool ReplicationLog::ForgetTransaction() {
   if (transactions_ == 0 || (first_.empty() && end_ == transaction_begin_)) return false;
+  GOSSAMER_CHECK(transaction_begin_ >= begin() && transaction_begin_ <= end_);
   first_.clear();
   transaction_open_ = false;
   database_ = kNoDatabase;
@@ -184,6 +185,7 @@ std::string ReplicationLog::Copy(int64_t offset, size_t most_bytes) const {
 void ReplicationLog::Trim(uint64_t backlog_bytes, int64_t needed) {
   while (kept_ > backlog_bytes + kBlockBytes && blocks_.size() > 1 &&
          begin() + static_cast<int64_t>(kBlockBytes) <= needed) {
+    GOSSAMER_CHECK(blocks_.front().size() == kBlockBytes);
     blocks_.pop_front();
     kept_ -= kBlockBytes;
     automatic_ends_.erase(automatic_ends_.begin(),

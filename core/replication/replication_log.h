@@ -20,6 +20,9 @@
 
 namespace gossamer {
 
+// No file or primary may state a larger offset: the log grows from there, and must not overflow.
+inline constexpr int64_t kLargestOffset = INT64_MAX / 2;
+
 class ReplicationLog {
  public:
   // An earlier replication ID whose stream equals this log up to offset `end`.

@@ -14,8 +14,6 @@ namespace {
 constexpr size_t kReplacedDigits = 8;
 constexpr size_t kCounterEnd = kReplacedDigits + 8;
 constexpr size_t kHistoryBegin = kNameLength - 8;
-// Offsets grow from a stored one, and must not overflow.
-constexpr int64_t kLargestStoredOffset = INT64_MAX / 2;
 
 bool IsIdOrEmpty(std::string_view text) {
   return text.empty() || (text.size() == kNameLength &&
@@ -46,7 +44,7 @@ std::optional<StoredPosition> ParsePosition(std::string_view text,
                                             const std::optional<StoredPosition>& last) {
   const size_t first = text.find(':');
   const int64_t offset = ParseInteger(text.substr(0, first)).value_or(-1);
-  if (offset < 0 || offset > kLargestStoredOffset) return std::nullopt;
+  if (offset < 0 || offset > kLargestOffset) return std::nullopt;
   if (first == std::string_view::npos && last)
     return StoredPosition{offset, last->id, last->former_id};
   const size_t second = text.rfind(':');

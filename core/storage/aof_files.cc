@@ -4,6 +4,8 @@
 #include <array>
 #include <utility>
 
+#include "core/base/check.h"
+
 namespace gossamer {
 namespace {
 
@@ -44,13 +46,16 @@ absl::Status AofFiles::Read() {
   if (read_) return absl::OkStatus();
   const absl::StatusOr<std::string> text = ReadWhole(&storage_, path);
   if (text.ok()) {
-    if (const absl::Status parsed = ParseAofManifest(*text, &manifest_); !parsed.ok()) {
+    // A part of a damaged manifest must not be written back.
+    AofManifest manifest;
+    if (const absl::Status parsed = ParseAofManifest(*text, &manifest); !parsed.ok()) {
       return absl::InvalidArgumentError(path + ", " + std::string(parsed.message()));
     }
     if (text->starts_with('\n') || text->find("\n\n") != std::string::npos) {
       storage_.Warning({DataEventType::kAofManifestHasEmptyLine},
                        path + " contains an empty line, which Valkey and its tools would reject");
     }
+    manifest_ = std::move(manifest);
     NoteNumbers();
   } else if (!absl::IsNotFound(text.status())) {
     return Explained(text.status(), "cannot read " + path);
@@ -103,6 +108,8 @@ absl::Status AofFiles::MakeDirectory() const {
 }
 
 AofFiles::Change AofFiles::Plan(AofManifest next) const {
+  // ParseAofManifest would refuse it.
+  GOSSAMER_CHECK(next.base || !next.increments.empty());
   next.obsolete.clear();
   std::vector<AofFile> known = manifest_.increments;
   if (manifest_.base) known.push_back(*manifest_.base);

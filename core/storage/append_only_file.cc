@@ -70,6 +70,7 @@ absl::Status AppendOnlyFile::WriteEmptyBase(AofManifest* manifest) {
 }
 
 absl::Status AppendOnlyFile::Begin(const StartLoader* loaded) {
+  GOSSAMER_CHECK(file_ == nullptr && !rewriting());
   keeps_obsolete_ = options_.aof_keeps_obsolete;
   on_ = options_.append_only;
   data_.aof.on = on_;
@@ -175,6 +176,7 @@ void AppendOnlyFile::End() {
 
 void AppendOnlyFile::GoOnIn(const AofFile& name, std::shared_ptr<Storage::File> file,
                             uint64_t bytes) {
+  GOSSAMER_CHECK(on_ && file != nullptr);
   increment_ = name;
   file_ = std::move(file);
   file_bytes_ = bytes;
@@ -203,6 +205,7 @@ void AppendOnlyFile::GoOnIn(const AofFile& name, std::shared_ptr<Storage::File> 
 
 // The files keep the old data until a rewrite has all of the new ones.
 void AppendOnlyFile::StartAnew() {
+  GOSSAMER_CHECK(on_);
   if (file_ != nullptr) SyncInBackground();
   file_ = previous_ = nullptr;
   AbortRewrite();
@@ -234,6 +237,7 @@ void AppendOnlyFile::ContinueFrom(const std::string& path) {
         "The RDB file of the full sync cannot be the base of the append-only file: " +
             std::string(begun.message()));
   }
+  GOSSAMER_CHECK(!rewriting() && position_ == data_.log.end());
   anew_ = damaged_ = has_unchecked_writes_ = facts_.scheduled = false;
   data_.aof.error.clear();
   data_.aof.synced = position_;
@@ -273,6 +277,7 @@ bool AppendOnlyFile::Append(std::string_view bytes) {
 
 // The log's blocks end within commands, so they are kept or removed together.
 bool AppendOnlyFile::AppendStream(int64_t end) {
+  GOSSAMER_CHECK(position_ < end && end <= batch_end_ && batch_end_ <= data_.log.end());
   absl::Status written;
   const uint64_t crc = checksum_.crc;
   for (int64_t at = position_; at < end && written.ok();) {
@@ -375,11 +380,14 @@ void AppendOnlyFile::Write() {
   if (!marker_.empty() && changes() != changes_in_files_) MarkIfOutdated();
   if (!on_) return;
   if (data_.data_sets != data_set_) StartAnew();
+  // Damaged files are never continued.
+  GOSSAMER_CHECK(!damaged_ || anew_);
   // An error refuses all writes, so it has to be able to end without one.
   const bool retries = !data_.aof.error.empty() && file_ != nullptr && !damaged_;
   if (!behind() && !retries && (file_ == nullptr || !checksum_.unstated)) return;
   if (!AppendTerm() || !AppendLog()) return;
   // A term follows the writes that it stands for, so that no cut leaves it without them.
+  GOSSAMER_CHECK(position_ == data_.log.end());
   due_term_ = data_.log_term;
   if (!AppendTerm() || !AppendChecksum()) return;
   if (!damaged_) data_.aof.error.clear();
@@ -413,6 +421,8 @@ bool AppendOnlyFile::AppendLog() {
     if (!left_out.empty()) end = std::min(end, left_out.front().first);
     if (!added.empty()) end = std::min(end, added.front().first);
     if (end == position_) {
+      GOSSAMER_CHECK(left_out.front().second >= position_ &&
+                     left_out.front().second <= data_.log.end());
       if (!NoteLeftOut(left_out.front().second)) return false;
       position_ = left_out.front().second;
       left_out.pop_front();
@@ -445,6 +455,7 @@ absl::Status AppendOnlyFile::SyncNow() {
 }
 
 void AppendOnlyFile::SyncInBackground() {
+  GOSSAMER_CHECK(file_ != nullptr);
   sync_asked_ = position_;
   syncing_ = true;
   if (data_.Has(Bug::kFsyncClaimedEarly)) OnSynced(position_, absl::OkStatus());
@@ -459,8 +470,10 @@ void AppendOnlyFile::SyncInBackground() {
 
 void AppendOnlyFile::OnSynced(int64_t position, const absl::Status& synced) {
   if (synced.ok()) {
-    if (!anew_ && data_set_ == data_.data_sets)
-      data_.aof.synced = std::max(data_.aof.synced, position);
+    if (anew_ || data_set_ != data_.data_sets) return;
+    data_.aof.synced = std::max(data_.aof.synced, position);
+    GOSSAMER_CHECK(data_.aof.synced <= position_ || data_.Has(Bug::kOldFsyncCounts) ||
+                   data_.Has(Bug::kAofKeepsOldData));
     return;
   }
   Fail(DataEventType::kAofSyncFailed, "cannot sync the append-only file", synced);

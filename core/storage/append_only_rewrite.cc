@@ -69,6 +69,7 @@ struct AppendOnlyFile::FileChange {
 
 void AppendOnlyFile::ChangeFiles(Phase phase, const std::shared_ptr<FileChange>& change,
                                  std::function<void(FileChange*)> done) {
+  GOSSAMER_CHECK(phase_ < phase);
   phase_ = phase;
   const auto run = [change, storage = &storage_] { return change->Run(storage); };
   job_.Start(run, [this, phase, change, done = std::move(done)](const absl::Status& status) {
@@ -113,6 +114,7 @@ absl::Status AppendOnlyFile::PrepareRewrite() {
   if (anew_) file_ = nullptr;
   if (on_ && !anew_) {
     AofManifest manifest = files_.manifest();
+    GOSSAMER_CHECK(file_ != nullptr && std::ranges::contains(manifest.increments, increment_));
     while (manifest.increments.back() != increment_) manifest.increments.pop_back();
     manifest.increments.push_back(new_increment_);
     change->manifest = files_.Plan(std::move(manifest));
@@ -131,6 +133,8 @@ absl::Status AppendOnlyFile::PrepareRewrite() {
 }
 
 absl::Status AppendOnlyFile::BeginIncrement() {
+  GOSSAMER_CHECK(new_file_ != nullptr && !behind());
+  GOSSAMER_CHECK(synced_bytes_ <= file_bytes_);
   std::string first_line;
   if (!anew_ && file_bytes_ != synced_bytes_) {
     first_line = std::string(kAfterAnnotation) + std::to_string(file_bytes_) + "\r\n";
@@ -163,9 +167,12 @@ absl::Status AppendOnlyFile::BeginSnapshot() {
       !data_.log_term.shard.empty() || (rewrites_as_dump_ && options_.checksum_dumps);
   has_unchecked_writes_ = !base_is_checked;
   new_base_ = files_.NextBase(rewrites_as_dump_);
+  // The new increment has exactly the commands that follow the snapshot.
+  GOSSAMER_CHECK(!on_ || position_ == data_.log.end());
   phase_ = Phase::kSnapshot;
   rewrite_ = storage_.BeginDump(files_.PathOf(new_base_), BaseOptions(rewrites_as_dump_), &data_,
                                 [this](const absl::Status& saved) {
+                                  GOSSAMER_CHECK(phase_ == Phase::kSnapshot);
                                   if (!saved.ok()) return OnRewritten(saved);
                                   rewrite_ = nullptr;
                                   phase_ = Phase::kSaved;
@@ -174,6 +181,9 @@ absl::Status AppendOnlyFile::BeginSnapshot() {
 }
 
 void AppendOnlyFile::CommitRewrite() {
+  GOSSAMER_CHECK(phase_ == Phase::kSaved && rewrite_ == nullptr);
+  // The manifest drops all other files, so these must have the present data.
+  GOSSAMER_CHECK(!on_ || (increment_ == new_increment_ && data_set_ == data_.data_sets));
   AofManifest manifest;
   manifest.base = new_base_;
   if (on_) manifest.increments = {new_increment_};
@@ -186,6 +196,7 @@ void AppendOnlyFile::CommitRewrite() {
   if (anew_ || has_position) change->to_sync = {file_};
   ChangeFiles(Phase::kCommitting, change, [this, position = position_](FileChange*) {
     if (std::exchange(anew_, false)) data_.aof.synced = sync_asked_ = position;
+    GOSSAMER_CHECK(!on_ || position <= position_ || data_.Has(Bug::kAofKeepsOldData));
     OnRewritten(absl::OkStatus());
     SyncIfAlways();
   });
@@ -213,6 +224,7 @@ bool AppendOnlyFile::Step() {
 }
 
 void AppendOnlyFile::QueueRewrite() {
+  GOSSAMER_CHECK(!rewriting() && rewrite_ == nullptr && new_file_ == nullptr);
   phase_ = Phase::kQueued;
   facts_.scheduled = false;
   rewrite_began_ = data_.now.mono;
@@ -228,6 +240,7 @@ void AppendOnlyFile::AbortRewrite() {
 }
 
 void AppendOnlyFile::OnRewritten(const absl::Status& status) {
+  GOSSAMER_CHECK(!status.ok() || (phase_ == Phase::kCommitting && !anew_));
   AbortRewrite();
   facts_.last_seconds = (data_.now.mono - rewrite_began_).us / 1'000'000;
   facts_.last_ok = status.ok();

@@ -17,6 +17,7 @@ void BackgroundJob::Start(Storage::Job job, Storage::Done done) {
 }
 
 void BackgroundJob::End() {
+  GOSSAMER_CHECK(busy());
   const absl::Status outcome = *std::exchange(outcome_, nullptr);
   wait_ = nullptr;
   std::exchange(done_, nullptr)(outcome);

@@ -208,6 +208,7 @@ absl::Status StartLoader::End(const StartFile& file) {
   const absl::StatusOr<bool> last = EndsLog(file);
   if (!last.ok()) return last.status();
   const uint64_t whole = replay_ ? replay_from_ + replay_->whole_bytes() : file_bytes_;
+  GOSSAMER_CHECK(whole <= file_bytes_);
   if (whole < file_bytes_) {
     const std::string text =
         "Unexpected end of file reading the append only file: it ends in the middle of a command, "

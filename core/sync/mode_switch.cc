@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "core/base/check.h"
 #include "core/base/enum_names.h"
 #include "core/sync/roles/explain.h"
 #include "core/sync/state/eligibility.h"
@@ -103,6 +104,7 @@ bool ModeSwitch::Step() {
     WatchUse();
     WatchSearch();
   }
+  GOSSAMER_CHECK((mode_ == Mode::kOn) == facts_.has_record());
   const bool created = CreateIfDue();
   Save();
   return created;
@@ -183,6 +185,7 @@ void ModeSwitch::Save() {
     saved_ = {facts_.view.shard, mode_, generation};
     save_at_ = {};
   }
+  GOSSAMER_CHECK(IsSaved(saved_.mode));
   if (facts_.now >= save_at_) save_at_ = host_.SaveMode(saved_) ? kNever : facts_.now + kRetry;
 }
 
@@ -228,6 +231,7 @@ bool ModeSwitch::CreateIfDue() {
                        ? !facts_.data.busy
                        : requested() && AwaitedMember() == nullptr && CheckEnable(facts_.data).ok();
   if (!due || facts_.now < create_at_) return false;
+  GOSSAMER_CHECK(!facts_.has_record());
   // No member of a new shard can have served without the record.
   const absl::Status created = CreateRecord(LastRecord(), is_new ? Phase::kOn : Phase::kEnabling,
                                             /*supersedes=*/mode_ == Mode::kRecreating);
@@ -246,6 +250,8 @@ Record ModeSwitch::LastRecord() const {
 }
 
 absl::Status ModeSwitch::CreateRecord(Record first, Phase phase, bool supersedes) {
+  GOSSAMER_CHECK(first.shard == facts_.view.shard);
+  GOSSAMER_CHECK(phase == Phase::kEnabling || phase == Phase::kOn);
   if (store_.state().shard != facts_.view.shard) store_.NewCopy(facts_.view.shard);
   // Without a saved proof, a crash would leave a record whose only copy is gone.
   host_.ProveCopy();
@@ -258,12 +264,15 @@ absl::Status ModeSwitch::CreateRecord(Record first, Phase phase, bool supersedes
   first.primary = facts_.view.myself;
   first.copies = {facts_.copy()};
   first.seats = {facts_.seat()};
+  GOSSAMER_CHECK(first.term % kTermsPerGeneration == 0);
+  GOSSAMER_CHECK(facts_.entry() == nullptr || first.term > facts_.entry()->term);
   if (first.term >= kMaxTerm / 2) return absl::FailedPreconditionError("No term is left");
   if (facts_.seat().id == 0 || !store_.Merge(first)) {
     return absl::FailedPreconditionError("The record cannot be saved; see the log");
   }
   host_.Notice({DataEventType::kRecordCreated},
                "Created a record for this shard, with this node as its only copy");
+  GOSSAMER_CHECK(facts_.in_sync() && *facts_.record() == first);
   know_disabled_.clear();
   Raise(ModeEvent::kRecordInForce);
   return absl::OkStatus();
@@ -281,6 +290,7 @@ bool ModeSwitch::Adopt(const Record& other) {
   cancelled.primary = facts_.view.myself;
   // No write was guaranteed yet, so the record must not count as abandoned.
   if (IsAbandoned(cancelled)) cancelled.copies.front().node = facts_.view.myself;
+  GOSSAMER_CHECK(!IsAbandoned(cancelled));
   if (!store_.Merge(cancelled)) return false;
   host_.Mark(RarePath::kSyncEnableInterrupted);
   host_.Notice({DataEventType::kSyncEnableInterrupted},

@@ -71,6 +71,7 @@ bool Participant::IsConcerned(std::string_view shard) const {
 }
 
 void Participant::SetView(ClusterView view) {
+  GOSSAMER_CHECK(std::ranges::is_sorted(view.nodes, IdLess(), &NodeView::id));
   const bool same_shard = view.shard == facts_.view.shard;
   const bool changed = !same_shard || view.primary != facts_.view.primary;
   if (changed) {
@@ -122,6 +123,7 @@ void Participant::Step(const DataView& data, Instant now) {
   if (auto* const replica = std::get_if<Follower>(&role_)) replica->Step();
   if (candidate() != nullptr && candidate()->Step()) BeginTerm();
   if (primary() != nullptr && !primary()->Step(data)) ResetRole(/*replaced=*/false);
+  GOSSAMER_CHECK(facts_.holds_term == (primary() != nullptr));
   if (facts_.bugs.Has(Bug::kSyncFollowTerm) && facts_.has_record())
     old_terms_[record()->primary] = record()->term;
   if (contacts_.review_due()) ReviewContacts();
@@ -140,6 +142,9 @@ void Participant::ResetRole(bool replaced, Instant not_before) {
 
 void Participant::BeginTerm() {
   GOSSAMER_CHECK(facts_.in_sync() && !facts_.AwaitsSecondMember() && BestLog(facts_) == nullptr);
+  GOSSAMER_CHECK(!facts_.holds_term && SameId(store_.state().shard, view().shard));
+  GOSSAMER_CHECK(!facts_.restarted || !facts_.data.complete || !facts_.LacksCommitted() ||
+                 facts_.bugs.Has(Bug::kSyncInSet));
   facts_.holds_term = true;
   facts_.restarted = false;
   for (const Holder& copy : record()->copies) facts_.known_members.insert(copy.node);
@@ -197,6 +202,10 @@ Answer Participant::OnRequest(const Request& request, bool suspected, Instant no
   Answer answer{.seat = merged ? store_.SeatIn(request.shard) : 0,
                 .eligible = facts_.options.eligible};
   if (granted) answer.verdict = Answer::Verdict::kGranted;
+  // A vote counts only with a seat, and after it is stored.
+  GOSSAMER_CHECK(!granted || answer.seat != 0);
+  GOSSAMER_CHECK(!granted || request.kind != kVote ||
+                 store_.Find(request.shard)->term == request.term);
   const bool member = request.shard == view().shard;
   // A restarted node may decide on this one answer, so data count even before they have a copy ID.
   if (member && !(witness && facts_.SharesShardId())) DescribeData(&answer);
@@ -206,6 +215,9 @@ Answer Participant::OnRequest(const Request& request, bool suspected, Instant no
     return answer;
   }
   witness_.Report(request, facts_.now, &answer);
+  // The answer tells a successor that this node has left all earlier terms.
+  GOSSAMER_CHECK(leader() == nullptr || leader()->record().shard != request.shard ||
+                 leader()->record().term == answer.term);
   if (witness) return answer;
   answer.copy = store_.state().copy;
   answer.offset = facts_.log.offset;
@@ -293,6 +305,11 @@ void Participant::OnAnswer(const std::string& node, const Question& question,
     store_.NoteCommitted(view().shard, answer.record_term, answer.committed);
   if (Contains(record()->seats, {node, answer.seat})) facts_.promise.OnTermOf(node, answer.term);
   std::visit([&](auto& role) { role.OnAnswer(node, question, answer); }, role_);
+}
+
+void Participant::BeginRound(uint64_t round) {
+  GOSSAMER_CHECK(round >= round_);
+  round_ = round;
 }
 
 void Participant::OnConnecting(const std::string& node) {

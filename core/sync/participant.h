@@ -79,7 +79,7 @@ class Participant {
   void OnConnecting(const std::string& node);
   void OnUnreachable(const std::string& node, Failure failure = Failure::kOther);
   // Has all awaited copies answer a request that is sent from now on. Rounds rise.
-  void BeginRound(uint64_t round) { round_ = round; }
+  void BeginRound(uint64_t round);
 
   // ---- Operators. FailedPrecondition says why not; Unavailable: not at this moment. ----
 

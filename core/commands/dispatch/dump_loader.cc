@@ -24,6 +24,8 @@ void DumpLoader::OnAux(std::string_view name, std::string_view value) {
   if (name == kLineageField) lineage_ = ParseLineage(value);
   if (name == kOpenSlotsField) open_slots_ = value;
   if (name == "repl-offset") position_.offset = number;
+  // The keys are usable without a position, at the cost of a full sync.
+  if (position_.offset < 0 || position_.offset > kLargestOffset) position_ = {};
   const bool is_database = number > 0 && number < int64_t{into_.databases()};
   if (name == "repl-stream-db" && is_database) stream_database_ = {static_cast<uint32_t>(number)};
 }

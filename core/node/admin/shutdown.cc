@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "core/base/check.h"
 #include "core/base/strings.h"
 #include "core/cluster/settings/rules.h"
 #include "core/commands/dispatch/data_orders.h"
@@ -123,6 +124,7 @@ void Shutdown::Step(DataState* data) {
 }
 
 void Shutdown::Finish(DataState* data) {
+  GOSSAMER_CHECK(stage_ == Stage::kWaits && data->commit.leaving);
   if (LacksFirstRewrite(mode_, *data)) {
     return GiveUp("Shutdown refused: the initial append-only file has not been written yet", data);
   }
@@ -153,6 +155,7 @@ void Shutdown::AwaitSuccessor(const DataState& data) {
 }
 
 void Shutdown::End() {
+  GOSSAMER_CHECK(stage_ == Stage::kWaits || stage_ == Stage::kHandsOver);
   stage_ = Stage::kEnds;
   end_();
 }
@@ -205,6 +208,8 @@ std::optional<KnownNode> Shutdown::FindUnwilling(const std::string& node_id) con
 }
 
 void Shutdown::GiveUp(std::string_view why, DataState* data) {
+  // Once a replica was told to take over, there is no way back.
+  GOSSAMER_CHECK(stage_ == Stage::kWaits);
   stage_ = Stage::kNone;
   mode_ = {};
   data->commit.leaving = false;

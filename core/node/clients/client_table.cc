@@ -4,6 +4,7 @@
 #include <string>
 #include <utility>
 
+#include "core/base/check.h"
 #include "core/node/clients/connection.h"
 
 namespace gossamer::server {
@@ -54,6 +55,8 @@ void ClientTable::Flush(std::span<Connection* const> connections) {
   if (data_.Has(Bug::kLeaseCheckedBeforeFsync)) now = data_.now.mono;
   // This comes first, as an fsync can outlast the lease.
   if (append_only_.behind() && !data_.Has(Bug::kReplyBeforeAof)) append_only_.Write();
+  GOSSAMER_CHECK(append_only_.needed() >= data_.log.end() || !data_.aof.error.empty() ||
+                 data_.Has(Bug::kReplyBeforeAof));
   for (Connection* connection : connections) {
     replies_ ? connection->Release(&now) : connection->Close();
   }
@@ -184,6 +187,8 @@ void ClientTable::WakeCommitted(Duration timeout) {
 }
 
 void ClientTable::CloseUncommitted() {
+  // The gate still has the commit offset of the term that ends.
+  GOSSAMER_CHECK(data_.commit.serving());
   const Instant now = env_.clock.Read().mono;
   const auto settle = [&](ReplyCondition* condition, bool has_replies) {
     return data_.commit.Passes(std::exchange(*condition, {}), now) || !has_replies;
@@ -206,6 +211,7 @@ void ClientTable::CloseUncommitted() {
 }
 
 void ClientTable::DropConditions() {
+  GOSSAMER_CHECK(data_.commit.serving());
   for (const auto& [id, connection] : connections_) {
     connection->held_for_ = connection->session_.reply_condition = {};
   }

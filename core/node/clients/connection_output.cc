@@ -3,6 +3,7 @@
 #include <string>
 #include <utility>
 
+#include "core/base/check.h"
 #include "core/node/clients/connection.h"
 
 namespace gossamer::server {
@@ -95,9 +96,11 @@ bool Connection::CheckLease(std::optional<Instant>* now) {
 }
 
 void Connection::ReleaseCommitted(std::optional<Instant>* now) {
+  GOSSAMER_CHECK(outgoing_.empty());
   if (!*now) *now = table_.env_.clock.Read().mono;
   // Most reads need not wait. This way they do not use a third buffer.
   if (held_.empty() && !out_.empty() && data_.commit.Passes(session_.reply_condition, **now)) {
+    GOSSAMER_CHECK(session_.reply_condition.offset <= data_.commit.committed);
     session_.reply_condition = {};
     session_.replies_lease_end = kNever;
     return std::swap(outgoing_, out_);
@@ -114,6 +117,7 @@ void Connection::ReleaseCommitted(std::optional<Instant>* now) {
   hold();
   if (held_.empty()) return;
   if (data_.commit.Passes(held_for_, **now)) {
+    GOSSAMER_CHECK(held_for_.offset <= data_.commit.committed);
     std::swap(outgoing_, held_);
     hold();
     if (held_.empty()) return;

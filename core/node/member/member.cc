@@ -6,6 +6,7 @@
 #include <utility>
 #include <variant>
 
+#include "core/base/check.h"
 #include "core/commands/state/place_table.h"
 
 namespace gossamer::server {
@@ -141,6 +142,7 @@ void Member::BeginPause(Now now) {
 }
 
 void Member::EndPause() {
+  GOSSAMER_CHECK(early_pauses_ > 0);
   if (--early_pauses_ == 0) early_pause_end_ = {};
 }
 

@@ -8,6 +8,7 @@
 #include <utility>
 #include <vector>
 
+#include "core/base/check.h"
 #include "core/cluster/state/effects.h"
 
 namespace gossamer::server {
@@ -28,6 +29,7 @@ void ReleaseHeld(std::vector<Held>* held, Ticket ticket, bool ok, Release releas
 class PendingSaves {
  public:
   void Ask(const Persist& persist) {
+    GOSSAMER_CHECK(persist.ticket >= persisted_);
     wanted_ = Persist{persist.ticket, persist.fsync || (wanted_ && wanted_->fsync)};
   }
   // Returns the save that is to begin now, if there is one.
@@ -42,6 +44,7 @@ class PendingSaves {
   // is dropped if it has failed.
   template <class Release>
   Ticket End(bool ok, Release release) {
+    GOSSAMER_CHECK(running_ && *running_ >= persisted_);
     const Ticket ticket = *std::exchange(running_, std::nullopt);
     if (ok) persisted_ = ticket;
     failed_ = !ok;

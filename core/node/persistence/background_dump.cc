@@ -2,6 +2,8 @@
 
 #include <utility>
 
+#include "core/base/check.h"
+
 namespace gossamer::server {
 
 BackgroundDump::BackgroundDump(FileWriter::Options file, const Snapshot::Options& options,
@@ -17,6 +19,7 @@ BackgroundDump::~BackgroundDump() { EndSnapshot(); }
 
 void BackgroundDump::EndSnapshot() {
   if (snapshot_ == nullptr) return;
+  GOSSAMER_CHECK(data_.snapshot_under_way);
   snapshot_ = nullptr;
   data_.snapshot_under_way = false;
 }

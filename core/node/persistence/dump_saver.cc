@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "core/base/check.h"
 #include "core/base/strings.h"
 #include "core/commands/dispatch/data_orders.h"
 #include "core/storage/snapshot_header.h"
@@ -23,6 +24,7 @@ DumpSaver::DumpSaver(const ServerConfig& config, DataState* data, const Environm
     : config_(config), data_(*data), env_(env), log_(env.log) {}
 
 void DumpSaver::BeginAt(const std::string& path, std::function<void(const std::string&)> on_done) {
+  GOSSAMER_CHECK(!running());
   began_ = data_.now.mono;
   // The remains of an interrupted save must not match dump.rdb.newer-*.
   const std::string suffix = ".tmp-" + std::to_string(env_.process.info().id());
@@ -55,6 +57,8 @@ void DumpSaver::SaveSeparately(Backup backup) {
 }
 
 void DumpSaver::EndBackup(const std::string& error) {
+  // The data are discarded after a success, so the file must have all of them.
+  GOSSAMER_CHECK(running() && (!error.empty() || !(dump_->needs_keys() || dump_->too_large())));
   backup_.on_done(error);
   dump_ = nullptr;
 }
@@ -73,6 +77,7 @@ bool DumpSaver::Step() {
 }
 
 void DumpSaver::OnWritten(const std::string& error) {
+  GOSSAMER_CHECK(running() && (!error.empty() || !dump_->needs_keys()));
   dump_ = nullptr;
   data_.save.last_ok = error.empty();
   data_.save.last_seconds = (env_.clock.Read().mono - began_).us / 1'000'000;

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "core/base/check.h"
 #include "core/base/integer_text.h"
 #include "core/base/strings.h"
 #include "core/commands/dispatch/data_orders.h"
@@ -52,6 +53,7 @@ void DataCheckHost::Update(const order::DataCheck& state) {
 void DataCheckHost::AdoptCopy() {
   // The link may have broken since.
   if (!source_.valid() || !(link_.up() || data_.loading_sync)) return;
+  GOSSAMER_CHECK(!copied_ && !ended_);
   restarted_at_.reset();
   StopCopy();
   TakeOver(env_.NewIdAfter(data_.log.id()), &data_);

@@ -4,6 +4,7 @@
 #include <optional>
 #include <utility>
 
+#include "core/base/check.h"
 #include "core/base/strings.h"
 #include "core/commands/util/numbers.h"
 
@@ -113,6 +114,7 @@ void Handover::Step(DataState* data, PrimaryLink* primary) {
 }
 
 void Handover::Ask(const std::string& ip, uint16_t port, DataState* data, PrimaryLink* primary) {
+  GOSSAMER_CHECK(stage_ == Stage::kWaitsForReplica);
   stage_ = Stage::kAsks;
   data->hands_over = true;
   log_.Notice({DataEventType::kFailoverTargetAsked},
@@ -124,6 +126,7 @@ void Handover::Ask(const std::string& ip, uint16_t port, DataState* data, Primar
 }
 
 void Handover::End(const std::string& how, DataState* data) {
+  GOSSAMER_CHECK(stage_ != Stage::kNone);
   const Stage stage = std::exchange(stage_, Stage::kNone);
   data->hands_over = false;
   data->pauses.End(PauseReason::kFailover);

@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "absl/status/status.h"
+#include "core/base/check.h"
 #include "core/base/strings.h"
 #include "core/commands/dispatch/data_orders.h"
 #include "core/node/member/peer_status.h"
@@ -70,6 +71,7 @@ void PrimaryLink::CopyFromReplica(const std::optional<NodeName>& source) {
 }
 
 void PrimaryLink::ApplyTail(std::string_view id, std::string_view commands) {
+  GOSSAMER_CHECK(!data_.replica && !data_.commit.serving());
   PrimaryStream stream(&data_, host_, "");
   stream.OnContinue(std::string(id));
   // On a primary the commands would be logged a second time.
@@ -191,6 +193,7 @@ PrimaryLink::Primary PrimaryLink::FindPrimary() const {
 }
 
 void PrimaryLink::Connect() {
+  GOSSAMER_CHECK(following_ && !link_->open() && !data_.loading_sync);
   if (!claim_) return;
   if (guard_ != nullptr && guard_->MustSaveData()) {
     const Loss loss{Loss::Kind::kAcknowledged, "The new primary may lack acknowledged writes"};
@@ -399,6 +402,7 @@ void PrimaryLink::NoteInSync() {
 }
 
 void PrimaryLink::TakeHeld() {
+  GOSSAMER_CHECK(!held_.empty() && held_bytes_ >= held_.front().size());
   const std::string piece = std::move(held_.front());
   held_.pop_front();
   held_bytes_ -= piece.size();
@@ -476,6 +480,10 @@ void PrimaryLink::Take(std::string_view bytes) {
   const bool was_loading = loading();
   const bool was_up = up();
   if (guard_ != nullptr && guard_->claim() != claim_) return CheckClaim();
+  GOSSAMER_CHECK(session_ && claim_);
+  GOSSAMER_CHECK(!data_.loading_sync);
+  // The holder of a term takes no other node's writes.
+  GOSSAMER_CHECK(data_.commit.term == 0);
   const uint64_t received_bytes = session_->received_bytes();
   std::string out;
   const absl::Status taken = session_->Feed(bytes, &out);
@@ -526,6 +534,7 @@ void PrimaryLink::Take(std::string_view bytes) {
 }
 
 void PrimaryLink::DropData() {
+  GOSSAMER_CHECK(!awaits_backup());
   log_.Notice({DataEventType::kFlushedBeforeLoad},
               "Flushing the old dataset before loading, as set by repl-diskless-load");
   host_->BeforeFlush();
@@ -542,6 +551,7 @@ void PrimaryLink::Write(std::string_view bytes) {
   if (out_.empty()) return;
   // As with replies, and as in Valkey, a crash does not lose what this replica has acknowledged.
   if (append_only_.behind()) append_only_.Write();
+  GOSSAMER_CHECK(append_only_.needed() >= data_.log.end() || !data_.aof.error.empty());
   if (guard_ != nullptr && (guard_->claim() != claim_ || !guard_->MayAcknowledge())) {
     return Disconnect(Cause::kCannotAcknowledge, "this replica may acknowledge nothing");
   }

@@ -40,6 +40,7 @@ absl::Status ReceivedSnapshot::Ask(Contents contents) {
 }
 
 absl::Status ReceivedSnapshot::OnDumpBegin(const ReplicationPosition& position) {
+  GOSSAMER_CHECK(!decompressor_ && writer_ == nullptr && loader_ == nullptr);
   position_ = position;
   if (absl::Status accepted = Ask(Contents::kNotCompared); !accepted.ok()) return accepted;
   const bool by_disk = config_.sync_load == SyncLoad::kDisabled ||
@@ -65,6 +66,7 @@ absl::Status ReceivedSnapshot::OnDumpBegin(const ReplicationPosition& position) 
 }
 
 absl::Status ReceivedSnapshot::OnDump(std::string_view bytes) {
+  GOSSAMER_CHECK(decompressor_ && (!loads_later_ || writer_ != nullptr));
   if (loads_later_ && writer_->failed()) return OnDiskError(writer_->FinishAndWait());
   const absl::StatusOr<std::string_view> piece = decompressor_->Expand(bytes);
   if (!piece.ok()) return sink_->RejectDump(piece.status());
@@ -99,6 +101,7 @@ absl::Status ReceivedSnapshot::OnDiskError(std::string_view error) {
 }
 
 absl::Status ReceivedSnapshot::BeginLoading() {
+  GOSSAMER_CHECK(loads_later_ && writer_ != nullptr);
   if (absl::Status valid = sink_->CheckDump(); !valid.ok()) return valid;
   // A save of the old data must not end after the new file is in place.
   const bool save_wanted = saver_.Abort();
@@ -117,6 +120,8 @@ absl::Status ReceivedSnapshot::BeginLoading() {
 }
 
 void ReceivedSnapshot::AdoptFile(bool save_wanted) {
+  GOSSAMER_CHECK(data_.log.id() == position_.id && data_.log.end() == position_.offset);
+  GOSSAMER_CHECK(!saver_.running());
   const std::string dump = DumpPath(config_);
   // The append-only file may have been turned off during the transfer.
   if (path_ != dump && !data_.aof.on && env_.disk.Rename(path_, dump).ok()) path_ = dump;
@@ -144,17 +149,20 @@ Instant ReceivedSnapshot::Load(bool all) {
 }
 
 void ReceivedSnapshot::OnContinue(const std::string& id) {
+  GOSSAMER_CHECK(!decompressor_ && loader_ == nullptr);
   disk_error_.clear();
   sink_->OnContinue(id);
 }
 
 absl::Status ReceivedSnapshot::OnCommands(std::string_view bytes, std::string* out) {
+  GOSSAMER_CHECK(!decompressor_);
   if (loader_ == nullptr) return sink_->OnCommands(bytes, out);
   early_commands_ += bytes;
   return absl::OkStatus();
 }
 
 absl::Status ReceivedSnapshot::OnDumpEnd() {
+  GOSSAMER_CHECK(decompressor_ && !behind());
   if (decompressor_->unfinished())
     return sink_->RejectDump(absl::DataLossError("its compressed frame is truncated"));
   if (encoder_) Store(encoder_->End());

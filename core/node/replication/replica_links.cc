@@ -207,6 +207,7 @@ bool ReplicaLinks::TryPartialSync(Call& call, Feed* feed) {
   };
   if (!continues(id) && std::ranges::none_of(feed->other_ids, continues)) return false;
   if (!continues(id)) data_.Mark(RarePath::kPartialSyncByOtherId);
+  GOSSAMER_CHECK(known >= data_.log.begin() && known <= data_.log.end());
   ++data_.stats.partial_syncs;
   feed->position = known;
   // In a dual-channel sync the replica does not have the data up to there yet.

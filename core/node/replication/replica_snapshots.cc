@@ -101,11 +101,14 @@ void ReplicaLinks::BeginDump(bool by_file) {
   }
   options.functions = data_.scripting.libraries.Codes();
   options.imports = data_.migrations.PendingImports();
+  // The replicas were told that the stream goes on from here.
+  GOSSAMER_CHECK(dump_->position == data_.log.end());
   dump_->snapshot = std::make_unique<Snapshot>(&data_.keys, options);
   NoteSnapshotBegun(&data_);
 }
 
 bool ReplicaLinks::StepDump() {
+  GOSSAMER_CHECK(data_.snapshot_under_way);
   size_t slowest = 0;
   std::vector<Connection*> readers;
   for (const uint64_t id : dump_->readers) {
@@ -162,6 +165,7 @@ void ReplicaLinks::ProbeDisk() {
 }
 
 void ReplicaLinks::BeginSpill() {
+  GOSSAMER_CHECK(dump_->snapshot != nullptr && dump_->file == nullptr);
   BeginFile();
   for (const uint64_t id : dump_->readers) {
     feeds_.at(id).file = dump_->file->Open();
@@ -182,11 +186,13 @@ void ReplicaLinks::OnFileWritten(const std::string& error) {
 }
 
 void ReplicaLinks::EndDump() {
+  GOSSAMER_CHECK(dump_ != nullptr && dump_->snapshot == nullptr);
   const std::unique_ptr<Dump> dump = std::move(dump_);
   for (const uint64_t id : dump->readers) {
     Feed& feed = feeds_.at(id);
     Connection* connection = clients_.Find(id);
     if (connection == nullptr) continue;
+    GOSSAMER_CHECK(feed.stage == (dump->by_file ? Stage::kFile : Stage::kDump));
     if (dump->by_file) {
       feed.file = dump->file->Open();
       Give(connection, "$" + std::to_string(dump->file_bytes) + "\r\n");

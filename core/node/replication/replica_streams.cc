@@ -5,6 +5,7 @@
 #include <string>
 #include <utility>
 
+#include "core/base/check.h"
 #include "core/node/replication/replica_links.h"
 
 namespace gossamer::server {
@@ -15,6 +16,9 @@ Compression ReplicaLinks::CompressionFor(const Feed& feed, Compression wanted) {
 }
 
 bool ReplicaLinks::SendCommands(Feed* feed, Connection* connection) {
+  // Step has closed the links for which one of these is false.
+  GOSSAMER_CHECK(feed->history == data_.log.id());
+  GOSSAMER_CHECK(feed->position >= data_.log.begin() && feed->position <= data_.log.end());
   if (!feed->compression) feed->compression = CompressionFor(*feed, config_.link_compression());
   if (feed->compression != Compression::kNone) return SendCompressed(feed, connection);
   while (connection->waiting() < kMaxWaiting) {

@@ -18,6 +18,7 @@ SyncLoader::SyncLoader(std::unique_ptr<Storage::File> file, uint64_t file_bytes,
       buffer_(size_t{32} << 10, '\0'),
       keys_(std::make_unique<Keyspace>(data->keys.shape())),
       loader_(data, keys_.get(), /*for_replica=*/true) {
+  GOSSAMER_CHECK(!data_.loading_sync && data_.keys.size() == 0);
   data_.loading_sync = true;
   env_.log.Notice({DataEventType::kFullSyncLoadStarted},
                   "PRIMARY <-> REPLICA sync: Loading DB in memory");
@@ -65,6 +66,7 @@ absl::Status SyncLoader::ReadPiece() {
 }
 
 void SyncLoader::End(const absl::Status& status) {
+  GOSSAMER_CHECK(data_.loading_sync && (!status.ok() || reader_.done()));
   data_.loading_sync = false;
   if (status.ok()) {
     data_.keys.Exchange(keys_.get());

@@ -5,6 +5,7 @@
 #include <utility>
 #include <vector>
 
+#include "core/base/check.h"
 #include "core/commands/dispatch/data_orders.h"
 
 namespace gossamer::server {
@@ -32,8 +33,9 @@ SlotHandover::SlotHandover(const ServerConfig& config, DataState* data,
     : config_(config), data_(*data), participant_(*participant), discards_(*discards), env_(env) {}
 
 const sync_replication::Record& SlotHandover::confirmed() const {
-  // Only with a planted bug does a node serve without one.
+  GOSSAMER_CHECK(participant_.leader() != nullptr);
   const std::optional<Record>& record = participant_.leader()->confirmed();
+  GOSSAMER_CHECK(record || data_.Has(Bug::kSyncConfirmFirst));
   return record ? *record : proposed();
 }
 
@@ -87,6 +89,7 @@ bool SlotHandover::Step() {
 // ---- The source ----
 
 void SlotHandover::Release() {
+  GOSSAMER_CHECK(data_.commit.serving() && !proposed().release);
   SlotMigration* const ready = data_.migrations.Find([](const SlotMigration& one) {
     return one.exports && one.state == MigrationState::kPaused && one.target_term != 0;
   });
@@ -153,6 +156,7 @@ void SlotHandover::AskTarget() {
 
 // If the record cannot be changed at this moment, the target is asked again.
 void SlotHandover::EndRelease(bool granted) {
+  GOSSAMER_CHECK(data_.commit.serving() && proposed().release);
   const SlotSet slots = proposed().release->slots;
   const bool amended = participant_.Amend([&](Record* next) {
     next->release.reset();
@@ -218,6 +222,8 @@ void SlotHandover::DeleteGivenKeys() {
   for (const SlotMigrations::Ref& one : data_.migrations.under_way()) {
     if (!one->exports) slots -= one->slots;
   }
+  // No client may find these keys missing.
+  GOSSAMER_CHECK(IsSubset(slots, data_.commit.released));
   discards_.DropSlots(slots, DiscardReason::kRecord);
 }
 
@@ -281,6 +287,7 @@ Verdict SlotHandover::OnRequest(const Record& source) {
     next->taken |= release.slots;
     next->given -= release.slots;
   });
+  GOSSAMER_CHECK(!amended || HasAccepted(proposed(), source));
   return amended ? pending : Verdict::kNone;
 }
 

@@ -2,6 +2,7 @@
 
 #include <utility>
 
+#include "core/base/check.h"
 #include "core/persistence/crc64.h"
 
 namespace gossamer::server {
@@ -84,6 +85,7 @@ bool StateKeeper::UpdateProof() {
   if (append_only_.current() && data_.aof.error.empty()) {
     durability = append_only_.SyncIfAlways() ? Durability::kSynced : Durability::kWritten;
   }
+  GOSSAMER_CHECK(durability != Durability::kSynced || data_.aof.synced >= data_.log.end());
   const CopyProof& stored = store_.state().proof;
   // A proof from before a reboot says nothing about what this kernel has been given.
   const bool outdated = durability != Durability::kNone && stored.boot_id != boot_id();

@@ -2,6 +2,8 @@
 
 #include <utility>
 
+#include "core/base/check.h"
+
 namespace gossamer::server {
 
 StateWriter::StateWriter(const Environment& env, std::function<void(bool)> on_end)
@@ -26,6 +28,7 @@ void StateWriter::WriteInBackground(const std::string& path, const std::string& 
 
 void StateWriter::BeginQueued() {
   if (!queued_) return;
+  GOSSAMER_CHECK(writer_ == nullptr);
   const auto on_done = [this, number = requested_](const std::string& error) {
     End(number, error);
     writer_ = nullptr;
@@ -37,6 +40,8 @@ void StateWriter::BeginQueued() {
 }
 
 void StateWriter::End(uint64_t number, const std::string& error) {
+  // An older text must not land after a newer one.
+  GOSSAMER_CHECK(number > ended_ && number <= requested_);
   ended_ = number;
   if (std::exchange(last_error_, error) != error && !error.empty()) {
     env_.log.Warning(

@@ -4,6 +4,7 @@
 #include <string_view>
 #include <utility>
 
+#include "core/base/check.h"
 #include "core/base/hash.h"
 #include "core/commands/dispatch/data_orders.h"
 #include "core/node/sync/gossip_view.h"
@@ -46,6 +47,7 @@ absl::Status SyncHost::Start() {
 }
 
 absl::Status SyncHost::OnLoaded(sync_replication::LoadedFiles loaded) {
+  GOSSAMER_CHECK(data_.loading && !data_.commit.enabled());
   if (has_copy()) loaded.boot_id = keeper_.boot_id();
   loaded.aof_name = keeper_.aof_name();
   loaded.mode = keeper_.loaded_mode();
@@ -232,6 +234,7 @@ bool SyncHost::SaveMode(const sync_replication::SavedMode& saved) {
 }
 
 void SyncHost::AdoptTerm(uint64_t stream, const sync_replication::LogPosition& position) {
+  GOSSAMER_CHECK(data_.commit.term == 0);
   if (stream == StreamHash() && data_.log.end() == position.offset)
     SetLogTerm(position.term, position.primary);
 }
@@ -242,6 +245,7 @@ void SyncHost::UpdateCopy() {
   if (position.has_value() == (copy != nullptr)) return;
   position.reset();
   if (copy != nullptr) {
+    GOSSAMER_CHECK(participant_.leader() == nullptr && has_copy());
     position = {copy->position.term, copy->position.offset};
     UpdateClaim();
     return parts_.primary->CopyFromReplica(NodeName::Parse(copy->source));
@@ -343,6 +347,7 @@ void SyncHost::TakeOver(bool without_voters) {
 
 void SyncHost::ExtendLog(uint64_t stream, int64_t offset, std::string_view commands,
                          const std::string& later_id) {
+  GOSSAMER_CHECK(data_.commit.term == 0);
   const bool frozen = data_.scripting.running != nullptr || data_.pauses.ByClient(data_.now.mono);
   if (frozen || data_.replica || stream != StreamHash() || offset != data_.log.end()) return;
   parts_.primary->ApplyTail(later_id.empty() ? data_.log.id_to_follow() : later_id, commands);
@@ -365,8 +370,14 @@ void SyncHost::UpdateGate() {
   const uint64_t term = leader == nullptr ? 0 : leader->record().term;
   if (state != gate.state || term != gate.term) ChangeGate(state, term);
   if (state != kServing) return;
+  GOSSAMER_CHECK(leader->confirmed() || data_.Has(Bug::kSyncConfirmFirst));
+  GOSSAMER_CHECK(!participant_.facts().owes_lease() || data_.Has(Bug::kSyncLeaseWait));
+  GOSSAMER_CHECK(leader->committed() >= gate.committed);
+  GOSSAMER_CHECK(leader->committed() <= data_.log.end());
   gate.committed = leader->committed();
   const Leader::ReadProof proof = leader->read_proof();
+  // Without other copies all rounds count as answered, even those that have not begun.
+  GOSSAMER_CHECK(proof.round < gate.next_round || proof.round == UINT64_MAX);
   gate.confirmed_round = proof.round;
   gate.lease_end = proof.lease_end;
   gate.lease_renewal = proof.lease_end == kNever
@@ -407,6 +418,8 @@ void SyncHost::SpareExpirations() {
 void SyncHost::ChangeGate(CommitGate::State state, uint64_t term) {
   using enum CommitGate::State;
   CommitGate& gate = data_.commit;
+  GOSSAMER_CHECK(state != kServing || term != 0);
+  GOSSAMER_CHECK(state >= kWaiting || term == 0);
   const sync_replication::Record* const record = participant_.record();
   const bool disabled_here = state == kOff && record != nullptr &&
                              record->primary == participant_.view().myself && gate.serving();
@@ -444,6 +457,7 @@ void SyncHost::ChangeGate(CommitGate::State state, uint64_t term) {
 // In this mode equal offsets have to mean equal data. A new replication ID rules out a partial
 // sync.
 void SyncHost::LeaveStream() {
+  GOSSAMER_CHECK(data_.unreplicated);
   Notice({DataEventType::kDataDiverged},
          "This node's data differ from its replication stream, so a full sync follows");
   data_.unreplicated = false;
@@ -470,6 +484,7 @@ SyncTerm SyncHost::term() const {
 void SyncHost::UpdateClaim() {
   const std::optional<uint64_t> term = participant_.term_to_follow();
   const uint64_t copy = participant_.store().state().copy;
+  GOSSAMER_CHECK(!term || (copy != 0 && participant_.leader() == nullptr));
   const bool same = claim_ && !claim_->empty() && term == followed_term_ && copy == followed_as_;
   followed_term_ = term;
   data_.commit.followed_term = term.value_or(0);

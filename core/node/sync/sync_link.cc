@@ -40,7 +40,7 @@ void SyncLink::OnConnected() {
 }
 
 void SyncLink::Send(const sync_replication::Request& request) {
-  GOSSAMER_CHECK(!asking_);
+  GOSSAMER_CHECK(ready());
   asking_ = true;
   waiting_since_ = now_;
   Write(WireCommand({"REPLCONF", "SYNC", node_, RequestText(request)}));

@@ -7,6 +7,7 @@
 #include <vector>
 
 #include "absl/strings/str_split.h"
+#include "core/base/check.h"
 #include "core/base/hash.h"
 #include "core/base/integer_text.h"
 #include "core/base/strings.h"
@@ -61,6 +62,7 @@ void SyncHost::OnRequest(Call& call) {
   std::erase_if(held_answers_, [this](const HeldAnswer& held) {
     return parts_.clients->Find(held.client) == nullptr;
   });
+  GOSSAMER_CHECK(!std::ranges::contains(held_answers_, call.session.id, &HeldAnswer::client));
   held_answers_.push_back({writer_.requested(), call.session.id, answer});
 }
 
@@ -103,6 +105,7 @@ sync_replication::Answer SyncHost::AnswerTo(const sync_replication::Request& req
   // A candidate relies on an offset that includes all that was acknowledged in this turn.
   if (own && (!active_ || request.kind != Kind::kLead))
     participant_.SetData(ViewOfData(), data_.now.mono);
+  GOSSAMER_CHECK(!witnessing_);
   witnessing_ = !own && request.shard != store.state().shard;
   if (request.kind == Kind::kLead && store.Find(request.shard) == nullptr) PruneStore();
   sync_replication::Answer answer = participant_.OnRequest(request, suspected, data_.now.mono);
@@ -128,6 +131,7 @@ void SyncHost::AddTail(const sync_replication::Request& request,
   }
   answer->tail_end = static_cast<uint64_t>(log.end());
   answer->tail = log.Copy(static_cast<int64_t>(request.tail_from), sync_replication::kMaxTailBytes);
+  GOSSAMER_CHECK(request.tail_from + answer->tail.size() <= answer->tail_end);
 }
 
 void SyncHost::PruneStore() {

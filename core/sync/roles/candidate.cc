@@ -5,12 +5,14 @@
 #include <vector>
 
 #include "absl/strings/str_cat.h"
+#include "core/base/check.h"
 #include "core/sync/roles/explain.h"
 #include "core/sync/state/eligibility.h"
 
 namespace gossamer::sync_replication {
 
 bool Candidate::Step() {
+  GOSSAMER_CHECK(facts_.view.is_primary() && !facts_.holds_term);
   since_ = std::min(since_, facts_.now);
   const NodeView* const best = BestLog(facts_);
   best_ = best == nullptr ? "" : best->id;
@@ -23,6 +25,7 @@ bool Candidate::Step() {
   // The commands of an import are only for replicas.
   tail_.SetLogEnd(facts_.data.importing ? 0 : facts_.data.stream, facts_.data.log_end);
   if (!election_->won()) return false;
+  GOSSAMER_CHECK(election_->question().term == facts_.entry()->term);
   if (best != nullptr && !WantsTail(best_)) BeginCopy();
   return best == nullptr && !facts_.AwaitsSecondMember() && !AwaitsTail();
 }
@@ -53,6 +56,8 @@ bool Candidate::AwaitsMembers() const {
 }
 
 void Candidate::BeginCopy() {
+  // Only these data may be replaced: no reply has depended on them since the start.
+  GOSSAMER_CHECK(facts_.restarted);
   copy_ = {best_, LogOf(*facts_.peers.AnswerOf(best_))};
   election_.reset();
   host_.Mark(RarePath::kSyncLogCopied);
@@ -83,6 +88,10 @@ bool Candidate::IsReplaced() const {
 }
 
 void Candidate::BeginElection(Request::Kind kind, uint64_t term) {
+  GOSSAMER_CHECK(facts_.in_sync());
+  GOSSAMER_CHECK(copy_.source.empty());
+  // A candidate saves its own vote before it asks for others.
+  GOSSAMER_CHECK(term == facts_.entry()->term);
   election_.emplace(facts_, kind, term);
   contacts_.OnChange();
 }
@@ -171,6 +180,7 @@ void Candidate::TakeTail(const std::string& node, const Request& request, const 
   const std::string commands = tail_.OnAnswer(node, request, answer);
   if (tail_.Wants(node)) contacts_.AskAgain();
   if (!commands.empty()) {
+    GOSSAMER_CHECK(commands.size() <= answer.tail_end);
     host_.Mark(RarePath::kSyncLogTailTaken);
     host_.Notice({DataEventType::kLogTailTaken},
                  absl::StrCat("Taking ", commands.size(), " bytes of writes from ", node,

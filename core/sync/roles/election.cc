@@ -2,13 +2,18 @@
 
 #include <algorithm>
 
+#include "core/base/check.h"
+
 namespace gossamer::sync_replication {
 
 Election::Election(const ShardFacts& facts, Request::Kind kind, uint64_t term)
     : question_{kind, facts.view.shard, term,
                 kind == Request::Kind::kSuspect ? facts.view.primary : "", *facts.record()},
       granted_{facts.seat()},
-      deadline_(facts.now + std::max(facts.view.node_timeout, Seconds(1))) {}
+      deadline_(facts.now + std::max(facts.view.node_timeout, Seconds(1))) {
+  GOSSAMER_CHECK(IsInForce(&record()));
+  GOSSAMER_CHECK(kind == Request::Kind::kVote ? term > record().term : term >= record().term);
+}
 
 bool Election::IsOutdated(const ShardFacts& facts) const {
   return !facts.has_record() || facts.now >= deadline_ || IsNewer(*facts.record(), record());

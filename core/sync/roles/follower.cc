@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "core/base/check.h"
 #include "core/sync/roles/explain.h"
 #include "core/sync/state/eligibility.h"
 
@@ -15,6 +16,7 @@ Duration VotersTime(const ClusterView& view) { return std::max(view.node_timeout
 }  // namespace
 
 void Follower::Step() {
+  GOSSAMER_CHECK(!facts_.view.is_primary() && !facts_.holds_term);
   follows_since_ = std::min(follows_since_, facts_.now);
   if (election_ && election_->IsOutdated(facts_)) election_.reset();
   replaced_ = replaced_ && facts_.has_record() && !contacts_.HearsMajority();
@@ -39,6 +41,7 @@ void Follower::OnAnswer(const std::string& node, const Question& question, const
 }
 
 bool Follower::HasCaughtUp() const {
+  GOSSAMER_CHECK(facts_.has_record());
   const uint64_t term = facts_.record()->term;
   if (facts_.data.streamed_term != term || !facts_.data.complete) return false;
   if (facts_.in_sync() && !facts_.restarted) return true;
@@ -198,6 +201,7 @@ void Follower::WatchPrimary() {
                     : "Taking over from a primary that cannot serve");
   // Voters that answer may still be unable to vote, such as on full disks.
   first_takeover_at_ = std::min(first_takeover_at_, facts_.now);
+  GOSSAMER_CHECK(facts_.in_sync());
   host_.TakeOver(without_voters || facts_.now - first_takeover_at_ > patience);
 }
 

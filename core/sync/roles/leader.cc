@@ -18,6 +18,8 @@ Leader::Leader(Record first, Self self, const Options& options, const BugSet& bu
       record_(std::move(first)),
       proposed_at_(now) {
   GOSSAMER_CHECK(Contains(record_.copies, self_.copy));
+  GOSSAMER_CHECK(IsInForce(&record_) && record_.version == 0);
+  GOSSAMER_CHECK(record_.primary == self_.copy.node);
   Await();
 }
 
@@ -26,6 +28,10 @@ Leader::Leader(Record first, Self self, const Options& options, const BugSet& bu
 void Leader::Propose(Record next) {
   GOSSAMER_CHECK(!open_ || bugs_.Has(Bug::kSyncSeatAfterConfirm));
   GOSSAMER_CHECK(next.term == record_.term && next.shard == record_.shard);
+  GOSSAMER_CHECK(next.primary == record_.primary);
+  GOSSAMER_CHECK(Contains(next.copies, self_.copy));
+  // The phase kDisabled ends the term, and is not proposed.
+  GOSSAMER_CHECK(next.phase >= record_.phase && IsInForce(&next));
   next.version = record_.version + 1;
   record_ = std::move(next);
   open_ = true;
@@ -37,6 +43,7 @@ void Leader::Propose(Record next) {
 }
 
 void Leader::OnSaved() {
+  GOSSAMER_CHECK(open_ && !saved_);
   saved_ = true;
   CountConfirmations();
 }
@@ -47,6 +54,8 @@ void Leader::CountConfirmations() {
     return seat == self_.seat || (peer != nullptr && peer->has_record && peer->seat == seat.id);
   };
   if (!open_ || !saved_ || !IsMajority(record_.seats, stored)) return;
+  GOSSAMER_CHECK(record_.version == (confirmed_ ? confirmed_->version + 1 : 0) ||
+                 bugs_.Has(Bug::kSyncSeatAfterConfirm));
   open_ = false;
   confirmed_ = record_;
   Await();
@@ -177,6 +186,8 @@ Leader::ReadProof Leader::read_proof() const {
 // ---- The commit offset ----
 
 void Leader::Advance(const ClusterView& view, const DataView& data, bool may_grow, Instant now) {
+  GOSSAMER_CHECK(data.log_end >= log_end_);
+  GOSSAMER_CHECK(data.own_offset <= data.log_end);
   // While this process did not run, it is not the others that were late.
   constexpr Duration kLongestTurn = Millis(300);
   if (const Duration gap = now - std::exchange(now_, now); gap > kLongestTurn) {
@@ -205,6 +216,7 @@ void Leader::Advance(const ClusterView& view, const DataView& data, bool may_gro
   Commit(data.own_offset);
   if (!confirmed_ || committed_ < awaited_write_) return;
   committed_write_ = committed_ >= data.last_write_end ? data.last_write_end : awaited_write_;
+  GOSSAMER_CHECK(committed_write_ <= committed_);
   awaited_write_ = data.last_write_end;
 }
 
@@ -240,7 +252,14 @@ void Leader::Commit(int64_t own_offset) {
     replicas = bugs_.Has(Bug::kSyncAllCopies) ? std::max(so_far, track.acknowledged)
                                               : std::min(so_far, track.acknowledged);
   }
-  committed_ = std::max(committed_, std::min(own_offset, replicas.value_or(own_offset)));
+  const int64_t reached = std::min(own_offset, replicas.value_or(own_offset));
+  if (reached <= committed_) return;
+  GOSSAMER_CHECK(reached <= log_end_);
+  for (const Track& track : tracks_) {
+    GOSSAMER_CHECK(!track.awaited || track.acknowledged >= reached ||
+                   bugs_.Has(Bug::kSyncAllCopies));
+  }
+  committed_ = reached;
 }
 
 // ---- The in-sync set ----

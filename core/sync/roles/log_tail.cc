@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "core/base/check.h"
 #include "core/base/hash.h"
 #include "core/base/ids.h"
 
@@ -20,6 +21,7 @@ uint64_t LogTail::RequestedStream() const {
 }
 
 void LogTail::AddHints(Request* request) const {
+  GOSSAMER_CHECK(stream_ != 0);
   request->tail_stream = RequestedStream();
   request->tail_from = log_end_ + bytes_.size();
 }
@@ -48,6 +50,7 @@ std::string LogTail::OnAnswer(const std::string& node, const Request& request,
   if (!continues || !whole || answer.tail_end <= log_end_) return "";
   std::string commands = bytes_.substr(0, answer.tail_end - log_end_);
   bytes_.erase(0, commands.size());
+  GOSSAMER_CHECK(log_end_ + commands.size() == answer.tail_end);
   log_end_ = answer.tail_end;
   return commands;
 }

@@ -1,8 +1,10 @@
 #include "core/sync/roles/primary.h"
 
 #include <algorithm>
+#include <cstdlib>
 #include <utility>
 
+#include "core/base/check.h"
 #include "core/base/hash.h"
 #include "core/sync/roles/committee.h"
 #include "core/sync/roles/explain.h"
@@ -11,6 +13,8 @@ namespace gossamer::sync_replication {
 namespace {
 
 Record FirstRecord(const ShardFacts& facts, ParticipantHost* host) {
+  GOSSAMER_CHECK(facts.has_record());
+  GOSSAMER_CHECK(facts.entry()->term > facts.record()->term);
   Record first = *facts.record();
   first.term = facts.entry()->term;
   first.version = 0;
@@ -63,6 +67,7 @@ bool Primary::IsNominee(const std::string& node) const {
 }
 
 bool Primary::Step(const DataView& data) {
+  GOSSAMER_CHECK(HoldsTerm());
   SaveProposal();
   const bool may_grow = !facts_.owes_lease() || facts_.bugs.Has(Bug::kSyncWaitBeforeGrow);
   leader_.Advance(facts_.view, data, may_grow, facts_.now);
@@ -79,14 +84,18 @@ bool Primary::Step(const DataView& data) {
 void Primary::ReviewCopies() {
   std::optional<std::vector<Holder>> copies = leader_.NextCopies();
   if (!copies) return;
+  GOSSAMER_CHECK(!leader_.open());
   Record next = leader_.record();
+  GOSSAMER_CHECK(copies->size() >= next.copies.size() ||
+                 std::ssize(*copies) > facts_.options.min_replicas);
   for (const Holder& one : next.copies) {
     if (!Contains(*copies, one))
       host_.Notice({DataEventType::kCopyDropped}, "Dropping " + one.node + " from the in-sync set");
   }
   for (const Holder& one : *copies) {
-    if (!Contains(next.copies, one))
-      host_.Notice({DataEventType::kCopyAdded}, "Adding " + one.node + " to the in-sync set");
+    if (Contains(next.copies, one)) continue;
+    GOSSAMER_CHECK(!facts_.owes_lease() || facts_.bugs.Has(Bug::kSyncWaitBeforeGrow));
+    host_.Notice({DataEventType::kCopyAdded}, "Adding " + one.node + " to the in-sync set");
   }
   next.copies = *std::move(copies);
   Propose(std::move(next));
@@ -114,6 +123,8 @@ void Primary::ReviewCommittee() {
         second->asked_at < wants_seats_since_)
       return;
     Record next = leader_.record();
+    GOSSAMER_CHECK(std::abs(std::ssize(*seats) - std::ssize(next.seats)) == 1 ||
+                   facts_.bugs.Has(Bug::kSyncOneSeat));
     next.seats = *std::move(seats);
     Propose(std::move(next));
   }
@@ -132,6 +143,7 @@ bool Primary::Amend(absl::FunctionRef<void(Record*)> change) {
 }
 
 void Primary::Propose(Record next) {
+  GOSSAMER_CHECK(store_.Find(next.shard)->term == next.term);
   leader_.Propose(std::move(next));
   SaveProposal();
 }
@@ -144,11 +156,14 @@ void Primary::SaveProposal() {
     next_save_ = facts_.now + kSaveRetry;
     return;
   }
+  GOSSAMER_CHECK(store_.Find(leader_.record().shard)->record == leader_.record());
   leader_.OnSaved();
   contacts_.OnChange();
 }
 
 bool Primary::SaveDisabled() {
+  GOSSAMER_CHECK(leader_.confirmed() && leader_.confirmed()->phase == Phase::kDisabling);
+  GOSSAMER_CHECK(!facts_.owes_lease());
   if (facts_.now < next_save_) return false;
   if (!store_.Merge(Disabled(leader_.record()))) {
     next_save_ = facts_.now + kSaveRetry;

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "absl/strings/str_cat.h"
+#include "core/base/check.h"
 #include "core/base/hash.h"
 
 namespace gossamer::sync_replication {
@@ -24,12 +25,16 @@ void Witness::RepairStore(Instant now) {
 
 bool Witness::Vote(const Request& request, bool suspected) {
   using enum Request::Kind;
+  // ParseRequest ensures both.
+  GOSSAMER_CHECK(request.record || request.kind == kQuery || request.kind == kLead);
+  GOSSAMER_CHECK(!request.record || request.record->shard == request.shard);
   return (request.kind == kSuspect && suspected) ||
          (request.kind == kTrial && store_.IsCurrent(*request.record)) ||
          (request.kind == kVote && store_.Grant(request.term, *request.record));
 }
 
 void Witness::Report(const Request& request, Instant now, Answer* answer) {
+  GOSSAMER_CHECK(store_.Find(request.shard) != nullptr);
   const Entry& known = *store_.Find(request.shard);
   const bool rival = IsOfRival(request, known.record);
   if (!rival) {

@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <utility>
 
+#include "core/base/check.h"
+
 namespace gossamer::sync_replication {
 
 namespace {
@@ -44,8 +46,29 @@ void Store::Adopt(StoredState state) {
 
 uint64_t Store::NewId() { return std::max<uint64_t>(host_.Random(), 1); }
 
+// A seat that went back on a term or a record would let two primaries serve.
+void Store::CheckChange(const StoredState& next) const {
+  GOSSAMER_CHECK(next.shard.empty() == (next.copy == 0));
+  for (const auto& [shard, entry] : next.entries) {
+    GOSSAMER_CHECK(entry.record.shard == shard);
+    GOSSAMER_CHECK(entry.term >= entry.record.term);
+  }
+  for (const auto& [shard, old] : state_.entries) {
+    const auto kept = next.entries.find(shard);
+    if (kept == next.entries.end()) {
+      GOSSAMER_CHECK(next.seat != SeatIn(shard) || bugs_.Has(Bug::kSyncKeepRecord));
+      continue;
+    }
+    const Entry& entry = kept->second;
+    GOSSAMER_CHECK(entry.term >= old.term);
+    GOSSAMER_CHECK(!IsNewer(old.record, entry.record));
+    GOSSAMER_CHECK((entry.seat != 0 ? entry.seat : next.seat) == SeatIn(shard));
+  }
+}
+
 bool Store::Replace(StoredState next) {
   if (next.seat == 0) next.seat = bugs_.Has(Bug::kSyncSeatId) ? 1 : NewId();
+  CheckChange(next);
   failing_ = !host_.Save(StateText(next));
   if (failing_) {
     // The file may have either proof.
@@ -58,6 +81,9 @@ bool Store::Replace(StoredState next) {
 }
 
 bool Store::Merge(const Record& record) {
+  // ParseState would refuse the file.
+  GOSSAMER_CHECK(!record.copies.empty());
+  GOSSAMER_CHECK(!record.seats.empty() || bugs_.Has(Bug::kSyncSeatsWithoutMajority));
   // Far more shards than a cluster has in its life; a peer cannot fill the disk with entries.
   constexpr size_t kMaxEntries = 16384;
   const Entry* const old = Find(record.shard);
@@ -88,6 +114,7 @@ bool Store::Grant(uint64_t term, const Record& record) {
   if (term <= own) return term == own && bugs_.Has(Bug::kSyncOneVote);
   if (!IsPlausible(own, term)) return false;
   StoredState next = state_;
+  GOSSAMER_CHECK(term > Find(record.shard)->record.term);
   next.entries[record.shard].term = term;
   return Replace(std::move(next));
 }

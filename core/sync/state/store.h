@@ -78,6 +78,7 @@ class Store {
  private:
   uint64_t NewId();
   void Adopt(StoredState state);
+  void CheckChange(const StoredState& next) const;
   bool Replace(StoredState next);
 
   Host& host_;

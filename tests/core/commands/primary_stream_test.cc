@@ -9,6 +9,7 @@
 #include <vector>
 
 #include "core/commands/dispatch/data_orders.h"
+#include "core/commands/dispatch/dump_loader.h"
 #include "core/persistence/rdb_writer.h"
 #include "tests/core/commands/command_rig.h"
 
@@ -95,6 +96,18 @@ TEST(PrimaryStreamTest, ACandidateTakesOnlyASnapshotWithTheReportedPosition) {
     EXPECT_EQ(link.OnDumpEnd().ok(), taken);
     EXPECT_EQ(replica("EXISTS own"), taken ? "0" : "1");
     EXPECT_TRUE(replica.data.electable());
+  }
+}
+
+TEST(DumpLoaderTest, AnOffsetOutsideTheRangeOfALogIsNoPosition) {
+  const std::string id(40, 'c');
+  for (const int64_t offset : {int64_t{-5}, int64_t{0}, kLargestOffset, kLargestOffset + 1}) {
+    CommandRig node;
+    DumpLoader loader(&node.data, &node.data.keys, /*for_replica=*/false);
+    loader.OnAux("repl-id", id);
+    loader.OnAux("repl-offset", std::to_string(offset));
+    const bool valid = offset == 0 || offset == kLargestOffset;
+    EXPECT_EQ(loader.stored_position(), valid ? (StoredPosition{offset, id}) : StoredPosition{});
   }
 }
 

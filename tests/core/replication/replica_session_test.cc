@@ -112,6 +112,7 @@ TEST(ReplicaSession, WhatMakesNoSenseEndsIt) {
         kGreeting + std::string("+FULLRESYNC x 1\r\n"),
         kGreeting + std::string("+FULLRESYNC " + kId + "\r\n"),
         kGreeting + std::string("+FULLRESYNC " + kId + " -1\r\n"),
+        kGreeting + std::string("+FULLRESYNC " + kId + " 9223372036854775807\r\n"),
         kGreeting + std::string("+CONTINUE\r\n"), kGreeting + std::string("-NOMASTERLINK\r\n"),
         kGreeting + full + "$-1\r\n", kGreeting + full + "$EOF:short\r\n",
         kGreeting + full + "+OK\r\n", kGreeting + full + "$1\r\nR*1\r\n!"}) {

@@ -119,6 +119,12 @@ TEST_F(LaggingReplicaTest, AReplicaThatMayNotBeDroppedRecoversByCatchingUp) {
   EXPECT_EQ(leader_.stall(), Leader::Stall::kNone);
 }
 
+TEST_F(LeaderDeathTest, RefusesALogThatShrinksInItsTerm) {
+  leader_.Advance({}, {.log_end = 10, .own_offset = 10}, /*may_grow=*/false, {});
+  ASSERT_EQ(leader_.committed(), 10);
+  EXPECT_DEATH(leader_.Advance({}, {.log_end = 9}, false, {}), "CHECK failed: data.log_end >=");
+}
+
 TEST_F(LeaderDeathTest, RefusesASecondOpenProposal) {
   Record next = leader_.record();
   next.seats.push_back({"b", 2});

@@ -237,6 +237,23 @@ TEST(AppendOnlyReadErrorTest, AManifestThatWasNotWrittenIsNotInForce) {
   EXPECT_TRUE(files.empty());
 }
 
+TEST(AppendOnlyReadErrorTest, NoPartOfADamagedManifestIsWrittenBack) {
+  SimulatedStorage storage(1, [](SimulatedStorage::Operation /*any*/) { return false; });
+  StorageOptions options;
+  const AofFiles files(options, &storage);
+  const std::string path = files.PathOf({options.aof_name + ".manifest", 0});
+  const std::string text = "file old seq 1 type h\nfile new seq 2 type ?\n";
+  ASSERT_TRUE(files.MakeDirectory().ok() && storage.WriteAtomically(path, text).ok());
+  Process process(options, &storage, /*by_slot=*/false);
+  options.aof_keeps_obsolete = true;
+  process.aof.Configure();
+  EXPECT_FALSE(process.aof.FilesToLoad(/*wanted=*/true).ok());
+  options.aof_keeps_obsolete = false;
+  process.aof.Configure();
+  while (storage.has_jobs()) storage.RunJob();
+  EXPECT_EQ(storage.SizeOf(path), text.size());
+}
+
 TEST(AppendOnlyFullDiskTest, WithAlwaysAFailedFirstRewriteRefusesWrites) {
   bool full = true;
   SimulatedStorage storage(1, [&full](SimulatedStorage::Operation /*any*/) { return full; });
