@@ -12,14 +12,14 @@
 #include "core/persistence/rdb_writer.h"
 #include "core/slots/key_slot.h"
 #include "sim/check/data/data_judge.h"
+#include "sim/check/evidence/data_examination.h"
 #include "sim/check/nodes/history_checks.h"
 #include "sim/check/nodes/shard_prospects.h"
-#include "sim/check/nodes/write_audit.h"
 #include "sim/check/nodes/write_stalls.h"
 #include "sim/clients/mixed_clients.h"
 #include "sim/clients/workload_history.h"
+#include "sim/clients/write_audit.h"
 #include "sim/model/host/simulated_backend.h"
-#include "sim/model/outside/data_examination.h"
 #include "sim/scenario/expect/durable_promise.h"
 
 namespace gossamer::sim {

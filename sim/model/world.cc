@@ -6,6 +6,8 @@
 #include <utility>
 
 #include "core/base/check.h"
+#include "sim/check/evidence/data_examination.h"
+#include "sim/check/evidence/hazard_recorder.h"
 #include "sim/engine/event_queue.h"
 #include "sim/engine/trace.h"
 #include "sim/model/checksum.h"
@@ -13,7 +15,6 @@
 #include "sim/model/common/guest_programs.h"
 #include "sim/model/common/kinds.h"
 #include "sim/model/cpu/cpu.h"
-#include "sim/model/hazard_recorder.h"
 #include "sim/model/host/data_servers.h"
 #include "sim/model/host/guests.h"
 #include "sim/model/host/hosts.h"
@@ -22,7 +23,6 @@
 #include "sim/model/lanes/windows.h"
 #include "sim/model/network/network.h"
 #include "sim/model/network/transport.h"
-#include "sim/model/outside/data_examination.h"
 #include "sim/model/start/operator.h"
 #include "sim/model/start/start.h"
 #include "sim/model/timeline/timeline.h"

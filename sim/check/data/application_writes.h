@@ -6,7 +6,7 @@
 #include <cstdint>
 #include <string>
 
-#include "sim/check/data/readings.h"
+#include "sim/clients/readings.h"
 #include "sim/clients/write_history.h"
 
 namespace gossamer::sim::judge {

@@ -13,9 +13,9 @@
 #include "sim/check/data/application_writes.h"
 #include "sim/check/data/guarantees.h"
 #include "sim/check/data/hazard_log.h"
-#include "sim/check/data/readings.h"
 #include "sim/check/data/run_log.h"
 #include "sim/clients/client_result.h"
+#include "sim/clients/readings.h"
 #include "sim/clients/traffic/history.h"
 #include "sim/clients/write_history.h"
 

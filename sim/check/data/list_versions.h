@@ -6,8 +6,8 @@
 #include <cstdint>
 #include <vector>
 
-#include "sim/check/data/readings.h"
 #include "sim/clients/client_result.h"
+#include "sim/clients/readings.h"
 #include "sim/clients/write_history.h"
 
 namespace gossamer::sim::judge {

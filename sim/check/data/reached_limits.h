@@ -10,8 +10,8 @@
 #include <vector>
 
 #include "absl/functional/function_ref.h"
-#include "sim/check/data/sample.h"
 #include "sim/clients/client_result.h"
+#include "sim/clients/sample.h"
 #include "sim/scenario/types/node_settings.h"
 
 namespace gossamer::sim::judge {

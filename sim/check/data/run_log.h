@@ -20,10 +20,10 @@
 #include "core/slots/slot_set.h"
 #include "sim/check/data/evictions.h"
 #include "sim/check/data/reached_limits.h"
-#include "sim/check/data/readings.h"
-#include "sim/check/data/sample.h"
 #include "sim/check/data/settings_log.h"
 #include "sim/clients/client_result.h"
+#include "sim/clients/readings.h"
+#include "sim/clients/sample.h"
 #include "sim/scenario/types/file_damage.h"
 
 namespace gossamer::sim::judge {

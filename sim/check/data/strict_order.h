@@ -12,8 +12,8 @@
 #include "absl/functional/function_ref.h"
 #include "core/base/time.h"
 #include "sim/check/data/loss_policy.h"
-#include "sim/check/data/readings.h"
 #include "sim/clients/client_result.h"
+#include "sim/clients/readings.h"
 #include "sim/clients/write_history.h"
 
 namespace gossamer::sim::judge {

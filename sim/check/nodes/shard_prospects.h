@@ -19,8 +19,8 @@
 #include "core/slots/slot_set.h"
 #include "core/sync/state/status.h"
 #include "core/sync/state/store.h"
+#include "sim/check/nodes/record_history.h"
 #include "sim/node/machines.h"
-#include "sim/node/record_history.h"
 
 namespace gossamer::sim {
 

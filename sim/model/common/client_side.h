@@ -12,9 +12,9 @@
 
 #include "sim/check/app/data/write_log.h"
 #include "sim/check/data/hazard_log.h"
-#include "sim/check/data/readings.h"
 #include "sim/check/data/run_log.h"
 #include "sim/clients/clients.h"
+#include "sim/clients/readings.h"
 #include "sim/clients/workload_history.h"
 #include "sim/node/byte_streams.h"
 

@@ -7,12 +7,12 @@
 #include <variant>
 
 #include "core/node/sync/state_keeper.h"
-#include "sim/check/nodes/write_audit.h"
 #include "sim/clients/key_values.h"
 #include "sim/clients/map_builder.h"
 #include "sim/clients/node_config.h"
 #include "sim/clients/operators.h"
 #include "sim/clients/request_pool.h"
+#include "sim/clients/write_audit.h"
 #include "sim/node/machines.h"
 
 namespace gossamer::sim {

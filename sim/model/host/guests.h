@@ -14,8 +14,8 @@
 #include <string_view>
 #include <vector>
 
+#include "sim/check/evidence/program_report.h"
 #include "sim/model/common/node_info.h"
-#include "sim/model/common/program_report.h"
 #include "sim/model/common/run_options.h"
 #include "sim/model/host/data_plane.h"
 #include "sim/node/servers.h"

@@ -6,9 +6,9 @@
 #include <vector>
 
 #include "core/base/utf8.h"
+#include "sim/check/evidence/program_report.h"
 #include "sim/model/common/application.h"
 #include "sim/model/common/group_report.h"
-#include "sim/model/common/program_report.h"
 #include "sim/report/common/application_text.h"
 #include "sim/scenario/expect/run_values.h"
 

@@ -4,7 +4,7 @@
 #include <deque>
 #include <utility>
 
-#include "sim/model/common/program_report.h"
+#include "sim/check/evidence/program_report.h"
 #include "tools/gossamer_sim/fuzz/search_request.h"
 
 namespace gossamer::tool {

@@ -12,8 +12,8 @@
 
 #include "absl/strings/str_cat.h"
 #include "core/base/strings.h"
+#include "sim/check/evidence/program_report.h"
 #include "sim/export/node_log.h"
-#include "sim/model/common/program_report.h"
 #include "sim/report/common/application_text.h"
 #include "sim/report/common/run_command.h"
 #include "sim/report/common/story.h"

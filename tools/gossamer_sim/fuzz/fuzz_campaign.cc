@@ -8,10 +8,10 @@
 #include <utility>
 
 #include "core/base/rng.h"
+#include "sim/check/evidence/program_report.h"
 #include "sim/fuzz/classes.h"
 #include "sim/fuzz/shrink.h"
 #include "sim/fuzz/symptom.h"
-#include "sim/model/common/program_report.h"
 #include "sim/scenario/generate/scenario_text.h"
 #include "sim/scenario/types/added_nodes.h"
 #include "tools/gossamer_sim/fuzz/second_opinion.h"

@@ -10,11 +10,11 @@
 #include <string>
 #include <vector>
 
+#include "sim/check/evidence/map_fetcher.h"
+#include "sim/check/evidence/subscribers.h"
 #include "sim/clients/clients.h"
-#include "sim/clients/map_fetcher.h"
 #include "sim/clients/mixed_clients.h"
 #include "sim/clients/request_pool.h"
-#include "sim/clients/subscribers.h"
 #include "sim/model/common/client_side.h"
 #include "sim/model/host/guests.h"
 #include "tools/guest/cluster/compared_data.h"

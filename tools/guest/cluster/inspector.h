@@ -9,8 +9,8 @@
 #include <optional>
 #include <string>
 
+#include "sim/check/evidence/program_report.h"
 #include "sim/model/common/observer.h"
-#include "sim/model/common/program_report.h"
 #include "tools/guest/cluster/aof_check.h"
 #include "tools/guest/cluster/command_fuzzer.h"
 #include "tools/guest/cluster/compared_data.h"

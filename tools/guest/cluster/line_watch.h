@@ -10,7 +10,7 @@
 #include <vector>
 
 #include "absl/status/status.h"
-#include "sim/model/common/program_report.h"
+#include "sim/check/evidence/program_report.h"
 #include "tools/guest/cluster/binary.h"
 #include "tools/guest/linux/machine.h"
 #include "tools/guest/server/source_lines.h"

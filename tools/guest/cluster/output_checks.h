@@ -12,7 +12,7 @@
 #include <string_view>
 #include <utility>
 
-#include "sim/model/common/program_report.h"
+#include "sim/check/evidence/program_report.h"
 #include "sim/node/resp_client.h"
 #include "sim/node/scheduler.h"
 

@@ -7,8 +7,8 @@
 #include <algorithm>
 #include <string_view>
 
+#include "sim/check/evidence/program_report.h"
 #include "sim/check/protocol/common/checker.h"
-#include "sim/model/common/program_report.h"
 #include "sim/scenario/expect/expectations.h"
 
 namespace gossamer::sim {

@@ -1,5 +1,5 @@
-// These checkers look into the memory of the nodes. sim/node/data_checks.h judges the data planes,
-// which exist only with a workload. SOURCE: sim/README.md, "Checkers of node state".
+// These checkers look into the memory of the nodes. sim/check/nodes/data_checks.h judges the data
+// planes, which exist only with a workload. SOURCE: sim/README.md, "Checkers of node state".
 #ifndef GOSSAMER_SIM_CHECK_PROTOCOL_SAFETY_NODE_STATE_H_
 #define GOSSAMER_SIM_CHECK_PROTOCOL_SAFETY_NODE_STATE_H_
 

@@ -8,8 +8,8 @@
 #include <string>
 #include <string_view>
 
+#include "sim/check/evidence/known_crashes.h"
 #include "sim/check/protocol/common/checker.h"
-#include "sim/model/common/known_crashes.h"
 
 namespace gossamer::sim {
 

@@ -9,7 +9,7 @@
 #include <string>
 #include <vector>
 
-#include "sim/model/common/program_report.h"
+#include "sim/check/evidence/program_report.h"
 #include "tools/guest/cluster/group/members.h"
 #include "tools/guest/cluster/group/obstacle.h"
 #include "tools/guest/cluster/group/sentinel_files.h"

@@ -1,4 +1,4 @@
-#include "sim/model/outside/data_examination.h"
+#include "sim/check/evidence/data_examination.h"
 
 #include <algorithm>
 #include <memory>

@@ -1,4 +1,4 @@
-#include "sim/check/nodes/write_audit.h"
+#include "sim/clients/write_audit.h"
 
 #include <optional>
 

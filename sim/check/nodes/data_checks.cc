@@ -1,4 +1,4 @@
-#include "sim/node/data_checks.h"
+#include "sim/check/nodes/data_checks.h"
 
 #include <algorithm>
 #include <array>

@@ -1,4 +1,4 @@
-#include "sim/node/sync_checks.h"
+#include "sim/check/nodes/sync_checks.h"
 
 #include <algorithm>
 

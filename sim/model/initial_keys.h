@@ -1,8 +1,8 @@
 // InitialKeys writes a few keys to every shard as soon as it accepts them. Clients never touch
 // these keys, so the final read notices erased data even if they write nothing. Thread safety:
 // none.
-#ifndef GOSSAMER_SIM_MODEL_OUTSIDE_INITIAL_KEYS_H_
-#define GOSSAMER_SIM_MODEL_OUTSIDE_INITIAL_KEYS_H_
+#ifndef GOSSAMER_SIM_MODEL_INITIAL_KEYS_H_
+#define GOSSAMER_SIM_MODEL_INITIAL_KEYS_H_
 
 #include <cstdint>
 #include <vector>
@@ -44,4 +44,4 @@ class InitialKeys {
 
 }  // namespace gossamer::sim
 
-#endif  // GOSSAMER_SIM_MODEL_OUTSIDE_INITIAL_KEYS_H_
+#endif  // GOSSAMER_SIM_MODEL_INITIAL_KEYS_H_

@@ -1,7 +1,7 @@
 // What an operator's command can do to a node, as far as its arguments show.
 // Thread safety: pure functions.
-#ifndef GOSSAMER_SIM_MODEL_OUTSIDE_COMMAND_EFFECTS_H_
-#define GOSSAMER_SIM_MODEL_OUTSIDE_COMMAND_EFFECTS_H_
+#ifndef GOSSAMER_SIM_CHECK_EVIDENCE_COMMAND_EFFECTS_H_
+#define GOSSAMER_SIM_CHECK_EVIDENCE_COMMAND_EFFECTS_H_
 
 #include <span>
 #include <string>
@@ -33,4 +33,4 @@ Directives DirectivesSetBy(CommandArguments arguments);
 
 }  // namespace gossamer::sim
 
-#endif  // GOSSAMER_SIM_MODEL_OUTSIDE_COMMAND_EFFECTS_H_
+#endif  // GOSSAMER_SIM_CHECK_EVIDENCE_COMMAND_EFFECTS_H_

@@ -1,4 +1,4 @@
-#include "sim/model/hazard_recorder.h"
+#include "sim/check/evidence/hazard_recorder.h"
 
 #include <algorithm>
 #include <optional>
@@ -9,9 +9,9 @@
 #include "absl/strings/str_join.h"
 #include "core/base/integer_text.h"
 #include "core/base/strings.h"
+#include "sim/check/nodes/data_checks.h"
 #include "sim/model/workload.h"
 #include "sim/model/world.h"
-#include "sim/node/data_checks.h"
 #include "sim/scenario/expect/durable_promise.h"
 #include "sim/scenario/schema/fault_table.h"
 

@@ -1,8 +1,8 @@
 // Subscribers hold connections that subscribe to the channels of the mixed clients, each to a
 // channel, a pattern or a shard channel on a random node. One that is closed or unsubscribed tries
 // again elsewhere. Thread safety: none.
-#ifndef GOSSAMER_SIM_CLIENTS_SUBSCRIBERS_H_
-#define GOSSAMER_SIM_CLIENTS_SUBSCRIBERS_H_
+#ifndef GOSSAMER_SIM_CHECK_EVIDENCE_SUBSCRIBERS_H_
+#define GOSSAMER_SIM_CHECK_EVIDENCE_SUBSCRIBERS_H_
 
 #include <cstdint>
 #include <deque>
@@ -64,4 +64,4 @@ class Subscribers {
 
 }  // namespace gossamer::sim::traffic
 
-#endif  // GOSSAMER_SIM_CLIENTS_SUBSCRIBERS_H_
+#endif  // GOSSAMER_SIM_CHECK_EVIDENCE_SUBSCRIBERS_H_

@@ -1,4 +1,4 @@
-#include "sim/model/outside/command_effects.h"
+#include "sim/check/evidence/command_effects.h"
 
 #include <algorithm>
 #include <initializer_list>

@@ -1,8 +1,8 @@
 // DataChecks judge the rules of DataRule from the memory of the running data nodes. They need no
 // client history, and change nothing. SOURCE: sim/README.md, "Checkers of node state". Thread
 // safety: none.
-#ifndef GOSSAMER_SIM_NODE_DATA_CHECKS_H_
-#define GOSSAMER_SIM_NODE_DATA_CHECKS_H_
+#ifndef GOSSAMER_SIM_CHECK_NODES_DATA_CHECKS_H_
+#define GOSSAMER_SIM_CHECK_NODES_DATA_CHECKS_H_
 
 #include <array>
 #include <cstddef>
@@ -14,11 +14,11 @@
 #include <vector>
 
 #include "core/slots/slot_set.h"
+#include "sim/check/nodes/record_history.h"
+#include "sim/check/nodes/sync_checks.h"
 #include "sim/node/data_verdict.h"
 #include "sim/node/node_observer.h"
-#include "sim/node/record_history.h"
 #include "sim/node/scheduler.h"
-#include "sim/node/sync_checks.h"
 
 namespace gossamer::sim {
 
@@ -66,4 +66,4 @@ class DataChecks final : public NodeObserver {
 
 }  // namespace gossamer::sim
 
-#endif  // GOSSAMER_SIM_NODE_DATA_CHECKS_H_
+#endif  // GOSSAMER_SIM_CHECK_NODES_DATA_CHECKS_H_

@@ -1,4 +1,4 @@
-#include "sim/node/record_history.h"
+#include "sim/check/nodes/record_history.h"
 
 #include <algorithm>
 

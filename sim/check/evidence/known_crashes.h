@@ -1,6 +1,6 @@
 // The crashes of Valkey that tools/manual/evidence/bugs.md lists. Thread safety: pure functions.
-#ifndef GOSSAMER_SIM_MODEL_COMMON_KNOWN_CRASHES_H_
-#define GOSSAMER_SIM_MODEL_COMMON_KNOWN_CRASHES_H_
+#ifndef GOSSAMER_SIM_CHECK_EVIDENCE_KNOWN_CRASHES_H_
+#define GOSSAMER_SIM_CHECK_EVIDENCE_KNOWN_CRASHES_H_
 
 #include <algorithm>
 #include <string>
@@ -40,4 +40,4 @@ inline std::string_view KnownCrashOf(const ProgramFailure& failure) {
 
 }  // namespace gossamer::sim
 
-#endif  // GOSSAMER_SIM_MODEL_COMMON_KNOWN_CRASHES_H_
+#endif  // GOSSAMER_SIM_CHECK_EVIDENCE_KNOWN_CRASHES_H_

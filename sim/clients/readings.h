@@ -1,7 +1,7 @@
 // Readings are what a client found in the keys of the plain clients after a run. Thread safety:
 // values.
-#ifndef GOSSAMER_SIM_CHECK_DATA_READINGS_H_
-#define GOSSAMER_SIM_CHECK_DATA_READINGS_H_
+#ifndef GOSSAMER_SIM_CLIENTS_READINGS_H_
+#define GOSSAMER_SIM_CLIENTS_READINGS_H_
 
 #include <cstdint>
 #include <map>
@@ -43,4 +43,4 @@ struct Readings {
 
 }  // namespace gossamer::sim::judge
 
-#endif  // GOSSAMER_SIM_CHECK_DATA_READINGS_H_
+#endif  // GOSSAMER_SIM_CLIENTS_READINGS_H_

@@ -1,7 +1,7 @@
 // A DataExamination collects the evidence of a run with a workload, and has sim/check/data rule on
 // it. Thread safety: none.
-#ifndef GOSSAMER_SIM_MODEL_OUTSIDE_DATA_EXAMINATION_H_
-#define GOSSAMER_SIM_MODEL_OUTSIDE_DATA_EXAMINATION_H_
+#ifndef GOSSAMER_SIM_CHECK_EVIDENCE_DATA_EXAMINATION_H_
+#define GOSSAMER_SIM_CHECK_EVIDENCE_DATA_EXAMINATION_H_
 
 #include <cstdint>
 #include <optional>
@@ -11,10 +11,10 @@
 #include "sim/check/app/data/write_recorder.h"
 #include "sim/check/data/data_judge.h"
 #include "sim/check/data/guarantees.h"
+#include "sim/check/evidence/final_read.h"
+#include "sim/check/evidence/run_logger.h"
 #include "sim/model/common/client_side.h"
-#include "sim/model/outside/final_read.h"
-#include "sim/model/outside/initial_keys.h"
-#include "sim/model/outside/run_logger.h"
+#include "sim/model/initial_keys.h"
 
 namespace gossamer::sim {
 
@@ -60,4 +60,4 @@ class DataExamination {
 
 }  // namespace gossamer::sim
 
-#endif  // GOSSAMER_SIM_MODEL_OUTSIDE_DATA_EXAMINATION_H_
+#endif  // GOSSAMER_SIM_CHECK_EVIDENCE_DATA_EXAMINATION_H_

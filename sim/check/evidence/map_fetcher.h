@@ -1,7 +1,7 @@
 // A MapFetcher asks nodes for their slot maps over RESP, and checks that CLUSTER SLOTS, SHARDS and
 // NODES agree (`slot_maps`). Thread safety: none.
-#ifndef GOSSAMER_SIM_CLIENTS_MAP_FETCHER_H_
-#define GOSSAMER_SIM_CLIENTS_MAP_FETCHER_H_
+#ifndef GOSSAMER_SIM_CHECK_EVIDENCE_MAP_FETCHER_H_
+#define GOSSAMER_SIM_CHECK_EVIDENCE_MAP_FETCHER_H_
 
 #include <cstdint>
 #include <map>
@@ -50,4 +50,4 @@ class MapFetcher {
 
 }  // namespace gossamer::sim
 
-#endif  // GOSSAMER_SIM_CLIENTS_MAP_FETCHER_H_
+#endif  // GOSSAMER_SIM_CHECK_EVIDENCE_MAP_FETCHER_H_

@@ -3,8 +3,8 @@
 //
 // A record reaches a node that wrote it, that is in its set, or that got it from a copy in its
 // set. Only that forces a node to store it. Thread safety: none.
-#ifndef GOSSAMER_SIM_NODE_RECORD_HISTORY_H_
-#define GOSSAMER_SIM_NODE_RECORD_HISTORY_H_
+#ifndef GOSSAMER_SIM_CHECK_NODES_RECORD_HISTORY_H_
+#define GOSSAMER_SIM_CHECK_NODES_RECORD_HISTORY_H_
 
 #include <cstdint>
 #include <map>
@@ -62,4 +62,4 @@ class RecordHistory {
 
 }  // namespace gossamer::sim
 
-#endif  // GOSSAMER_SIM_NODE_RECORD_HISTORY_H_
+#endif  // GOSSAMER_SIM_CHECK_NODES_RECORD_HISTORY_H_

@@ -1,8 +1,8 @@
 // A FinalRead heals the cluster after the measured part of a run, and reads the keys through a
 // client. It ends all faults, but starts stopped nodes only if a key is unreadable without them.
 // SOURCE: tools/manual/simulator/data_loss.md, "The final read". Thread safety: none.
-#ifndef GOSSAMER_SIM_MODEL_OUTSIDE_FINAL_READ_H_
-#define GOSSAMER_SIM_MODEL_OUTSIDE_FINAL_READ_H_
+#ifndef GOSSAMER_SIM_CHECK_EVIDENCE_FINAL_READ_H_
+#define GOSSAMER_SIM_CHECK_EVIDENCE_FINAL_READ_H_
 
 #include <cstddef>
 #include <cstdint>
@@ -13,10 +13,10 @@
 #include "absl/functional/function_ref.h"
 #include "sim/check/app/data/write_recorder.h"
 #include "sim/check/data/guarantees.h"
-#include "sim/check/data/readings.h"
+#include "sim/check/evidence/run_logger.h"
 #include "sim/clients/key_reader.h"
+#include "sim/clients/readings.h"
 #include "sim/model/common/client_side.h"
-#include "sim/model/outside/run_logger.h"
 #include "sim/model/timeline/timeline.h"
 
 namespace gossamer::sim {
@@ -80,4 +80,4 @@ class FinalRead {
 
 }  // namespace gossamer::sim
 
-#endif  // GOSSAMER_SIM_MODEL_OUTSIDE_FINAL_READ_H_
+#endif  // GOSSAMER_SIM_CHECK_EVIDENCE_FINAL_READ_H_

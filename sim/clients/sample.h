@@ -1,6 +1,6 @@
 // A Sample is what a node reports in INFO at one instant. Thread safety: values.
-#ifndef GOSSAMER_SIM_CHECK_DATA_SAMPLE_H_
-#define GOSSAMER_SIM_CHECK_DATA_SAMPLE_H_
+#ifndef GOSSAMER_SIM_CLIENTS_SAMPLE_H_
+#define GOSSAMER_SIM_CLIENTS_SAMPLE_H_
 
 #include <cstddef>
 #include <cstdint>
@@ -43,4 +43,4 @@ using DescribeValue = std::function<std::string(uint32_t node, size_t key)>;
 
 }  // namespace gossamer::sim::judge
 
-#endif  // GOSSAMER_SIM_CHECK_DATA_SAMPLE_H_
+#endif  // GOSSAMER_SIM_CLIENTS_SAMPLE_H_

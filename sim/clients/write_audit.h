@@ -1,8 +1,8 @@
 // A WriteAudit enters into the WriteHistory which version each write has replaced, and which
 // versions an eviction or an operator has deleted. On a binary, a key that is a list shows the same
 // order. It judges nothing. Thread safety: none.
-#ifndef GOSSAMER_SIM_CHECK_NODES_WRITE_AUDIT_H_
-#define GOSSAMER_SIM_CHECK_NODES_WRITE_AUDIT_H_
+#ifndef GOSSAMER_SIM_CLIENTS_WRITE_AUDIT_H_
+#define GOSSAMER_SIM_CLIENTS_WRITE_AUDIT_H_
 
 #include <cstdint>
 #include <map>
@@ -64,4 +64,4 @@ class WriteAudit final : public NodeObserver {
 
 }  // namespace gossamer::sim
 
-#endif  // GOSSAMER_SIM_CHECK_NODES_WRITE_AUDIT_H_
+#endif  // GOSSAMER_SIM_CLIENTS_WRITE_AUDIT_H_

@@ -1,7 +1,7 @@
 // The RunLogger observes a run with a workload and fills the judge's RunLog. It samples the nodes
 // periodically, and a shard when the timeline acts on it. Thread safety: that of an Observer.
-#ifndef GOSSAMER_SIM_MODEL_OUTSIDE_RUN_LOGGER_H_
-#define GOSSAMER_SIM_MODEL_OUTSIDE_RUN_LOGGER_H_
+#ifndef GOSSAMER_SIM_CHECK_EVIDENCE_RUN_LOGGER_H_
+#define GOSSAMER_SIM_CHECK_EVIDENCE_RUN_LOGGER_H_
 
 #include <cstddef>
 #include <cstdint>
@@ -93,4 +93,4 @@ class RunLogger final : public Observer {
 
 }  // namespace gossamer::sim
 
-#endif  // GOSSAMER_SIM_MODEL_OUTSIDE_RUN_LOGGER_H_
+#endif  // GOSSAMER_SIM_CHECK_EVIDENCE_RUN_LOGGER_H_

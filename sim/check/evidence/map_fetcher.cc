@@ -1,4 +1,4 @@
-#include "sim/clients/map_fetcher.h"
+#include "sim/check/evidence/map_fetcher.h"
 
 #include <string>
 #include <string_view>

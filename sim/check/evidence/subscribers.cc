@@ -1,4 +1,4 @@
-#include "sim/clients/subscribers.h"
+#include "sim/check/evidence/subscribers.h"
 
 #include <algorithm>
 #include <iterator>

@@ -1,4 +1,4 @@
-#include "sim/model/outside/initial_keys.h"
+#include "sim/model/initial_keys.h"
 
 #include <algorithm>
 #include <set>
@@ -6,8 +6,8 @@
 
 #include "core/slots/key_slot.h"
 #include "sim/check/data/list_versions.h"
+#include "sim/check/evidence/final_read.h"
 #include "sim/clients/key_values.h"
-#include "sim/model/outside/final_read.h"
 
 namespace gossamer::sim {
 

@@ -1,7 +1,7 @@
 // The HazardRecorder observes a run and fills its HazardLog. SOURCE: sim/README.md, "Exemptions".
 // Thread safety: that of an Observer. Errors: none.
-#ifndef GOSSAMER_SIM_MODEL_HAZARD_RECORDER_H_
-#define GOSSAMER_SIM_MODEL_HAZARD_RECORDER_H_
+#ifndef GOSSAMER_SIM_CHECK_EVIDENCE_HAZARD_RECORDER_H_
+#define GOSSAMER_SIM_CHECK_EVIDENCE_HAZARD_RECORDER_H_
 
 #include <cstdint>
 #include <map>
@@ -68,4 +68,4 @@ class HazardRecorder final : public Observer {
 
 }  // namespace gossamer::sim
 
-#endif  // GOSSAMER_SIM_MODEL_HAZARD_RECORDER_H_
+#endif  // GOSSAMER_SIM_CHECK_EVIDENCE_HAZARD_RECORDER_H_

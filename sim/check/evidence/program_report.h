@@ -1,7 +1,7 @@
 // A ProgramReport is what a run has learned from the replies and logs of real programs, including
 // its final read. Thread safety: values.
-#ifndef GOSSAMER_SIM_MODEL_COMMON_PROGRAM_REPORT_H_
-#define GOSSAMER_SIM_MODEL_COMMON_PROGRAM_REPORT_H_
+#ifndef GOSSAMER_SIM_CHECK_EVIDENCE_PROGRAM_REPORT_H_
+#define GOSSAMER_SIM_CHECK_EVIDENCE_PROGRAM_REPORT_H_
 
 #include <map>
 #include <optional>
@@ -35,4 +35,4 @@ struct ProgramReport {
 
 }  // namespace gossamer::sim
 
-#endif  // GOSSAMER_SIM_MODEL_COMMON_PROGRAM_REPORT_H_
+#endif  // GOSSAMER_SIM_CHECK_EVIDENCE_PROGRAM_REPORT_H_

@@ -1,4 +1,4 @@
-#include "sim/model/outside/final_read.h"
+#include "sim/check/evidence/final_read.h"
 
 #include <algorithm>
 #include <set>
@@ -6,8 +6,8 @@
 #include <utility>
 
 #include "core/slots/key_slot.h"
+#include "sim/check/evidence/map_fetcher.h"
 #include "sim/clients/key_values.h"
-#include "sim/clients/map_fetcher.h"
 #include "sim/clients/snapshot_reader.h"
 #include "sim/clients/traffic/values.h"
 #include "sim/scenario/types/groups.h"

@@ -1,4 +1,4 @@
-#include "sim/model/outside/run_logger.h"
+#include "sim/check/evidence/run_logger.h"
 
 #include <algorithm>
 #include <cstdlib>
@@ -12,9 +12,9 @@
 #include "core/cluster/settings/config_options.h"
 #include "core/cluster/text/nodes_conf.h"
 #include "sim/check/data/in_sync_copies.h"
+#include "sim/check/evidence/command_effects.h"
+#include "sim/check/evidence/known_crashes.h"
 #include "sim/clients/key_values.h"
-#include "sim/model/common/known_crashes.h"
-#include "sim/model/outside/command_effects.h"
 #include "sim/model/start/start.h"
 #include "sim/scenario/expect/durable_promise.h"
 #include "sim/scenario/schema/fault_table.h"

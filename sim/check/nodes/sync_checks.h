@@ -2,8 +2,8 @@
 // processes. A broken rule loses a write only if further faults follow at the right moments, so
 // this finds it much sooner than a client history does. The numbers are those of
 // core/sync/README.md. Thread safety: none.
-#ifndef GOSSAMER_SIM_NODE_SYNC_CHECKS_H_
-#define GOSSAMER_SIM_NODE_SYNC_CHECKS_H_
+#ifndef GOSSAMER_SIM_CHECK_NODES_SYNC_CHECKS_H_
+#define GOSSAMER_SIM_CHECK_NODES_SYNC_CHECKS_H_
 
 #include <cstddef>
 #include <cstdint>
@@ -16,7 +16,7 @@
 
 #include "core/node/data_node.h"
 #include "core/sync/state/record.h"
-#include "sim/node/record_history.h"
+#include "sim/check/nodes/record_history.h"
 #include "sim/node/scheduler.h"
 
 namespace gossamer::sim {
@@ -111,4 +111,4 @@ class SyncChecks {
 
 }  // namespace gossamer::sim
 
-#endif  // GOSSAMER_SIM_NODE_SYNC_CHECKS_H_
+#endif  // GOSSAMER_SIM_CHECK_NODES_SYNC_CHECKS_H_
