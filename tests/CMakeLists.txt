@@ -31,6 +31,9 @@ gossamer_subdirectories(
   sim/node
   sim/clients
   sim/check/app
+  sim/check/common
+  sim/check/data
+  sim/check/evidence
   sim/check/nodes
   sim/model
   sim/audit

@@ -1,1 +1,1 @@
-gossamer_subdirectories(data nodes app protocol health)
+gossamer_subdirectories(common data nodes app evidence protocol health)

@@ -3,14 +3,11 @@ gossamer_layer(sim_clients
     address_set.h
     client_connections.cc
     client_map.cc
-    client_result.cc
     clients.cc
     key_reader.cc
     key_reader.h
     map_builder.cc
     map_builder.h
-    map_fetcher.cc
-    map_fetcher.h
     map_refresher.cc
     map_replies.cc
     map_replies.h
@@ -31,15 +28,18 @@ gossamer_layer(sim_clients
     routing_table.cc
     snapshot_reader.cc
     snapshot_reader.h
-    subscribers.cc
-    subscribers.h
     traffic/command_mix.cc
     traffic/command_mix.h
     traffic/history.cc
     traffic/history.h
     traffic/values.cc
     traffic/values.h
+    readings.h
+    sample.h
+    stored_value.h
     workload_history.h
+    write_audit.cc
+    write_audit.h
     write_history.cc
   HEADERS
     client_backend.h
@@ -57,3 +57,5 @@ gossamer_layer(sim_clients
     write_history.h
   DEPS gossamer::sim_node gossamer::sim_engine gossamer::sim_scenario gossamer::storage gossamer::commands gossamer::cluster gossamer::base
   PRIVATE_DEPS absl::strings absl::str_format)
+# The function StoredPath of core/storage, which other sources include, would hide the struct of that name that this one uses.
+set_source_files_properties(traffic/values.cc PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)

@@ -1,11 +1,11 @@
-// A ClientResult is what the clients of an application saw in one run. Thread safety: values.
+// A ClientResult is what the clients of an application saw in one run. The figures on the fate of
+// their writes are added after the run, by its Examiner. Thread safety: values.
 #ifndef GOSSAMER_SIM_CLIENTS_CLIENT_RESULT_H_
 #define GOSSAMER_SIM_CLIENTS_CLIENT_RESULT_H_
 
 #include <array>
 #include <cstddef>
 #include <cstdint>
-#include <functional>
 #include <map>
 #include <optional>
 #include <string>
@@ -69,47 +69,6 @@ struct ClientAtEnd {
   bool has_vacant_address = false;  // its slot map names a primary's address that no node has
 };
 
-// The invariants that are checked on the history of the mixed clients (sim/check/nodes).
-enum class HistoryRule : uint8_t {
-  kLinearizable,
-  kExclusiveWrites,
-  kConfirmedWrites,
-  kReplicaData,
-  kRestoredData,
-  kSyncStatus,
-  kCompleteScan,
-  kBoundedMemory,
-};
-inline constexpr size_t kHistoryRules = static_cast<size_t>(HistoryRule::kBoundedMemory) + 1;
-inline constexpr std::array<std::string_view, kHistoryRules> kHistoryRuleNames = {
-    "linearizable",  "exclusive_writes", "confirmed_writes", "replica_data",
-    "restored_data", "sync_status",      "complete_scan",    "bounded_memory"};
-
-// The numbers of cases that are exempt from an invariant, by reason.
-using Exemptions = std::map<std::string, uint64_t, std::less<>>;
-
-// The recorded event that exempts a case, and the node and the period that it affects.
-struct ExemptionCause {
-  static constexpr uint32_t kAllNodes = UINT32_MAX;
-
-  uint32_t node = kAllNodes;
-  Instant from;
-  Instant until = kNever;
-  std::string event;  // "sync.conf is deleted"
-};
-// Returns "node 3, 8.000 to 9.000 s: kill node 3".
-std::string CauseText(const ExemptionCause& cause);
-// By reason, the cause of its first case.
-using ExemptionCauses = std::map<std::string, ExemptionCause, std::less<>>;
-
-// Why a case is exempt from an invariant. Without a reason, it is not.
-struct Exemption {
-  explicit operator bool() const { return reason != nullptr; }
-
-  const char* reason = nullptr;  // a literal
-  ExemptionCause cause = {};
-};
-
 // What the judge would have said if each acknowledged write had been missing at the end.
 struct WriteCoverage {
   uint64_t judged = 0;        // a violation
@@ -118,41 +77,11 @@ struct WriteCoverage {
   bool run_is_inside = true;  // no event has taken any shard out of the model
 };
 
-struct HistoryVerdict {
-  struct Violation {
-    Instant at;
-    uint32_t node = 0;
-    std::string text;
-    std::string known_bug = {};  // see Checker::Report
-  };
-
-  // These two keep the earliest violations, by time, and one of each known bug.
-  void Report(Instant at, uint32_t node, std::string text, std::string known_bug = {});
-  void Add(const HistoryVerdict& other);
-  // Counts a case of that time and node as exempt for that reason, or as judged if it is empty.
-  // The case itself is the cause until AddCauses finds an earlier event.
-  void Count(Instant at, uint32_t node, std::string_view exemption);
-  // The same for a case of no particular time or node.
-  void Count(std::string_view exemption) { Count({}, ExemptionCause::kAllNodes, exemption); }
-  // The same with a known cause. REQUIRES: an exemption has an event.
-  void CountCase(const Exemption& exemption);
-
-  uint64_t judged = 0;                // cases to which the rule was applied
-  uint64_t excused = 0;               // cases for which nothing is promised
-  std::vector<Violation> violations;  // the first ClientResult::kNamed
-  Exemptions exemptions = {};         // they add up to `excused`
-  ExemptionCauses causes = {};
-};
-
-// What the mixed clients did, and what the checks of their history have found.
+// What the mixed clients did.
 struct MixedResult {
   uint64_t commands = 0;
   uint64_t refused = 0;  // with a redirection or another error, without having run
   uint64_t unanswered = 0;
-  std::array<HistoryVerdict, kHistoryRules> verdicts;
-  HistoryVerdict no_lost_write;  // empty unless ClientResult::durability is set
-
-  const HistoryVerdict& of(HistoryRule rule) const { return verdicts[static_cast<size_t>(rule)]; }
 };
 
 // Writes to a slot, or to all slots of its owner, that keep failing at the end of the run.
@@ -169,30 +98,14 @@ struct WriteStall {
   std::vector<uint32_t> nodes = {};  // the nodes on which its writes depend
 };
 
-// The verdicts on the guarantees of synchronous replication, for plain and mixed clients together.
+// What the guarantees of synchronous replication have cost.
 struct DurabilityResult {
-  HistoryVerdict no_lost_write;  // its cases are acknowledged writes
-  HistoryVerdict linearizable;   // in its strict form
   std::vector<WriteStall> stalls;
-  // The cost, as the plain clients see it.
+  // These are of the plain clients.
   DelayHistogram write_latency;
   // The longest time in which a shard acknowledged no write, from its first one to the end.
   Duration longest_write_gap;
   Instant last_acknowledged;  // time of the last acknowledged write
-};
-
-// The verdicts that need only what an outsider sees, beside those on lost writes.
-struct OutsideVerdicts {
-  HistoryVerdict wait_counts;  // a part of confirmed_writes
-  HistoryVerdict replica_data;
-  HistoryVerdict slot_maps;
-  HistoryVerdict replica_progress;
-  HistoryVerdict operation_progress;
-  HistoryVerdict restored_data;  // of binaries
-  // These two judge the replies to the mixed clients, and the final read of their keys.
-  HistoryVerdict linearizable = {};
-  HistoryVerdict complete_scan = {};
-  HistoryVerdict operations_finish = {};
 };
 
 // The acknowledged writes of one shard that one loss has taken.
@@ -260,11 +173,8 @@ struct ClientResult {
 
   // With sync-replication, or if the scenario expects no_lost_write by name.
   std::optional<DurabilityResult> durability;
-  // Its cases are acknowledged writes. Its violations are in `broken_promises`.
-  HistoryVerdict kept_writes = {};
   // Acknowledged writes of which the final read could not decide whether they exist.
   uint64_t unknown = 0;
-  OutsideVerdicts outside = {};
 
   FailurePeriods failed_reads = {};
   FailurePeriods failed_writes = {};

@@ -9,15 +9,7 @@
 
 #include "core/base/time.h"
 
-namespace gossamer::sim::judge {
-
-inline constexpr uint32_t kNoNode = 0xffff;
-
-// A node has served a key at that time.
-struct Observation {
-  uint32_t node = kNoNode;
-  Instant at;
-};
+namespace gossamer::sim {
 
 struct KeyReading {
   uint32_t node = 0;  // that answered
@@ -41,6 +33,6 @@ struct Readings {
   Instant calm_needed_at;
 };
 
-}  // namespace gossamer::sim::judge
+}  // namespace gossamer::sim
 
 #endif  // GOSSAMER_SIM_CLIENTS_READINGS_H_

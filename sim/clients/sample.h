@@ -8,9 +8,14 @@
 #include <string>
 #include <vector>
 
-#include "sim/check/data/evictions.h"
+namespace gossamer::sim {
 
-namespace gossamer::sim::judge {
+// What INFO shows.
+struct EvictionState {
+  int64_t evicted_keys = 0;
+  bool near_limit = false;  // it uses half of maxmemory
+  int64_t keys = -1;        // in the database; -1 if that is not known
+};
 
 // What INFO shows of the limits that a process has met. The counts begin with the process.
 struct LimitCounts {
@@ -41,6 +46,6 @@ struct Sample {
 // Returns the value of the key with that index in Sample::digests, for a message.
 using DescribeValue = std::function<std::string(uint32_t node, size_t key)>;
 
-}  // namespace gossamer::sim::judge
+}  // namespace gossamer::sim
 
 #endif  // GOSSAMER_SIM_CLIENTS_SAMPLE_H_

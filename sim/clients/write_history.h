@@ -24,6 +24,9 @@ struct DataLoss {
   Instant from;
 };
 
+// The depth of a write without a reply. No read that finds it counts as stale.
+inline constexpr uint32_t kUnknownDepth = UINT32_MAX;
+
 class WriteHistory {
  public:
   static constexpr char kMissingFromCopy[] = "missing from the surviving copy";

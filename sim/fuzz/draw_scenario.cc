@@ -26,11 +26,6 @@
 namespace gossamer::sim {
 namespace {
 
-// Valkey and Redis are known to break these, which would hide the rest of a campaign for their
-// rules (tools/manual/evidence/bugs.md). On a real program, checkers recognize those bugs.
-constexpr std::string_view kBrokenByReleases[] = {"kept_writes",   "quorum_fail",    "quorum_win",
-                                                  "shard_settles", "forgotten_stay", "one_primary"};
-
 // Each feature is there in half of the runs, and a run has a quarter or half of the operations, so
 // that a schedule has few kinds and many pairs.
 ClassSet DrawClasses(uint64_t seed, const FuzzWishes& wishes) {
@@ -147,27 +142,38 @@ bool PromisesSyncProgress(const Scenario& s) {
 
 // The safety checkers state their own preconditions. Those that judge the end of a run need a long
 // one, and are chosen here.
-bool IsExpected(std::string_view invariant, const Scenario& s, const FuzzWishes& wishes) {
+bool IsExpected(const InvariantInfo& info, const Scenario& s, const FuzzWishes& wishes) {
+  if (info.kind == InvariantKind::kQuality || !info.on_model()) return false;
+  // A known bug would hide the rest of the campaign. On a real program, checkers recognize it.
+  if (info.broken_by_releases && s.rules != "gossamer" && !wishes.for_programs) return false;
   const Profile profile = ProfileOf(s);
-  if (invariant == "all" || invariant == "false_fail" || NeedsPrograms(invariant)) return false;
-  const bool models_release = s.rules != "gossamer" && !wishes.for_programs;
-  if (models_release && std::ranges::count(kBrokenByReleases, invariant) > 0) return false;
-  if (invariant == "operations_finish") return wishes.has_base && s.workload;
-  if (invariant == "no_lost_write") return profile == Profile::kSync;
-  if (invariant == "sync_progress") return profile == Profile::kSync && PromisesSyncProgress(s);
-  if (invariant == "promptness") return profile == Profile::kProtocol && !FollowsRelease(s);
-  if (invariant == "fresh_views" || invariant == "needed_changes") return !FollowsRelease(s);
-  if (invariant == "progress") {
-    // It triples the cost of a data run.
-    return profile == Profile::kProtocol ||
-           (profile == Profile::kData && !HasProcedure(s) && !wishes.for_programs &&
-            Rng(s.seed, "fuzz-tail").Chance(1, 4));
-  }
-  if (invariant == "one_primary" && FollowsRelease(s)) return false;
-  if (invariant == "convergence" || invariant == "one_primary") {
+  const auto must_agree = [&] {
     return profile == Profile::kProtocol && !wishes.beyond && PromisesAgreement(s);
+  };
+  switch (info.id) {
+    case Invariant::kOperationsFinish:
+      return wishes.has_base && s.workload;
+    case Invariant::kNoLostWrite:
+      return profile == Profile::kSync;
+    case Invariant::kSyncProgress:
+      return profile == Profile::kSync && PromisesSyncProgress(s);
+    case Invariant::kPromptness:
+      return profile == Profile::kProtocol && !FollowsRelease(s);
+    case Invariant::kFreshViews:
+    case Invariant::kNeededChanges:
+      return !FollowsRelease(s);
+    case Invariant::kProgress:
+      // It triples the cost of a data run.
+      return profile == Profile::kProtocol ||
+             (profile == Profile::kData && !HasProcedure(s) && !wishes.for_programs &&
+              Rng(s.seed, "fuzz-tail").Chance(1, 4));
+    case Invariant::kOnePrimary:
+      return !FollowsRelease(s) && must_agree();
+    case Invariant::kConvergence:
+      return must_agree();
+    default:
+      return true;
   }
-  return true;
 }
 
 // Lost data comes first, since a run has one symptom and both rule sets often stay down.
@@ -198,9 +204,9 @@ void MigrateKeyByKey(Scenario* s) {
 Scenario Completed(Scenario s, const FuzzWishes& wishes) {
   if (!wishes.atomic_migration) MigrateKeyByKey(&s);
   s.expect.clear();
-  for (const NameInfo& info : InvariantNames()) {
-    if (!IsExpected(info.name, s, wishes)) continue;
-    s.expect.push_back(Expected(ExpectKind::kInvariant, info.name));
+  for (const InvariantInfo& info : Invariants()) {
+    if (!IsExpected(info, s, wishes)) continue;
+    s.expect.push_back(Expected(ExpectKind::kInvariant, InvariantName(info.id)));
   }
   if (!wishes.against.empty()) ExpectForComparison(wishes.beyond, &s);
   SetDuration(&s);

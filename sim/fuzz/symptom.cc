@@ -11,17 +11,19 @@
 namespace gossamer::sim {
 namespace {
 
+// Two primaries in a shard are a harm of their own, and not only a lack of progress.
 bool IsSafety(const Violation& violation) {
-  return violation.invariant != "convergence" && !violation.invariant.ends_with("progress") &&
-         violation.invariant != "promptness" && violation.invariant != "operations_finish";
+  return InfoOf(violation.invariant).kind == InvariantKind::kSafety ||
+         violation.invariant == Invariant::kOnePrimary;
 }
 
-bool CountsAsSymptom(const Scenario& scenario, std::string_view invariant) {
-  return NeedsPrograms(invariant) ||
-         std::ranges::any_of(scenario.expect, [&](const Expectation& e) {
-           return e.kind == ExpectKind::kInvariant &&
-                  (e.name == invariant || (e.name == "all" && IsInAll(invariant)));
-         });
+bool CountsAsSymptom(const Scenario& scenario, Invariant invariant) {
+  const InvariantInfo& info = InfoOf(invariant);
+  const auto is_all = [](const Expectation& e) {
+    return e.kind == ExpectKind::kInvariant && e.name == "all";
+  };
+  return !info.on_model() || ExpectsByName(scenario, invariant) ||
+         (info.in_all() && std::ranges::any_of(scenario.expect, is_all));
 }
 
 }  // namespace
@@ -41,10 +43,10 @@ std::string Symptom::Kind() const {
 }
 
 bool HasSafetySymptom(const Scenario& scenario, const RunRecorder& recorder) {
-  return std::ranges::any_of(recorder.checkers().all, [&](const auto& checker) {
-    return checker->kind() == Checker::Kind::kSafety &&
-           std::ranges::count(checker->violations(), "", &Breach::known_bug) > 0 &&
-           CountsAsSymptom(scenario, checker->name());
+  return std::ranges::any_of(recorder.checkers().verdicts(), [&](const InvariantVerdict& verdict) {
+    return InfoOf(verdict.invariant).kind == InvariantKind::kSafety &&
+           std::ranges::count(verdict.violations, "", &Violation::known_bug) > 0 &&
+           CountsAsSymptom(scenario, verdict.invariant);
   });
 }
 
@@ -53,11 +55,11 @@ std::vector<Symptom> SymptomsOf(const RunReport& report) {
   std::ranges::stable_sort(violations, {}, [](const Violation& one) {
     // A reply that is missing or repeated makes the following ones wrong.
     return std::tuple(!one.known_bug.empty(), !IsSafety(one), one.at,
-                      one.invariant != "valid_replies");
+                      one.invariant != Invariant::kValidReplies);
   });
   std::vector<Symptom> symptoms;
   for (const Violation& violation : violations) {
-    Symptom symptom{violation.invariant, violation.text, violation.known_bug};
+    Symptom symptom{violation.name(), violation.text, violation.known_bug};
     if (CountsAsSymptom(report.scenario, violation.invariant) &&
         std::ranges::count(symptoms, symptom.Kind(), &Symptom::Kind) == 0) {
       symptoms.push_back(std::move(symptom));

@@ -13,10 +13,10 @@
 
 #include "core/base/enum_names.h"
 #include "core/cluster/state/event.h"
+#include "sim/check/common/evaluate.h"
 #include "sim/check/protocol/common/cluster_probe.h"
 #include "sim/check/protocol/common/reach.h"
 #include "sim/model/common/observer.h"
-#include "sim/scenario/expect/expectations.h"
 
 namespace gossamer::sim {
 

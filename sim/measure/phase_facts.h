@@ -9,10 +9,10 @@
 #include <string_view>
 #include <vector>
 
+#include "sim/check/common/evaluate.h"
 #include "sim/measure/failover_timeline.h"
 #include "sim/measure/load_sampler.h"
 #include "sim/measure/outcome.h"
-#include "sim/scenario/expect/expectations.h"
 
 namespace gossamer::sim {
 

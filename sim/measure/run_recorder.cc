@@ -17,6 +17,7 @@
 #include "sim/measure/settled.h"
 #include "sim/model/common/guest_programs.h"
 #include "sim/model/start/broken_links.h"
+#include "sim/scenario/expect/expectations.h"
 #include "sim/scenario/schema/schema_table.h"
 #include "sim/scenario/types/units.h"
 
@@ -54,19 +55,18 @@ void AllowForScaling(const std::vector<TimelineStep>& steps, RunFacts* facts) {
   }
 }
 
-std::vector<InvariantCases> CasesOf(const Checkers& checkers, const Scenario& scenario) {
-  std::vector<InvariantCases> all;
-  for (const auto& checker : checkers.all) {
-    const CaseCounts& cases = checker->cases();
+std::vector<InvariantVerdict> ListedVerdicts(const Verdicts& verdicts, const Scenario& scenario) {
+  std::vector<InvariantVerdict> listed;
+  for (const InvariantVerdict& verdict : verdicts) {
+    const InvariantInfo& info = InfoOf(verdict.invariant);
     // Most runs are too short for the liveness checkers, and nobody misses them there.
-    const bool named = std::ranges::count(scenario.expect, checker->name(), &Expectation::name) > 0;
-    const bool idle = cases.judged == 0 && cases.exemptions.empty() && !named;
-    if (checker->kind() == Checker::Kind::kQuality) continue;
-    if (checker->kind() == Checker::Kind::kLiveness && idle) continue;
-    if (NeedsPrograms(checker->name()) && idle) continue;
-    all.push_back({std::string(checker->name()), cases, checker->violation_count()});
+    const bool idle =
+        verdict.judged == 0 && verdict.exemptions.empty() && !ExpectsByName(scenario, info.id);
+    if (info.kind == InvariantKind::kQuality) continue;
+    if (idle && (info.kind == InvariantKind::kLiveness || !info.on_model())) continue;
+    listed.push_back(verdict);
   }
-  return all;
+  return listed;
 }
 
 // The phases and costs of a cluster's failure detection mean nothing for a group.
@@ -78,7 +78,8 @@ void AddGroup(RunReport* report) {
   report->refusals.clear();
   report->elections = {};
   report->views = {};
-  std::erase_if(report->invariants, [](const auto& one) { return !JudgesGroups(one.name); });
+  std::erase_if(report->invariants,
+                [](const auto& one) { return !InfoOf(one.invariant).on_groups(); });
 }
 
 // An expectation fails at an early end only if the rest of the run could not have changed that.
@@ -197,12 +198,11 @@ class RunRecorder::Frame : public Observer {
   std::vector<std::optional<Duration>> links_down_for_;  // by node
 };
 
-RunRecorder::RunRecorder() : checkers_(MakeCheckers()), frame_(std::make_unique<Frame>()) {}
+RunRecorder::RunRecorder() : frame_(std::make_unique<Frame>()) {}
 RunRecorder::~RunRecorder() = default;
 
 std::vector<Observer*> RunRecorder::observers() {
-  std::vector<Observer*> all;
-  for (const auto& checker : checkers_.all) all.push_back(checker.get());
+  std::vector<Observer*> all = checkers_.observers();
   all.push_back(&timeline_);
   all.push_back(&counter_);
   all.push_back(&load_);
@@ -218,8 +218,8 @@ std::vector<Observer*> RunRecorder::observers() {
 bool RunRecorder::Settled(const Scenario& scenario, Instant now) const {
   if (scenario.app || scenario.group || frame_->ActionInProgress() || rolling_.running())
     return false;
-  const bool agree = checkers_.convergence->history().back().agree;
-  if (FaultsAreOver(scenario, timeline_, now) && checkers_.progress->AwaitsNothing(now))
+  const bool agree = checkers_.convergence().history().back().agree;
+  if (FaultsAreOver(scenario, timeline_, now) && checkers_.progress().AwaitsNothing(now))
     return agree || std::ranges::count(scenario.expect, "convergence", &Expectation::name) == 0;
   return HasSettled(scenario, timeline_, now) && agree &&
          (!scenario.data || syncs_.CountUnsynced() == frame_->CountBrokenReplicas());
@@ -229,7 +229,7 @@ void RunRecorder::AddStates(RunFacts* facts) const {
   const SlotService& service = timeline_.service();
   AddServiceStates(service.Uncovered(), service.formed_at(), timeline_.not_ok_history(), facts);
   StateHistory& converged = facts->states["converged"];
-  for (const Convergence::Change& change : checkers_.convergence->history()) {
+  for (const Convergence::Change& change : checkers_.convergence().history()) {
     converged.changes.push_back({SinceStart(change.at), change.agree, change.difference});
   }
 }
@@ -296,23 +296,19 @@ RunFacts RunRecorder::Facts(const RunReport& report) const {
     if (counts.any == 0) continue;
     facts.events[std::string(NameOf(static_cast<EventType>(i)))] = counts;
   }
-  for (const auto& checker : checkers_.all) {
-    for (const Breach& breach : checker->violations()) {
-      facts.violations.push_back(
-          {std::string(checker->name()), SinceStart(breach.at), breach.text, breach.known_bug});
+  for (const InvariantVerdict& verdict : checkers_.verdicts())
+    facts.violations.append_range(verdict.violations);
+  for (const InvariantVerdict& invariant : report.invariants) {
+    if (invariant.invariant == Invariant::kNoLostWrite &&
+        invariant.exemptions.contains(judge::kCopiesDestroyed)) {
+      facts.unjudged[invariant.name()] = "a shard that is down at the end has lost writes";
     }
-  }
-  for (const InvariantCases& invariant : report.invariants) {
-    if (invariant.name == "no_lost_write" &&
-        invariant.cases.exemptions.contains(judge::kCopiesDestroyed)) {
-      facts.unjudged[invariant.name] = "a shard that is down at the end has lost writes";
-    }
-    if (invariant.verdict() != Verdict::kInconclusive) continue;
-    const std::string exempt = ExemptionsText(invariant.cases.exemptions);
-    facts.unjudged[invariant.name] =
+    if (invariant.result() != Verdict::kInconclusive) continue;
+    const std::string exempt = ExemptionsText(invariant.exemptions);
+    facts.unjudged[invariant.name()] =
         "no case was judged" + (exempt.empty() ? "" : "; exempt: " + exempt);
-    if (report.programs != nullptr && !JudgesPrograms(invariant.name)) {
-      facts.unjudged[invariant.name] = "it cannot be judged on a binary";
+    if (report.programs != nullptr && !InfoOf(invariant.invariant).on_binaries()) {
+      facts.unjudged[invariant.name()] = "it cannot be judged on a binary";
     }
   }
   if (result.clients && result.clients->mixed && result.clients->acknowledged == 0 &&
@@ -366,27 +362,26 @@ RunReport RunRecorder::Finish(const Scenario& scenario, const RunOptions& option
   report.failed_failovers = frame_->failed_failovers;
   report.elections = timeline_.elections();
   report.unavailability = timeline_.unavailability();
+  const Verdicts& verdicts = checkers_.verdicts();
   report.false_pfails = counter_.counts(EventType::kPfailSet).live;
-  report.false_fails = checkers_.false_fail->violation_count();
-  report.failovers_judged = checkers_.one_writer->judged();
-  report.failovers_excused = checkers_.one_writer->excused();
+  report.false_fails = verdicts[Invariant::kFalseFail].violation_count();
+  report.failovers_judged = verdicts[Invariant::kOneWriter].judged;
+  report.failovers_excused = verdicts[Invariant::kOneWriter].exempt();
   report.live_nodes = frame_->live_nodes;
   report.load = load_.history();
   report.views = views_.history();
   report.history = history_.history();
-  report.invariants = CasesOf(checkers_, scenario);
+  report.invariants = ListedVerdicts(verdicts, scenario);
+  report.mixed_checks = checkers_.examination().mixed_checks();
+  report.strict_checks = checkers_.examination().strict_checks();
   if (result.programs && result.programs->group) AddGroup(&report);
   AddApplication(&report);
   const RunFacts facts = Facts(report);
   report.expectations = Evaluate(report.scenario, facts);
   if (settled) ReopenEarlyFailures(scenario, facts, &report.expectations);
-  for (const auto& checker : checkers_.all) {
-    if (checker->kind() == Checker::Kind::kQuality) continue;
-    report.violation_count += checker->violation_count();
-    for (const Breach& breach : checker->violations()) {
-      report.violations.push_back(
-          {std::string(checker->name()), SinceStart(breach.at), breach.text, breach.known_bug});
-    }
+  for (const InvariantVerdict& verdict : report.invariants) {
+    report.violation_count += verdict.violation_count();
+    report.violations.append_range(verdict.violations);
   }
   NameNodes(&report);
   DecideVerdict(facts.complete, &report);

@@ -14,6 +14,7 @@
 #include <optional>
 #include <vector>
 
+#include "sim/check/common/evaluate.h"
 #include "sim/check/protocol/checkers.h"
 #include "sim/measure/cluster_history.h"
 #include "sim/measure/event_counter.h"
@@ -25,7 +26,6 @@
 #include "sim/measure/view_sampler.h"
 #include "sim/model/common/observer.h"
 #include "sim/model/world.h"
-#include "sim/scenario/expect/expectations.h"
 
 namespace gossamer::sim {
 

@@ -132,13 +132,15 @@ void AddModelWarnings(RunReport* report) {
   }
 }
 
+bool IsOfProgram(const Violation& violation) { return !InfoOf(violation.invariant).on_model(); }
+
 std::string CrashReason(const Violation& violation) {
   return absl::StrCat("at ", violation.at.us, "us, ", violation.text);
 }
 
 // A crash or a hang fails a run by itself, and also through an expectation that covers it.
 void DropRepeatedCrash(RunReport* report) {
-  const auto first = std::ranges::find_if(report->violations, NeedsPrograms, &Violation::invariant);
+  const auto first = std::ranges::find_if(report->violations, IsOfProgram);
   if (first == report->violations.end()) return;
   const bool reported = std::ranges::any_of(report->expectations, [&](const auto& result) {
     return result.reason.ends_with(first->text);
@@ -167,18 +169,13 @@ void AddProgramWarnings(RunReport* report) {
 // Says whether nothing happened that the invariant is about. That differs from cases that did
 // happen, but could not be judged.
 bool HadNoCase(const RunReport& report, const std::string& invariant) {
-  if (report.programs != nullptr && !JudgesPrograms(invariant)) return false;
-  const auto found = std::ranges::find(report.invariants, invariant, &InvariantCases::name);
-  return found != report.invariants.end() && found->cases.judged == 0 &&
-         found->cases.exemptions.empty();
+  const auto found = std::ranges::find(report.invariants, invariant, &InvariantVerdict::name);
+  if (found == report.invariants.end()) return false;
+  if (report.programs != nullptr && !InfoOf(found->invariant).on_binaries()) return false;
+  return found->judged == 0 && found->exemptions.empty();
 }
 
 }  // namespace
-
-Verdict InvariantCases::verdict() const {
-  if (violations > 0) return Verdict::kFail;
-  return cases.judged > 0 ? Verdict::kPass : Verdict::kInconclusive;
-}
 
 RunCheck CheckRun(bool complete, const RunReport& report) {
   RunCheck check;
@@ -194,7 +191,7 @@ RunCheck CheckRun(bool complete, const RunReport& report) {
     check.reasons.push_back(absl::StrCat("the codec changed ", mismatches, " messages"));
   }
   for (const Violation& violation : report.violations) {
-    if (!NeedsPrograms(violation.invariant)) continue;
+    if (!IsOfProgram(violation)) continue;
     check.reasons.push_back(CrashReason(violation));
   }
   if (complete && DemandsRecovery(report.scenario)) {

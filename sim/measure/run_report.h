@@ -30,7 +30,8 @@
 #include <vector>
 
 #include "sim/check/app/application_report.h"
-#include "sim/check/protocol/common/checker.h"
+#include "sim/check/common/evaluate.h"
+#include "sim/check/common/verdict.h"
 #include "sim/measure/cluster_history.h"
 #include "sim/measure/failover_timeline.h"
 #include "sim/measure/load_sampler.h"
@@ -69,16 +70,6 @@ struct FailedFailover {
   Instant began;
   NodeIndex replica;
   bool timed_out = false;  // otherwise it was abandoned, or the run ended first
-};
-
-// What a checker has looked at in a run.
-struct InvariantCases {
-  // An invariant that judged nothing is inconclusive.
-  Verdict verdict() const;
-
-  std::string name;
-  CaseCounts cases;
-  uint64_t violations = 0;
 };
 
 struct GroupReport;
@@ -137,7 +128,10 @@ struct RunReport {
   std::vector<Instant> disturbances;
 
   ClusterHistory history;
-  std::vector<InvariantCases> invariants = {};              // in the order of `list invariants`
+  std::vector<InvariantVerdict> invariants = {};  // in the order of `list invariants`
+  // See Examination::mixed_checks.
+  std::vector<InvariantVerdict> mixed_checks = {};
+  std::vector<InvariantVerdict> strict_checks = {};
   std::shared_ptr<const GuestPrograms> programs = nullptr;  // see RunOptions
   ShardCopies copies = {};
   std::vector<FailedFailover> failed_failovers = {};         // by time

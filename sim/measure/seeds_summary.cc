@@ -159,7 +159,7 @@ bool SeedsSummary::AddVerdicts(const RunReport& run) {
       seeds.over_default = std::max(seeds.over_default, run.expectations[i].over_default);
   }
   for (const Violation& violation : run.violations) {
-    std::vector<uint64_t>& seeds = report_.violated[violation.invariant];
+    std::vector<uint64_t>& seeds = report_.violated[violation.name()];
     first = first || seeds.empty();
     if (seeds.empty() || seeds.back() != run.seed) seeds.push_back(run.seed);
   }

@@ -38,7 +38,6 @@ gossamer_layer(sim_model
     common/application.h
     common/guest_programs.h
     common/group_report.h
-    common/program_report.h
     host/loop_timers.cc
     host/modelled_data.cc
     host/node_loop.cc
@@ -75,26 +74,14 @@ gossamer_layer(sim_model
     timeline/timeline.cc
     timeline/trigger_watch.cc
     timeline/trigger_watch.h
-    outside/command_effects.cc
-    outside/command_effects.h
-    outside/data_examination.cc
-    outside/data_examination.h
-    outside/final_read.cc
-    outside/final_read.h
-    outside/initial_keys.cc
-    outside/initial_keys.h
-    outside/run_logger.cc
-    outside/run_logger.h
-    common/client_side.h
+    initial_keys.cc
+    initial_keys.h
     checksum.cc
-    hazard_recorder.cc
-    hazard_recorder.h
     workload.cc
     world.cc
   HEADERS
     common/kinds.h
     common/node_info.h
-    common/known_crashes.h
     common/observer.h
     common/run_options.h
     common/select.h
@@ -163,11 +150,12 @@ gossamer_layer(sim_model
     timeline/slot_plan.h
     timeline/timeline.h
     checksum.h
+    common/client_side.h
+    common/examiner.h
     workload.h
     world.h
   DEPS
-    gossamer::sim_app
-    gossamer::sim_engine gossamer::sim_scenario gossamer::sim_clients gossamer::sim_history gossamer::cluster gossamer::bus gossamer::slots gossamer::base
+    gossamer::sim_engine gossamer::sim_scenario gossamer::sim_clients gossamer::cluster gossamer::bus gossamer::slots gossamer::base
     absl::flat_hash_map absl::function_ref absl::inlined_vector absl::status absl::statusor
   PRIVATE_DEPS gossamer::reconcile)
 
@@ -179,6 +167,6 @@ list(FILTER per_event EXCLUDE REGEX "real_data|data_nodes")
 list(REMOVE_ITEM rest ${per_event})
 set_source_files_properties(${per_event} PROPERTIES UNITY_GROUP per_event)
 set_source_files_properties(${rest} PROPERTIES UNITY_GROUP rest)
-list(FILTER rest INCLUDE REGEX "^outside/|/pod|/reconcil")
-set_source_files_properties(${rest} PROPERTIES UNITY_GROUP outside)
+list(FILTER rest INCLUDE REGEX "/pod|/reconcil")
+set_source_files_properties(${rest} PROPERTIES UNITY_GROUP pods)
 set_target_properties(gossamer_sim_model PROPERTIES UNITY_BUILD_MODE GROUP)

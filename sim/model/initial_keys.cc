@@ -5,9 +5,8 @@
 #include <utility>
 
 #include "core/slots/key_slot.h"
-#include "sim/check/data/list_versions.h"
-#include "sim/check/evidence/final_read.h"
 #include "sim/clients/key_values.h"
+#include "sim/node/slot_owners.h"
 
 namespace gossamer::sim {
 
@@ -58,7 +57,7 @@ void InitialKeys::WriteMissing() {
     const DataRequest request = {.key = key, .version = history_.AddInitial(key), .write = true};
     if (side_.lists && owners[slot] != kNoServer) {
       history_.Run(request.version, 0, owners[slot], now());
-      history_.SetDepth(request.version, judge::kUnknownDepth);
+      history_.SetDepth(request.version, kUnknownDepth);
       history_.SetSlot(request.version, slot);
     }
     requests_.Send(/*client=*/0, /*machine=*/kNoServer, owners[slot], request);

@@ -6,12 +6,12 @@
 #include <utility>
 
 #include "core/base/check.h"
-#include "sim/check/evidence/data_examination.h"
-#include "sim/check/evidence/hazard_recorder.h"
 #include "sim/engine/event_queue.h"
 #include "sim/engine/trace.h"
 #include "sim/model/checksum.h"
 #include "sim/model/common/application.h"
+#include "sim/model/common/client_side.h"
+#include "sim/model/common/examiner.h"
 #include "sim/model/common/guest_programs.h"
 #include "sim/model/common/kinds.h"
 #include "sim/model/cpu/cpu.h"
@@ -19,6 +19,7 @@
 #include "sim/model/host/guests.h"
 #include "sim/model/host/hosts.h"
 #include "sim/model/host/replication.h"
+#include "sim/model/initial_keys.h"
 #include "sim/model/lanes/fetch_ahead.h"
 #include "sim/model/lanes/windows.h"
 #include "sim/model/network/network.h"
@@ -81,13 +82,15 @@ struct World::Impl {
   void MakeLanes();
   std::vector<uint32_t> NodesOf(const std::optional<Target>& beside) const;
   std::vector<uint32_t> NodesBesideClients() const;
-  void StartApplication(const ClientSide& side);
+  void StartApplication();
+  void BeginClients();
+  ClientResult StopClients();
   void BeginWorkload();
   void StartGuests();
   void EndMeasurement();
-  void ReadAndJudge();
+  void Examine(ClientResult clients);
+  void ReadAndJudge(ClientResult clients);
   bool RunNodesUntil(Instant end);
-  void NotifyOfClients(const ClientResult& clients, bool final_read) const;
   bool IsInterrupted() const { return __atomic_load_n(&interrupted, __ATOMIC_RELAXED); }
   void Second();
   void AddChecksum();
@@ -99,8 +102,8 @@ struct World::Impl {
 
   const Scenario& scenario;
   RunOptions options;
-  HazardRecorder hazards;
   std::vector<Observer*> observers;
+  Examiner* const examiner;  // among the observers, or null
   std::optional<NodesConf> conf;
   std::vector<NodeInfo> nodes;
   HostTables tables;
@@ -122,7 +125,8 @@ struct World::Impl {
   std::unique_ptr<Guests> guests;
   std::unique_ptr<RunningApplication> application;  // uses the streams of either
   std::unique_ptr<Windows> windows;                 // null on one thread
-  std::optional<DataExamination> examination;       // with a workload
+  std::optional<ClientSide> side;                   // with a workload, from Run on
+  std::optional<InitialKeys> initial_keys;
   uint64_t rounds = 0;
   bool ends_early = false;
   bool ended = false;
@@ -134,6 +138,7 @@ World::Impl::Impl(const Scenario& the_scenario, const RunOptions& the_options,
     : scenario(the_scenario),
       options(the_options),
       observers(std::move(the_observers)),
+      examiner(ExaminerAmong(observers)),
       conf(ConfOf(scenario)),
       nodes(DescribeNodes(scenario, options.seed, conf)),
       queue(nodes.size(), AssignLanes(scenario, options, nodes)),
@@ -171,8 +176,6 @@ World::Impl::Impl(const Scenario& the_scenario, const RunOptions& the_options,
     StartHosts(scenario, options.seed, conf, &network, &replication, &hosts, &nodes);
   }
   observers.swap(waiting);
-  // Checkers read its log, so it hears of everything first.
-  observers.insert(observers.begin(), &hazards);
   tables.pool.names().Settle();
   conf.reset();
   if (scenario.workload && guests == nullptr) BeginWorkload();
@@ -215,10 +218,8 @@ std::vector<uint32_t> World::Impl::NodesBesideClients() const {
   return scenario.workload ? NodesOf(scenario.workload->beside) : std::vector<uint32_t>();
 }
 
-void World::Impl::StartApplication(const ClientSide& side) {
+void World::Impl::StartApplication() {
   GOSSAMER_CHECK(scenario.app.has_value());
-  const auto log = std::make_shared<app::ApplicationLog>();
-  result.application = log;
   const auto hostname_of = [this](uint32_t i) { return hosts.host(i).options.announce_hostname; };
   // These keep the observers, which are replaced after the end of the run.
   const auto on_output = [this, all = observers](uint32_t copy, std::string_view line) {
@@ -232,8 +233,25 @@ void World::Impl::StartApplication(const ClientSide& side) {
     ends_early = true;
   };
   application = options.application->Start(
-      {&scenario, options.seed, &nodes, NodesOf(scenario.app->beside), side.streams, &trace,
-       log.get(), hostname_of, on_output, abort, on_file, side.named_primary});
+      {&scenario, options.seed, &nodes, NodesOf(scenario.app->beside), side->streams, &trace,
+       hostname_of, on_output, abort, on_file, side->named_primary});
+  result.application = application->log();
+  side->application_runs = [this] { return application->IsShuttingDown(); };
+}
+
+void World::Impl::BeginClients() {
+  side = guests ? guests->client_side() : workload->client_side();
+  if (options.application) StartApplication();
+  if (examiner != nullptr) observers.push_back(examiner->OnClientsBegin(nodes, hosts, *side));
+  if (scenario.workload->initial_keys) initial_keys.emplace(scenario, *side);
+}
+
+ClientResult World::Impl::StopClients() {
+  if (initial_keys) initial_keys->Stop();
+  ClientResult clients = side->stop();
+  if (examiner != nullptr) examiner->OnClientsStop(&clients);
+  for (Observer* o : observers) o->OnClients(queue.now(), clients);
+  return clients;
 }
 
 void World::Impl::StartGuests() {
@@ -255,7 +273,7 @@ void World::Impl::BeginWorkload() {
       std::make_unique<DataServers>(scenario, &nodes, &hosts, &network, &cpu, &replication, &queue);
   workload = std::make_unique<Workload>(spec, scenario.replication.lag, options.seed,
                                         NodesBesideClients(), servers.get(), &queue, &trace);
-  workload->CheckDurability(scenario);
+  if (examiner != nullptr) examiner->OnDataPlanes(scenario, workload.get());
   workload->AddMixedClients(scenario, options.seed, &trace);
   hosts.Connect(&workload->data());
 }
@@ -383,10 +401,17 @@ void World::Impl::EndMeasurement() {
   }
 }
 
-void World::Impl::NotifyOfClients(const ClientResult& clients, bool final_read) const {
-  for (Observer* o : observers) {
-    if (o->AwaitsFinalRead() == final_read) o->OnClients(queue.now(), clients);
+void World::Impl::Examine(ClientResult clients) {
+  if (examiner != nullptr && options.final_read && !IsInterrupted() && result.error.ok() &&
+      result.end != RunEnd::kMaxEvents) {
+    ReadAndJudge(std::move(clients));
+  } else {
+    if (application) application->Stop();
+    if (examiner != nullptr) examiner->Conclude(std::move(clients), &result);
   }
+  if (scenario.workload->clients > 0) return;
+  if (application) result.application_writes = result.clients;
+  result.clients = nullptr;
 }
 
 bool World::Impl::RunNodesUntil(Instant end) {
@@ -401,14 +426,16 @@ bool World::Impl::RunNodesUntil(Instant end) {
 }
 
 // Nothing that measures or records the run sees the application's shutdown or the final read.
-void World::Impl::ReadAndJudge() {
+void World::Impl::ReadAndJudge(ClientResult clients) {
   RunResult measured = result;
-  std::vector<Observer*> all = std::exchange(observers, {&hazards, examination->observer()});
+  std::vector<Observer*> all = observers;
+  std::erase_if(observers, std::not_fn(&Observer::WatchesFinalRead));
   hosts.FindLinkWatchers();
   network.DetachTap();
   trace = Trace(/*enabled=*/false);
   if (application) application->BeginShutdown();
-  examination->Finish(&timeline, std::bind_front(&Impl::RunNodesUntil, this), &measured);
+  examiner->ReadKeys(&timeline, std::bind_front(&Impl::RunNodesUntil, this));
+  examiner->Conclude(std::move(clients), &measured);
   if (application) application->Stop();
   queue.SetClock(measured.ended_at);
   observers = std::move(all);
@@ -433,15 +460,7 @@ RunResult World::Run() {
   if (!w.result.error.ok()) return w.result;
   for (Observer* o : w.observers) o->OnStart(*this);
   if (w.guests) w.guests->Begin(w.NodesBesideClients());
-  if (w.scenario.workload) {
-    ClientSide side = w.guests ? w.guests->client_side() : w.workload->client_side();
-    if (w.options.application) {
-      w.StartApplication(side);
-      side.application_runs = [&w] { return w.application->IsShuttingDown(); };
-    }
-    w.examination.emplace(w.scenario, w.nodes, w.hosts, std::move(side), hazards());
-    w.observers.push_back(w.examination->observer());
-  }
+  if (w.scenario.workload) w.BeginClients();
   w.hosts.FindLinkWatchers();
   const bool large = w.nodes.size() >= kNodesBeyondCache;
   TimedEvent event;
@@ -458,22 +477,11 @@ RunResult World::Run() {
     }
   }
   w.EndMeasurement();
-  if (w.examination) w.NotifyOfClients(w.examination->Stop(), /*final_read=*/false);
+  ClientResult clients = w.side ? w.StopClients() : ClientResult();
   for (Observer* o : w.observers) o->OnEnd(w.queue.now());
-  if (w.examination) {
-    const bool reads = w.options.final_read && !w.IsInterrupted() && w.result.error.ok() &&
-                       w.result.end != RunEnd::kMaxEvents;
-    if (w.application && !reads) w.application->Stop();
-    reads ? w.ReadAndJudge() : w.examination->FinishWithoutReading(&w.result);
-    w.NotifyOfClients(*w.result.clients, /*final_read=*/true);
-    if (w.scenario.workload->clients == 0) {
-      if (w.application) w.result.application_writes = w.result.clients;
-      w.result.clients = nullptr;
-    }
-  }
+  if (w.side) w.Examine(std::move(clients));
   if (w.guests) {
-    w.result.programs = std::make_shared<const ProgramReport>(
-        w.guests->Finish(w.result.ended_at, w.options.keeps_files));
+    w.result.programs = w.guests->Finish(w.result.ended_at, w.options.keeps_files);
     for (Observer* o : w.observers) o->OnProgramReport(*w.result.programs);
   }
   return w.result;
@@ -567,11 +575,6 @@ std::bitset<kCount<RarePath>> World::rare_paths() const {
   return paths;
 }
 
-const DataVerdict* World::data_verdict(DataRule rule) const {
-  if (impl_->workload == nullptr) return nullptr;
-  return &impl_->workload->data().checks().verdict(rule);
-}
-
 const SlotSet* World::saved_slots(NodeIndex node) const {
   const SlotSetRef& slots = impl_->hosts.host(node.value).disk.written().slots;
   return slots ? &slots->set() : nullptr;
@@ -582,8 +585,6 @@ bool World::HasOtherRules(NodeIndex node) const {
   const std::string_view rules = impl_->hosts.host(node.value).rules.name;
   return rules != "gossamer" && rules != options().rules.value_or(scenario().rules);
 }
-
-const HazardLog& World::hazards() const { return impl_->hazards.log(); }
 
 const Workload* World::workload() const { return impl_->workload.get(); }
 

@@ -27,17 +27,16 @@
 #include "sim/model/common/node_info.h"
 #include "sim/model/common/observer.h"
 #include "sim/model/common/run_options.h"
-#include "sim/node/data_verdict.h"
 #include "sim/scenario/types/scenario.h"
 
 namespace gossamer::sim {
 
-class HazardLog;
 class Workload;
 
 class World {
  public:
   // REQUIRES: `scenario` was accepted by the loader, and outlives the world; so do the observers.
+  // At most one of them is an Examiner.
   World(const Scenario& scenario, const RunOptions& options, std::vector<Observer*> observers);
   World(const Scenario&&, const RunOptions&, std::vector<Observer*>) = delete;
   ~World();
@@ -97,12 +96,8 @@ class World {
   // Returns the rare paths that any process of the run has taken, indexed by RarePath. It looks at
   // all nodes, so an observer may call it in OnSecond and OnEnd, but not in OnEvent.
   std::bitset<kCount<RarePath>> rare_paths() const;
-  // Returns what the checks of the data nodes have found so far, or null without a workload.
-  const DataVerdict* data_verdict(DataRule rule) const;
   // Says whether the node follows a release of Valkey or Redis that is not the run's `rules`.
   bool HasOtherRules(NodeIndex node) const;
-  // Returns the events so far that suspend guarantees. The header is not installed.
-  const HazardLog& hazards() const;
   // Returns the node's own slots in its nodes.conf, or null if that was never saved.
   const SlotSet* saved_slots(NodeIndex node) const;
 

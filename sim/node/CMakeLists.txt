@@ -2,7 +2,6 @@ gossamer_layer(sim_node
   SOURCES
     bus_access.h
     byte_streams.cc byte_streams.h
-    data_checks.cc data_checks.h
     data_thread.h
     info_field.h
     machines.cc machines.h
@@ -12,11 +11,10 @@ gossamer_layer(sim_node
     node_disk.cc node_disk.h
     node_observer.h
     node_process.cc node_process.h
-    record_history.cc record_history.h
     resp_client.cc resp_client.h
     scheduler.cc scheduler.h
     simulated_storage.cc
-    sync_checks.cc sync_checks.h
+    slot_owners.cc slot_owners.h
     thread_clock.h
-  HEADERS clock_drift.h data_verdict.h servers.h simulated_storage.h
+  HEADERS clock_drift.h servers.h simulated_storage.h
   DEPS gossamer::sim_engine gossamer::sim_scenario gossamer::node)

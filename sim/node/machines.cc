@@ -15,12 +15,10 @@ Machines::Machines(const Options& options, const Servers* servers, EventQueue* q
     : rng_(options.seed, "data"),
       scheduler_(queue, options.event_kind),
       streams_(options.seed, servers, &scheduler_),
-      checks_(servers->size(), &scheduler_),
       processes_(servers->size()) {
   context_.servers = servers;
   context_.scheduler = &scheduler_;
   context_.streams = &streams_;
-  context_.observers = {&checks_};
   context_.hurry = [this](uint32_t node, Instant deadline) {
     if (processes_[node] != nullptr) processes_[node]->Hurry(deadline);
   };

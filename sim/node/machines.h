@@ -13,7 +13,6 @@
 #include "absl/functional/function_ref.h"
 #include "core/base/enum_names.h"
 #include "core/base/rng.h"
-#include "sim/check/nodes/data_checks.h"
 #include "sim/engine/event_queue.h"
 #include "sim/node/byte_streams.h"
 #include "sim/node/node_process.h"
@@ -50,7 +49,6 @@ class Machines {
   // Returns null while no process runs.
   NodeProcess* process(uint32_t node) const { return processes_[node].get(); }
   const SimulatedStorage& files(uint32_t node) const { return *files_[node]; }
-  const DataChecks& checks() const { return checks_; }
   // Returns the rare paths that any process has taken so far.
   std::bitset<kCount<RarePath>> rare_paths() const;
 
@@ -81,7 +79,6 @@ class Machines {
   Scheduler scheduler_;
   ByteStreams streams_;
   ProcessContext context_;
-  DataChecks checks_;
   std::vector<std::unique_ptr<SimulatedStorage>> files_;
   std::vector<std::unique_ptr<NodeProcess>> processes_;
   std::bitset<kCount<RarePath>> ended_rare_paths_;  // of the processes that have ended

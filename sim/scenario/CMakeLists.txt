@@ -21,6 +21,7 @@ gossamer_layer(sim_scenario
     expect/durable_promise.cc
     expect/durable_promise.h
     expect/expectations.cc
+    expect/invariants.cc
     expect/run_length.cc
     expect/run_values.cc
     expect/run_values.h
@@ -87,6 +88,7 @@ gossamer_layer(sim_scenario
     types/scenario.h
     types/units.h
     expect/expectations.h
+    expect/invariants.h
     expect/run_length.h
     schema/describe.h
     schema/fault_table.h

@@ -79,7 +79,7 @@ FigureValues FiguresOf(const sim::RunReport& report) {
   }
   const sim::MeasuredValues measured(report);
   for (const sim::RunValue& value : sim::RunValuesIn(&sim::ValueUses::sweep)) {
-    if (report.group != nullptr && !sim::MeasuresGroups(value.name)) continue;
+    if (report.group != nullptr && !value.uses.groups) continue;
     if (const auto number = measured.Get(value.name))
       figures[value.Key()] = *number * ScaleOf(value);
   }

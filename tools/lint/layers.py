@@ -49,14 +49,16 @@ SIM: dict[str, tuple[str, ...]] = {
     "inventory": ("text", "scenario"),
     "node": ("engine", "scenario"),
     "clients": ("engine", "scenario", "node"),
-    "check/data": ("scenario", "clients"),
-    "check/nodes": ("engine", "scenario", "node", "clients", "check/data"),
-    "check/app": ("text", "node", "clients", "check/data", "check/nodes"),
-    "model": ("engine", "scenario", "node", "clients", "check/app", "check/data", "check/nodes"),
-    "check/protocol": ("engine", "scenario", "check/data", "model"),
+    "model": ("engine", "scenario", "node", "clients"),
+    "check/common": ("scenario",),
+    "check/data": ("scenario", "clients", "check/common"),
+    "check/nodes": ("engine", "scenario", "node", "clients", "check/common", "check/data"),
+    "check/app": ("text", "node", "clients", "check/common", "check/data", "check/nodes"),
+    "check/evidence": ("scenario", "node", "clients", "model", "check/common", "check/data", "check/nodes", "check/app"),
+    "check/protocol": ("engine", "scenario", "model", "check/common", "check/data", "check/evidence"),
     "check/health": ("text", "scenario", "inventory"),
     "measure": ("engine", "text", "scenario", "clients", "model", "check"),
-    "report": ("text", "scenario", "clients", "check/app", "model", "measure"),
+    "report": ("text", "scenario", "clients", "model", "check/common", "check/app", "check/evidence", "measure"),
     "export": ("scenario", "model", "check", "report"),
     "record": ("engine", "model"),
     "audit": ("text", "scenario", "inventory", "clients", "model", "check/health", "measure"),
@@ -78,7 +80,7 @@ SUBFOLDERS: dict[str, tuple[str, ...]] = {
     "sim/clients": ("traffic",),
     "sim/check/app": ("wire", "data"),
     "sim/check/health": ("common", "observe", "remedy"),
-    "sim/model": ("common", "network cpu", "host", "lanes start", "timeline", "outside"),
+    "sim/model": ("common", "network cpu", "host", "lanes start", "timeline"),
     "sim/check/protocol": ("common", "safety liveness quality"),
     "sim/measure": ("common",),
     "sim/report": ("common", "json", "text", "formats html"),
@@ -101,6 +103,7 @@ OUTSIDE_HEADERS = (
     JUDGE, "core/base/", "core/slots/", "core/resp/reply_parser.h", "core/cluster/settings/", "sim/engine/delay_histogram.h",
     "sim/scenario/types/", "sim/scenario/expect/", "sim/clients/client_result.h", "sim/clients/traffic/history.h",
     "sim/clients/key_values.h", "sim/clients/failure_periods.h", "sim/clients/request_series.h", "sim/clients/write_history.h",
+    "sim/clients/readings.h", "sim/clients/sample.h", "sim/check/common/verdict.h",
 )
 
 # Subfolders that are one layer with their parent. The rules of the protocol call each other in both directions.
@@ -412,7 +415,6 @@ def self_test() -> int:
         ("core/resp/a.cc", '#include "core/bus/b.h"\n', "layer"),
         ("core/novel/a.cc", '#include "core/base/b.h"\n', "layer"),
         ("sim/model/a.cc", '#include "tools/gossamer_sim/b.h"\n', "layer"),
-        ("sim/model/a.cc", '#include "sim/check/protocol/b.h"\n', "layer"),
         ("sim/engine/a.cc", '#include "sim/model/b.h"\n', "layer"),
         ("sim/measure/a.cc", '#include "sim/report/b.h"\n', "layer"),
         ("sim/novel/a.cc", '#include "core/base/b.h"\n', "layer"),
@@ -428,6 +430,13 @@ def self_test() -> int:
         ("core/commands/a.cc", "#include <lua5.1/lua.hpp>\n", "foreign"),
         ("sim/report/a.cc", "#include <CLI/CLI.hpp>\n", "foreign"),
         ("core/base/a.cc", '#include "nlohmann/json.hpp"\n', "foreign"),
+    ]
+    # The simulated world includes no judge.
+    bad += [
+        (f"sim/{world}/a.cc", f'#include "sim/{judge}/b.h"\n', "layer")
+        for world in ("node", "clients", "clients/traffic", "model", "model/host")
+        for judge in SIM
+        if is_within(judge, "check")
     ]
     good = [
         ("core/cluster/a.cc", '#include "core/bus/b.h"\n#include <vector>\n#include "absl/status/status.h"\n'),

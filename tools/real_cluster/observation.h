@@ -18,8 +18,8 @@
 #include <vector>
 
 #include "core/base/time.h"
+#include "sim/check/common/evaluate.h"
 #include "sim/measure/failover_timeline.h"
-#include "sim/scenario/expect/expectations.h"
 #include "tools/guest/server/log_line.h"
 #include "tools/real_cluster/journal.h"
 

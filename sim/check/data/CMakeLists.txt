@@ -15,17 +15,16 @@ gossamer_layer(sim_judge
     loss_policy.h
     loss_rules.cc loss_rules.h
     loss_windows.cc loss_windows.h
+    observation.h
     operation_checks.cc operation_checks.h
     outage_rules.cc outage_rules.h
     passwords.cc passwords.h
     reached_limits.cc reached_limits.h
-    readings.h
     replica_checks.cc replica_checks.h
     run_log.cc run_log.h
-    sample.h
     settings_log.cc settings_log.h
     strict_order.cc strict_order.h
     wait_counts.cc wait_counts.h
-  DEPS gossamer::sim_clients gossamer::sim_scenario
+  DEPS gossamer::sim_verdict gossamer::sim_clients gossamer::sim_scenario
   PRIVATE_DEPS absl::strings)
 gossamer_cold(gossamer_sim_judge)

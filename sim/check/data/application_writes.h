@@ -6,7 +6,7 @@
 #include <cstdint>
 #include <string>
 
-#include "sim/clients/readings.h"
+#include "sim/check/data/observation.h"
 #include "sim/clients/write_history.h"
 
 namespace gossamer::sim::judge {

@@ -41,11 +41,13 @@ std::vector<uint32_t> FirstWritesWithout(const WriteHistory& history) {
 
 class WriteJudge {
  public:
-  WriteJudge(const Evidence& evidence, WriteHistory* history, ClientResult* result)
+  WriteJudge(const Evidence& evidence, WriteHistory* history, ClientResult* result,
+             Verdicts* verdicts)
       : evidence_(evidence),
         readings_(evidence.readings),
         history_(*history),
         result_(*result),
+        verdicts_(*verdicts),
         rules_(evidence.log, evidence.hazards, evidence.guarantees, *history),
         first_without_(FirstWritesWithout(*history)),
         read_earlier_(history->size()) {}
@@ -197,7 +199,8 @@ class WriteJudge {
             : absl::StrCat("a write is lost ", ruling.circumstance, which, ", and node ", seen.node,
                            " lacked it ", when);
     if (ruling.known_bug != nullptr && evidence_.lists)
-      return result_.kept_writes.Report(evidence_.end, write.node, text, ruling.known_bug);
+      return verdicts_[Invariant::kKeptWrites].Report(evidence_.end, write.node, text,
+                                                      ruling.known_bug);
     result_.broken_promises.push_back({write.node, text});
   }
 
@@ -212,7 +215,7 @@ class WriteJudge {
     }
     const char* const permitted = ruling.permitted.reason;
     const bool kept = history_.survived(version);
-    result_.kept_writes.CountCase(kept ? Exemption() : ruling.permitted);
+    verdicts_[Invariant::kKeptWrites].CountCase(kept ? Exemption() : ruling.permitted);
     if (write.initial && !kept && WasHitAtOnce(write)) {
       if (permitted != nullptr) history_.Excuse(version, permitted);
       return;
@@ -252,8 +255,7 @@ class WriteJudge {
   }
 
   void JudgeStrictly(const ApplicationWrite& one, Fate fate) {
-    if (!result_.durability) result_.durability.emplace();
-    HistoryVerdict& verdict = result_.durability->no_lost_write;
+    InvariantVerdict& verdict = verdicts_[Invariant::kNoLostWrite];
     const Instant at = one.trace == ApplicationWrite::Trace::kMissing
                            ? std::min(one.seen.at, evidence_.end)
                            : evidence_.end;
@@ -333,6 +335,7 @@ class WriteJudge {
   const Readings& readings_;
   WriteHistory& history_;
   ClientResult& result_;
+  Verdicts& verdicts_;
   LossRules rules_;
   const std::vector<uint32_t> first_without_;
   std::vector<bool> read_earlier_;  // by version: before the healing, or from another node
@@ -345,12 +348,15 @@ class WriteJudge {
 
 }  // namespace
 
-DataFindings JudgeData(const Evidence& evidence, WriteHistory* history, ClientResult* result) {
-  WriteJudge judge(evidence, history, result);
+DataFindings JudgeData(const Evidence& evidence, WriteHistory* history, ClientResult* result,
+                       Verdicts* verdicts) {
+  WriteJudge judge(evidence, history, result, verdicts);
   judge.JudgeAll();
   if (!evidence.log.status().empty()) {
-    result->outside.wait_counts = JudgeWaitCounts(
-        evidence.log, *history, evidence.guarantees.wait_replicas, evidence.commands);
+    InvariantVerdict waits = JudgeWaitCounts(evidence.log, *history,
+                                             evidence.guarantees.wait_replicas, evidence.commands);
+    waits.ClampTo(evidence.end);
+    verdicts->Add(waits);
   }
   if (evidence.guarantees.strict) {
     // The order of the versions of an unreadable list is not known.
@@ -361,12 +367,12 @@ DataFindings JudgeData(const Evidence& evidence, WriteHistory* history, ClientRe
     JudgeStrictOrder(
         *history, evidence.readings, LossPolicy(&evidence.hazards, /*strict=*/true),
         [&judge](const auto& write) { return judge.StrictExemption(write); }, evidence.end,
-        &*result->durability);
-    for (HistoryVerdict* verdict :
-         {&result->durability->no_lost_write, &result->durability->linearizable}) {
+        verdicts, &*result->durability);
+    for (const Invariant invariant : {Invariant::kNoLostWrite, Invariant::kLinearizable}) {
+      InvariantVerdict* const verdict = &(*verdicts)[invariant];
       AddCauses(evidence.hazards, &verdict->causes);
       // A reason that both invariants have has the same cause in both.
-      for (const auto& [reason, cause] : result->kept_writes.causes) {
+      for (const auto& [reason, cause] : (*verdicts)[Invariant::kKeptWrites].causes) {
         if (verdict->exemptions.contains(reason)) verdict->causes[reason] = cause;
       }
     }

@@ -10,6 +10,7 @@
 #include <span>
 #include <vector>
 
+#include "sim/check/common/verdict.h"
 #include "sim/check/data/application_writes.h"
 #include "sim/check/data/guarantees.h"
 #include "sim/check/data/hazard_log.h"
@@ -41,9 +42,11 @@ struct DataFindings {
   uint64_t lost_initial_keys = 0;
 };
 
-// Marks the writes that have survived, and adds the verdicts to *result. REQUIRES: no write is
-// marked yet, and the history has kept its requests if the guarantees are strict.
-DataFindings JudgeData(const Evidence& evidence, WriteHistory* history, ClientResult* result);
+// Marks the writes that have survived, counts their fates in *result, and adds to *verdicts.
+// REQUIRES: no write is marked yet, and the history has kept its requests if the guarantees are
+// strict.
+DataFindings JudgeData(const Evidence& evidence, WriteHistory* history, ClientResult* result,
+                       Verdicts* verdicts);
 
 }  // namespace gossamer::sim::judge
 

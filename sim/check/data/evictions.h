@@ -8,15 +8,9 @@
 #include <vector>
 
 #include "core/base/time.h"
+#include "sim/clients/sample.h"
 
 namespace gossamer::sim::judge {
-
-// What INFO shows.
-struct EvictionState {
-  int64_t evicted_keys = 0;
-  bool near_limit = false;  // it uses half of maxmemory
-  int64_t keys = -1;        // in the database; -1 if that is not known
-};
 
 class Evictions {
  public:

@@ -7,8 +7,8 @@
 #include <cstdint>
 
 #include "core/base/time.h"
+#include "sim/check/common/verdict.h"
 #include "sim/check/data/run_log.h"
-#include "sim/clients/client_result.h"
 #include "sim/scenario/types/node_settings.h"
 #include "sim/scenario/types/scenario.h"
 

@@ -15,7 +15,7 @@
 
 #include "core/base/time.h"
 #include "core/slots/slot_set.h"
-#include "sim/clients/client_result.h"
+#include "sim/check/common/verdict.h"
 
 namespace gossamer::sim {
 

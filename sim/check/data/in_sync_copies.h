@@ -6,9 +6,9 @@
 #include <cstdint>
 #include <optional>
 
+#include "sim/check/common/verdict.h"
 #include "sim/check/data/guarantees.h"
 #include "sim/check/data/run_log.h"
-#include "sim/clients/client_result.h"
 
 namespace gossamer::sim::judge {
 

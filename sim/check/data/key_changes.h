@@ -9,10 +9,10 @@
 
 #include "core/base/time.h"
 #include "core/slots/slot_set.h"
+#include "sim/check/common/verdict.h"
 #include "sim/check/data/guarantees.h"
 #include "sim/check/data/hazard_log.h"
 #include "sim/check/data/run_log.h"
-#include "sim/clients/client_result.h"
 
 namespace gossamer::sim::judge {
 

@@ -12,9 +12,6 @@
 
 namespace gossamer::sim::judge {
 
-// The depth of a write without a reply. No read that finds it counts as stale.
-inline constexpr uint32_t kUnknownDepth = UINT32_MAX;
-
 // Also marks the versions in `keys` as survivors. Returns the elements that no client has appended
 // there, or that occur twice. REQUIRES: a write's depth is the length that RPUSH returned.
 std::vector<BrokenPromise> LinkListVersions(const KeyReadings& keys, WriteHistory* history);

@@ -14,9 +14,9 @@
 
 #include "sim/check/data/guarantees.h"
 #include "sim/check/data/hazard_log.h"
+#include "sim/check/data/observation.h"
 #include "sim/check/data/outage_rules.h"
 #include "sim/check/data/run_log.h"
-#include "sim/clients/readings.h"
 #include "sim/clients/write_history.h"
 
 namespace gossamer::sim::judge {

@@ -93,8 +93,8 @@ Exemption WhyMayFail(const ProcedureStep& step, const RunLog& log, const Guarant
   return {"the operator has given up early", {step.node, step.began, step.ended, step.failure}};
 }
 
-HistoryVerdict JudgeSteps(const RunLog& log, const Guarantees& guarantees) {
-  HistoryVerdict verdict;
+InvariantVerdict JudgeSteps(const RunLog& log, const Guarantees& guarantees) {
+  InvariantVerdict verdict{Invariant::kOperationProgress};
   for (const ProcedureStep& step : log.steps()) {
     const Exemption exemption =
         step.failure.empty() ? Exemption() : WhyMayFail(step, log, guarantees);
@@ -108,9 +108,9 @@ HistoryVerdict JudgeSteps(const RunLog& log, const Guarantees& guarantees) {
 
 }  // namespace
 
-HistoryVerdict JudgeOperations(const RunLog& log, const HazardLog& hazards,
-                               const Guarantees& guarantees, int64_t keys, Instant now) {
-  HistoryVerdict verdict = JudgeSteps(log, guarantees);
+InvariantVerdict JudgeOperations(const RunLog& log, const HazardLog& hazards,
+                                 const Guarantees& guarantees, int64_t keys, Instant now) {
+  InvariantVerdict verdict = JudgeSteps(log, guarantees);
   const std::vector<PlannedOperation> all = OperationsOf(log, guarantees, keys);
   const auto exemption_of = [&](const PlannedOperation& operation) -> Exemption {
     // Votes and FAIL flags last for up to 4 T, and a full sync takes seconds.
@@ -141,8 +141,8 @@ HistoryVerdict JudgeOperations(const RunLog& log, const HazardLog& hazards,
   return verdict;
 }
 
-HistoryVerdict JudgeAllOperations(const RunLog& log, const Guarantees& guarantees, int64_t keys) {
-  HistoryVerdict verdict;
+InvariantVerdict JudgeAllOperations(const RunLog& log, const Guarantees& guarantees, int64_t keys) {
+  InvariantVerdict verdict{Invariant::kOperationsFinish};
   for (const PlannedOperation& operation : OperationsOf(log, guarantees, keys)) {
     const bool exempt = !operation.finished && !operation.valid;
     verdict.CountCase(exempt ? Exemption{kNotPossible, operation.AsCause()} : Exemption());

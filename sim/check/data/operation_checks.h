@@ -5,10 +5,10 @@
 
 #include <cstdint>
 
+#include "sim/check/common/verdict.h"
 #include "sim/check/data/guarantees.h"
 #include "sim/check/data/hazard_log.h"
 #include "sim/check/data/run_log.h"
-#include "sim/clients/client_result.h"
 
 namespace gossamer::sim::judge {
 
@@ -16,10 +16,10 @@ namespace gossamer::sim::judge {
 inline constexpr char kStillRunning[] = "still running";
 
 // The log reaches until `now`. The cluster has at most `keys` keys.
-HistoryVerdict JudgeOperations(const RunLog& log, const HazardLog& hazards,
-                               const Guarantees& guarantees, int64_t keys, Instant now);
+InvariantVerdict JudgeOperations(const RunLog& log, const HazardLog& hazards,
+                                 const Guarantees& guarantees, int64_t keys, Instant now);
 // Judges `operations_finish`, which exempts only what cannot begin.
-HistoryVerdict JudgeAllOperations(const RunLog& log, const Guarantees& guarantees, int64_t keys);
+InvariantVerdict JudgeAllOperations(const RunLog& log, const Guarantees& guarantees, int64_t keys);
 
 }  // namespace gossamer::sim::judge
 

@@ -10,7 +10,7 @@
 #include <vector>
 
 #include "absl/functional/function_ref.h"
-#include "sim/clients/client_result.h"
+#include "sim/check/common/verdict.h"
 #include "sim/clients/sample.h"
 #include "sim/scenario/types/node_settings.h"
 

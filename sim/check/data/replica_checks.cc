@@ -160,9 +160,9 @@ std::set<uint32_t> ReplicaChecks::LaggingShards(Progress expected) const {
   return shards;
 }
 
-HistoryVerdict ReplicaChecks::JudgeProgress(Instant at, Progress expected,
-                                            const Exemption& exemption) const {
-  HistoryVerdict verdict;
+InvariantVerdict ReplicaChecks::JudgeProgress(Instant at, Progress expected,
+                                              const Exemption& exemption) const {
+  InvariantVerdict verdict{Invariant::kReplicaProgress};
   verdict.judged = synced_.size();
   for (uint32_t node = 0; node < log_.status().size(); ++node) {
     if (!Lags(node)) continue;
@@ -179,8 +179,8 @@ HistoryVerdict ReplicaChecks::JudgeProgress(Instant at, Progress expected,
   return verdict;
 }
 
-HistoryVerdict ReplicaChecks::JudgeSyncs(Instant at) const {
-  HistoryVerdict verdict;
+InvariantVerdict ReplicaChecks::JudgeSyncs(Instant at) const {
+  InvariantVerdict verdict{Invariant::kOperationsFinish};
   verdict.judged = synced_.size();
   for (uint32_t node = 0; node < log_.status().size(); ++node) {
     if (!Lags(node) || WhyMayLag(node, {}).reason == kPrimaryDown) continue;

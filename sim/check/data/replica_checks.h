@@ -12,9 +12,9 @@
 #include <utility>
 #include <vector>
 
+#include "sim/check/common/verdict.h"
 #include "sim/check/data/hazard_log.h"
 #include "sim/check/data/run_log.h"
-#include "sim/clients/client_result.h"
 
 namespace gossamer::sim::judge {
 
@@ -45,7 +45,7 @@ class ReplicaChecks {
 
   // The samples are of one instant.
   void Compare(Instant at, std::span<const Sample> samples);
-  const HistoryVerdict& data_verdict() const { return data_; }
+  const InvariantVerdict& data_verdict() const { return data_; }
 
   // Forgets which replicas have been in sync, and all connections but the open ones.
   void BeginCalm(Instant at, Connections open);
@@ -53,9 +53,9 @@ class ReplicaChecks {
   // Returns the shards with a replica that could have made that progress since then, but has not.
   std::set<uint32_t> LaggingShards(Progress expected) const;
   // `exemption`, if it is one, applies to all replicas that are not in sync.
-  HistoryVerdict JudgeProgress(Instant at, Progress expected, const Exemption& exemption) const;
+  InvariantVerdict JudgeProgress(Instant at, Progress expected, const Exemption& exemption) const;
   // Judges `operations_finish` for the replicas of running primaries.
-  HistoryVerdict JudgeSyncs(Instant at) const;
+  InvariantVerdict JudgeSyncs(Instant at) const;
 
  private:
   void CompareForks(Instant at, const Sample& primary, const Sample& replica);
@@ -70,7 +70,7 @@ class ReplicaChecks {
   const DescribeValue describe_;
   Instant calm_at_;
   Connections connections_;
-  HistoryVerdict data_;
+  InvariantVerdict data_{Invariant::kReplicaData};
   std::set<uint32_t> diverged_;  // each is reported once
   std::set<uint32_t> synced_;
   std::set<uint32_t> answered_;  // since BeginCalm

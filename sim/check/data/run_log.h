@@ -18,11 +18,11 @@
 
 #include "core/base/time.h"
 #include "core/slots/slot_set.h"
+#include "sim/check/common/verdict.h"
 #include "sim/check/data/evictions.h"
+#include "sim/check/data/observation.h"
 #include "sim/check/data/reached_limits.h"
 #include "sim/check/data/settings_log.h"
-#include "sim/clients/client_result.h"
-#include "sim/clients/readings.h"
 #include "sim/clients/sample.h"
 #include "sim/scenario/types/file_damage.h"
 

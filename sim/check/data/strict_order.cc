@@ -51,7 +51,8 @@ class DurabilityJudge {
     seen_at_[version] = std::min(seen_at_[version], write.acknowledged_at);
     if (seen_at_[version] == kNever) return;
     const bool acknowledged = write.acknowledged_at != kNever;
-    HistoryVerdict& verdict = acknowledged ? result_.no_lost_write : result_.linearizable;
+    InvariantVerdict& verdict =
+        verdicts_[acknowledged ? Invariant::kNoLostWrite : Invariant::kLinearizable];
     const bool missed = missed_at_[version] != kNever;
     const bool missing = !history_.survived(version) || (!readable && missed);
     const Instant at = std::min(missed_at_[version], end);
@@ -65,7 +66,7 @@ class DurabilityJudge {
     verdict.Report(at, write.node, what + WriteText(version));
   }
 
-  DurabilityResult TakeResult() { return std::move(result_); }
+  const Verdicts& verdicts() const { return verdicts_; }
 
  private:
   static int64_t MillisAt(Instant at) { return at.us / 1000; }
@@ -120,7 +121,7 @@ class DurabilityJudge {
   }
 
   void JudgeRead(const WriteHistory::Request& read) {
-    HistoryVerdict& verdict = result_.linearizable;
+    InvariantVerdict& verdict = verdicts_[Invariant::kLinearizable];
     const uint32_t found = read.version < history_.size() ? read.version : 0;
     std::string_view exemption;
     for (const uint32_t version : newest_[read.key]) {
@@ -142,7 +143,7 @@ class DurabilityJudge {
   std::vector<std::vector<uint32_t>> newest_;
   std::vector<Instant> seen_at_;    // by version
   std::vector<Instant> missed_at_;  // by version: when a later write ran without it
-  DurabilityResult result_;
+  Verdicts verdicts_;
 };
 
 // Keys that have the same owner at the end count as one shard.
@@ -166,15 +167,13 @@ void MeasureWrites(const WriteHistory& history, const KeyReadings& keys, Instant
 
 void JudgeStrictOrder(const WriteHistory& history, const Readings& readings,
                       const LossPolicy& policy, UnreadableExemption unreadable, Instant end,
-                      DurabilityResult* result) {
+                      Verdicts* verdicts, DurabilityResult* result) {
   DurabilityJudge judge(history, policy);
   judge.Replay();
   for (uint32_t version = 1; version < history.size(); ++version) {
     judge.JudgeWrite(version, readings.healed.contains(history.at(version).key), unreadable, end);
   }
-  const DurabilityResult plain = judge.TakeResult();
-  result->no_lost_write.Add(plain.no_lost_write);
-  result->linearizable.Add(plain.linearizable);
+  for (const InvariantVerdict& verdict : judge.verdicts()) verdicts->Add(verdict);
   MeasureWrites(history, readings.at_end, end, result);
 }
 

@@ -11,6 +11,7 @@
 
 #include "absl/functional/function_ref.h"
 #include "core/base/time.h"
+#include "sim/check/common/verdict.h"
 #include "sim/check/data/loss_policy.h"
 #include "sim/clients/client_result.h"
 #include "sim/clients/readings.h"
@@ -21,10 +22,11 @@ namespace gossamer::sim::judge {
 // Returns the exemption for a write whose key is unreadable, or an empty string.
 using UnreadableExemption = absl::FunctionRef<std::string_view(const WriteHistory::Write&)>;
 
-// Adds to *result. REQUIRES: the history has kept its requests, and its survivors are marked.
+// Adds to *verdicts and *result. REQUIRES: the history has kept its requests, and its survivors are
+// marked.
 void JudgeStrictOrder(const WriteHistory& history, const Readings& readings,
                       const LossPolicy& policy, UnreadableExemption unreadable, Instant end,
-                      DurabilityResult* result);
+                      Verdicts* verdicts, DurabilityResult* result);
 
 }  // namespace gossamer::sim::judge
 

@@ -50,19 +50,19 @@ class WaitJudge {
                     known_bug);
   }
 
-  const HistoryVerdict& verdict() const { return verdict_; }
+  const InvariantVerdict& verdict() const { return verdict_; }
 
  private:
   const RunLog& log_;
   std::vector<std::set<uint32_t>> replicas_;  // by node: all that it has ever had
   const bool reuses_addresses_;
-  HistoryVerdict verdict_;
+  InvariantVerdict verdict_{Invariant::kConfirmedWrites};
 };
 
 }  // namespace
 
-HistoryVerdict JudgeWaitCounts(const RunLog& log, const WriteHistory& writes, int64_t wait_replicas,
-                               const traffic::History& commands) {
+InvariantVerdict JudgeWaitCounts(const RunLog& log, const WriteHistory& writes,
+                                 int64_t wait_replicas, const traffic::History& commands) {
   WaitJudge judge(log);
   for (uint32_t version = 1; wait_replicas > 0 && version < writes.size(); ++version) {
     const WriteHistory::Write& write = writes.at(version);

@@ -5,16 +5,16 @@
 
 #include <cstdint>
 
+#include "sim/check/common/verdict.h"
 #include "sim/check/data/run_log.h"
-#include "sim/clients/client_result.h"
 #include "sim/clients/traffic/history.h"
 #include "sim/clients/write_history.h"
 
 namespace gossamer::sim::judge {
 
 // WAIT has returned at least `wait_replicas` for each acknowledged one of `writes`.
-HistoryVerdict JudgeWaitCounts(const RunLog& log, const WriteHistory& writes, int64_t wait_replicas,
-                               const traffic::History& commands);
+InvariantVerdict JudgeWaitCounts(const RunLog& log, const WriteHistory& writes,
+                                 int64_t wait_replicas, const traffic::History& commands);
 
 }  // namespace gossamer::sim::judge
 

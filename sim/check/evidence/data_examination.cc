@@ -1,7 +1,6 @@
 #include "sim/check/evidence/data_examination.h"
 
 #include <algorithm>
-#include <memory>
 #include <set>
 #include <string>
 #include <string_view>
@@ -35,7 +34,7 @@ bool HasOlderData(const Hosts& hosts, const judge::RunLog& log, uint32_t node) {
 }
 
 // What an operator has changed without propagating it is in no file either.
-void ExemptUnreplicatedChanges(const judge::RunLog& log, HistoryVerdict* verdict) {
+void ExemptUnreplicatedChanges(const judge::RunLog& log, InvariantVerdict* verdict) {
   std::erase_if(verdict->violations, [&](const auto& one) {
     const judge::Fault* const fault =
         log.FindFault(one.node, one.node, one.at, one.at, {judge::Fault::Kind::kDiverging});
@@ -49,23 +48,22 @@ void ExemptUnreplicatedChanges(const judge::RunLog& log, HistoryVerdict* verdict
   });
 }
 
-void NameKnownBugs(const ClientSide& side, Instant end, ClientResult* result) {
-  OutsideVerdicts& verdicts = result->outside;
-  for (HistoryVerdict::Violation& one : verdicts.replica_data.violations)
+void NameKnownBugs(const ClientSide& side, Instant end, ClientResult* result, Verdicts* found) {
+  Verdicts& verdicts = *found;
+  for (Violation& one : verdicts[Invariant::kReplicaData].violations)
     one.known_bug = side.known_divergence(one.at, one.node);
-  for (HistoryVerdict* verdict : {&verdicts.linearizable, &verdicts.complete_scan}) {
-    for (HistoryVerdict::Violation& one : verdict->violations)
+  for (const Invariant invariant : {Invariant::kLinearizable, Invariant::kCompleteScan}) {
+    for (Violation& one : verdicts[invariant].violations)
       one.known_bug = side.known_loss(one.at, one.node);
   }
   std::erase_if(result->broken_promises, [&](const BrokenPromise& one) {
     const std::string bug(side.known_loss(kNever - Micros(1), one.node));
-    if (!bug.empty()) result->kept_writes.Report(end, one.node, one.text, bug);
+    if (!bug.empty()) verdicts[Invariant::kKeptWrites].Report(end, one.node, one.text, bug);
     return !bug.empty();
   });
 }
 
-}  // namespace
-
+// Leaves out reads that miss a lost write: they show the loss, not a replica that is behind.
 void CountStaleReads(const WriteHistory& history, const Clients& clients, ClientResult* result) {
   for (const Clients::StaleRead& read : clients.stale_reads()) {
     if (!history.survived(read.missed)) continue;
@@ -73,6 +71,8 @@ void CountStaleReads(const WriteHistory& history, const Clients& clients, Client
     result->stalest = std::max(result->stalest, read.age);
   }
 }
+
+}  // namespace
 
 DataExamination::DataExamination(const Scenario& scenario, const std::vector<NodeInfo>& nodes,
                                  const Hosts& hosts, ClientSide side, const HazardLog& hazards)
@@ -82,74 +82,63 @@ DataExamination::DataExamination(const Scenario& scenario, const std::vector<Nod
       side_(std::move(side)),
       hazards_(hazards),
       logger_(scenario, nodes, hosts, side_, hazards) {
-  if (scenario.workload->initial_keys) initial_keys_.emplace(scenario, side_);
   if (!scenario.app) return;
   application_.emplace(side_.streams, &logger_.log(), side_.read_keys, scenario.group.has_value());
   side_.streams->set_node_end_taps([this](uint32_t node) { return application_->NewTap(node); });
 }
 
-judge::Evidence DataExamination::EvidenceOf(const HazardLog& hazards,
-                                            const judge::Readings& readings) const {
+HazardLog DataExamination::ModelledHazards() const {
+  return judge::ApplyFaultModel(logger_.log(), guarantees_, hazards_);
+}
+
+judge::Evidence DataExamination::EvidenceOf(const HazardLog& hazards) const {
   return {guarantees_, logger_.log(),           hazards,
-          readings,    side_.history->commands, side_.lists,
+          *readings_,  side_.history->commands, side_.lists,
           end_,        followed_.acknowledged};
 }
 
-judge::DataFindings DataExamination::Judge(const judge::Readings& readings, WriteHistory* history,
-                                           ClientResult* result) {
-  const HazardLog hazards = judge::ApplyFaultModel(logger_.log(), guarantees_, hazards_);
-  judge::DataFindings findings = judge::JudgeData(EvidenceOf(hazards, readings), history, result);
-  CountStaleReads(*history, *side_.clients, result);
-  result->outside.replica_data = logger_.replicas().data_verdict();
-  return findings;
-}
-
-ClientResult DataExamination::Stop() {
+HazardLog DataExamination::Stop() {
   end_ = side_.streams->scheduler().now();
-  if (initial_keys_) initial_keys_->Stop();
   guarantees_ = judge::Guarantees(scenario_, logger_.log().settings());
-  measured_ = side_.stop(judge::ApplyFaultModel(logger_.log(), guarantees_, hazards_));
-  ExemptUnreplicatedChanges(logger_.log(), &measured_.outside.restored_data);
-  ClientResult preliminary = measured_;
-  WriteHistory history = side_.history->writes;
-  Judge(side_.peek(/*with_files=*/false), &history, &preliminary);
-  return preliminary;
+  if (side_.add_verdicts) side_.add_verdicts(&found_);
+  ExemptUnreplicatedChanges(logger_.log(), &found_[Invariant::kRestoredData]);
+  return ModelledHazards();
 }
 
-void DataExamination::Finish(Timeline* timeline, FinalRead::RunUntil run_until, RunResult* result) {
+void DataExamination::ReadKeys(Timeline* timeline, RunUntil run_until) {
   FinalRead read(scenario_, guarantees_, side_, timeline, &logger_, std::move(run_until));
-  const judge::Readings readings = read.ReadKeys(application_ ? &*application_ : nullptr);
-  OutsideVerdicts& verdicts = measured_.outside;
+  readings_ = read.ReadKeys(application_ ? &*application_ : nullptr);
   Exemption exemption;
   if (side_.lists && HasMixedVersions(hosts_))
     exemption = {"different server versions", {.from = end_, .event = "ran different versions"}};
   if (!read.complete() || read.aborted())
     exemption = {"cluster has not recovered", {.from = end_, .event = "keys stayed unreadable"}};
-  verdicts.replica_progress =
-      logger_.replicas().JudgeProgress(end_, read.ExpectedProgress(), exemption);
-  const HistoryVerdict syncs = logger_.replicas().JudgeSyncs(end_);
-  verdicts.slot_maps.Add(read.CompareMaps());
+  found_.Add(logger_.replicas().JudgeProgress(end_, read.ExpectedProgress(), exemption));
+  const InvariantVerdict syncs = logger_.replicas().JudgeSyncs(end_);
+  found_.Add(read.CompareMaps());
+  InvariantVerdict& operations = found_[Invariant::kOperationProgress];
   read.Await(read.RecoveryLimit(), [&] {
-    verdicts.operation_progress =
-        judge::JudgeOperations(logger_.log(), hazards_, guarantees_, scenario_.workload->keys,
-                               side_.streams->scheduler().now());
-    return !verdicts.operation_progress.exemptions.contains(judge::kStillRunning);
+    operations = judge::JudgeOperations(logger_.log(), hazards_, guarantees_,
+                                        scenario_.workload->keys, side_.streams->scheduler().now());
+    return !operations.exemptions.contains(judge::kStillRunning);
   });
-  verdicts.operations_finish =
-      judge::JudgeAllOperations(logger_.log(), guarantees_, scenario_.workload->keys);
-  verdicts.operations_finish.Add(syncs);
+  found_.Add(judge::JudgeAllOperations(logger_.log(), guarantees_, scenario_.workload->keys));
+  found_.Add(syncs);
   for (size_t left = scenario_.workload->mixed ? read.ReadMixedKeys() : 0; left > 0; --left)
-    verdicts.linearizable.Count(end_, ExemptionCause::kAllNodes,
-                                "key not served in the final read");
+    found_.Exempt(Invariant::kLinearizable, end_, ExemptionCause::kAllNodes,
+                  "key not served in the final read");
   if (side_.after_final_read) side_.after_final_read();
-  Conclude(readings, result);
 }
 
-void DataExamination::Conclude(const judge::Readings& readings, RunResult* result) {
+void DataExamination::JudgeWrites(ClientResult* clients, Verdicts* verdicts, RunResult* result) {
+  if (!readings_) readings_ = side_.peek(/*with_files=*/true);
   std::set<int64_t> emptied(result->emptied_shards.begin(), result->emptied_shards.end());
   if (application_) followed_ = app::FollowWrites(application_->log(), end_);
-  measured_.application.repeated = followed_.repeated;
-  const judge::DataFindings findings = Judge(readings, &side_.history->writes, &measured_);
+  clients->application.repeated = followed_.repeated;
+  const HazardLog hazards = ModelledHazards();
+  const judge::DataFindings findings =
+      judge::JudgeData(EvidenceOf(hazards), &side_.history->writes, clients, verdicts);
+  CountStaleReads(side_.history->writes, *side_.clients, clients);
   for (const uint32_t node : findings.emptied_by) {
     if (!HasOlderData(hosts_, logger_.log(), node)) emptied.insert(nodes_[node].shard);
   }
@@ -158,27 +147,26 @@ void DataExamination::Conclude(const judge::Readings& readings, RunResult* resul
   // Without default limits, a scenario makes no claim about keys that its application has not
   // written.
   const bool claims_data =
-      !scenario_.app || scenario_.has_default_limits || measured_.application.unknown > 0;
+      !scenario_.app || scenario_.has_default_limits || clients->application.unknown > 0;
   for (const uint32_t node : findings.unverified_by) {
     if (claims_data && !nodes_[node].is_sentinel && !emptied.contains(nodes_[node].shard))
       unverified.insert(nodes_[node].shard);
   }
   result->unverified_shards.assign(unverified.begin(), unverified.end());
   result->lost_initial_keys = findings.lost_initial_keys;
-  OutsideVerdicts& verdicts = measured_.outside;
+}
+
+void DataExamination::JudgeRest(ClientResult* clients, Verdicts* verdicts) {
+  found_.Add(logger_.replicas().data_verdict());
   if (scenario_.workload->mixed) {
-    const HazardLog hazards = judge::ApplyFaultModel(logger_.log(), guarantees_, hazards_);
-    traffic::JudgeReplies(scenario_, EvidenceOf(hazards, readings), &verdicts);
+    const HazardLog hazards = ModelledHazards();
+    traffic::JudgeReplies(scenario_, EvidenceOf(hazards), &found_);
   }
-  if (side_.known_loss) NameKnownBugs(side_, end_, &measured_);
-  // Reports end with the measured run.
-  for (HistoryVerdict* verdict :
-       {&verdicts.wait_counts, &verdicts.replica_data, &verdicts.slot_maps, &verdicts.restored_data,
-        &verdicts.linearizable, &verdicts.complete_scan}) {
-    for (HistoryVerdict::Violation& violation : verdict->violations)
-      violation.at = std::min(violation.at, end_);
+  if (side_.known_loss) NameKnownBugs(side_, end_, clients, &found_);
+  for (const InvariantInfo& info : Invariants()) {
+    if (info.kind == InvariantKind::kSafety) found_[info.id].ClampTo(end_);
+    verdicts->Add(found_[info.id]);
   }
-  result->clients = std::make_shared<const ClientResult>(std::move(measured_));
 }
 
 }  // namespace gossamer::sim

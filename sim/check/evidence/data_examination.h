@@ -1,5 +1,5 @@
 // A DataExamination collects the evidence of a run with a workload, and has sim/check/data rule on
-// it. Thread safety: none.
+// it. It is the same for simulated nodes and binaries. Thread safety: none.
 #ifndef GOSSAMER_SIM_CHECK_EVIDENCE_DATA_EXAMINATION_H_
 #define GOSSAMER_SIM_CHECK_EVIDENCE_DATA_EXAMINATION_H_
 
@@ -9,17 +9,14 @@
 
 #include "sim/check/app/data/follow_writes.h"
 #include "sim/check/app/data/write_recorder.h"
+#include "sim/check/common/verdict.h"
 #include "sim/check/data/data_judge.h"
 #include "sim/check/data/guarantees.h"
 #include "sim/check/evidence/final_read.h"
 #include "sim/check/evidence/run_logger.h"
 #include "sim/model/common/client_side.h"
-#include "sim/model/initial_keys.h"
 
 namespace gossamer::sim {
-
-// Leaves out reads that miss a lost write: they show the loss, not a replica that is behind.
-void CountStaleReads(const WriteHistory& history, const Clients& clients, ClientResult* result);
 
 class DataExamination {
  public:
@@ -30,19 +27,18 @@ class DataExamination {
   // It has to observe the run, and also the final read.
   Observer* observer() { return &logger_; }
 
-  // Stops the clients, and returns what is known without changing the nodes.
-  ClientResult Stop();
-  // One of these two follows. They set `clients`, and what the result says of the shards' data.
-  void Finish(Timeline* timeline, FinalRead::RunUntil run_until, RunResult* result);
-  void FinishWithoutReading(RunResult* result) {
-    Conclude(side_.peek(/*with_files=*/true), result);
-  }
+  // These are called once each, in this order, for the calls of an Examiner. ReadKeys is optional.
+  // Returns the hazards, as ApplyFaultModel does.
+  HazardLog Stop();
+  void ReadKeys(Timeline* timeline, RunUntil run_until);
+  // Judges the acknowledged writes, and adds to what *result says of the shards' data.
+  void JudgeWrites(ClientResult* clients, Verdicts* verdicts, RunResult* result);
+  // Adds the other verdicts.
+  void JudgeRest(ClientResult* clients, Verdicts* verdicts);
 
  private:
-  judge::Evidence EvidenceOf(const HazardLog& hazards, const judge::Readings& readings) const;
-  judge::DataFindings Judge(const judge::Readings& readings, WriteHistory* history,
-                            ClientResult* result);
-  void Conclude(const judge::Readings& readings, RunResult* result);
+  HazardLog ModelledHazards() const;
+  judge::Evidence EvidenceOf(const HazardLog& hazards) const;
 
   const Scenario& scenario_;
   const std::vector<NodeInfo>& nodes_;
@@ -50,12 +46,14 @@ class DataExamination {
   const ClientSide side_;
   const HazardLog& hazards_;
   RunLogger logger_;
-  judge::Guarantees guarantees_;  // from Stop on
-  std::optional<InitialKeys> initial_keys_;
   std::optional<app::WriteRecorder> application_;
-  app::FollowedWrites followed_;  // from Conclude on
+  // From Stop on:
   Instant end_;
-  ClientResult measured_;
+  judge::Guarantees guarantees_;
+  Verdicts found_;  // for JudgeRest
+  // From JudgeWrites on:
+  std::optional<Readings> readings_;
+  app::FollowedWrites followed_;
 };
 
 }  // namespace gossamer::sim

@@ -2,7 +2,6 @@
 
 #include <algorithm>
 #include <set>
-#include <tuple>
 #include <utility>
 
 #include "core/slots/key_slot.h"
@@ -10,6 +9,7 @@
 #include "sim/clients/key_values.h"
 #include "sim/clients/snapshot_reader.h"
 #include "sim/clients/traffic/values.h"
+#include "sim/node/slot_owners.h"
 #include "sim/scenario/types/groups.h"
 
 namespace gossamer::sim {
@@ -17,37 +17,7 @@ namespace {
 
 constexpr char kReadsWhenDown[] = "cluster-allow-reads-when-down";
 
-// Says whether most of the first running nodes do not know the node.
-bool IsOutsider(NodeKey node, const Servers& servers) {
-  constexpr int kAskedNodes = 25;
-  int asked = 0;
-  int know_it = 0;
-  for (uint32_t i = 0; i < servers.size() && asked < kAskedNodes; ++i) {
-    if (servers.node(i) == nullptr) continue;
-    ++asked;
-    if (servers.node(i)->state().peers.Contains(node)) ++know_it;
-  }
-  return know_it * 2 < asked;
-}
-
 }  // namespace
-
-std::vector<uint32_t> SlotClaimants(const Servers& servers) {
-  std::vector<std::tuple<bool, Epoch, uint32_t>> primaries;
-  for (uint32_t i = 0; i < servers.size(); ++i) {
-    if (servers.node(i) == nullptr || !servers.node(i)->state().i_am_voting()) continue;
-    const State& s = servers.node(i)->state();
-    primaries.emplace_back(!IsOutsider(s.myself, servers), s.peers.facts(s.myself).config_epoch, i);
-  }
-  std::ranges::sort(primaries);
-  std::vector<uint32_t> claimants(kSlots, kNoServer);
-  for (const auto& [member, epoch, node] : primaries) {
-    const State& s = servers.node(node)->state();
-    for (const SlotRange range : s.peers.facts(s.myself).slots->set().Ranges())
-      FillRange(range, node, &claimants);
-  }
-  return claimants;
-}
 
 FinalRead::FinalRead(const Scenario& scenario, const judge::Guarantees& guarantees,
                      const ClientSide& side, Timeline* timeline, RunLogger* logger,
@@ -106,7 +76,7 @@ void FinalRead::AwaitReplies(const KeyReader& reader) {
   }
 }
 
-bool FinalRead::ReadFromOwners(judge::KeyReadings* readings) {
+bool FinalRead::ReadFromOwners(KeyReadings* readings) {
   KeyReader reader({side_.lists, scenario_.workload->value_bytes}, side_.streams,
                    [&](uint32_t key, uint32_t node, std::vector<uint32_t> versions) {
                      (*readings)[key] = {node, now(), std::move(versions)};
@@ -170,7 +140,7 @@ void FinalRead::ReadPatiently(size_t wanted, absl::FunctionRef<bool()> read_more
 }
 
 void FinalRead::ReadAgain() {
-  judge::KeyReadings earlier = std::exchange(readings_.healed, {});
+  KeyReadings earlier = std::exchange(readings_.healed, {});
   for (const auto& [key, reading] : earlier)
     readings_.elsewhere.insert(readings_.elsewhere.end(), reading.versions.begin(),
                                reading.versions.end());
@@ -201,7 +171,7 @@ void FinalRead::AwaitReplicas() {
     await(ExpectedProgress(), judge::ReplicaChecks::kLongestAftereffect + RecoveryLimit());
 }
 
-judge::Readings FinalRead::ReadKeys(app::WriteRecorder* application) {
+Readings FinalRead::ReadKeys(app::WriteRecorder* application) {
   const auto read_application = [&] {
     return application == nullptr || application->ReadFinalValues(Owners());
   };
@@ -246,7 +216,7 @@ size_t FinalRead::ReadMixedKeys() {
   return count - served.size();
 }
 
-HistoryVerdict FinalRead::CompareMaps() {
+InvariantVerdict FinalRead::CompareMaps() {
   // The replies grow with the cluster.
   constexpr uint32_t kMaxAskedNodes = 12;
   MapFetcher maps(side_.streams);

@@ -6,7 +6,6 @@
 
 #include <cstddef>
 #include <cstdint>
-#include <functional>
 #include <map>
 #include <vector>
 
@@ -17,37 +16,31 @@
 #include "sim/clients/key_reader.h"
 #include "sim/clients/readings.h"
 #include "sim/model/common/client_side.h"
+#include "sim/model/common/examiner.h"
 #include "sim/model/timeline/timeline.h"
 
 namespace gossamer::sim {
 
-// Returns, by slot, the running node that claims it with the highest epoch, or kNoServer.
-// A node that the cluster has forgotten counts only for slots that no member claims.
-std::vector<uint32_t> SlotClaimants(const Servers& servers);
-
 class FinalRead {
  public:
-  // Lets the nodes run until then. Returns false if the run has to end at once.
-  using RunUntil = std::function<bool(Instant)>;
-
   // The references and pointers outlive it. REQUIRES: the clients have stopped.
   FinalRead(const Scenario& scenario, const judge::Guarantees& guarantees, const ClientSide& side,
             Timeline* timeline, RunLogger* logger, RunUntil run_until);
 
   // Also gives the replicas time to get in sync. To be called once, and first. `application` may
   // be null.
-  judge::Readings ReadKeys(app::WriteRecorder* application);
+  Readings ReadKeys(app::WriteRecorder* application);
   bool complete() const { return readings_.healed.size() == keys_.size(); }
   // Adds a read of each key of the mixed clients to their history. Returns how many no node serves.
   size_t ReadMixedKeys();
   // Asks some nodes for their slot maps.
-  HistoryVerdict CompareMaps();
+  InvariantVerdict CompareMaps();
   judge::Progress ExpectedProgress() const;
   // Polls at growing intervals. Returns whether `done` came true within the limit.
   bool Await(Duration limit, absl::FunctionRef<bool()> done);
-  // Returns how long a healed cluster may take to recover.
   // Returns by slot which node to read from.
   std::vector<uint32_t> Owners() const;
+  // Returns how long a healed cluster may take to recover.
   Duration RecoveryLimit() const;
   bool aborted() const { return aborted_; }
 
@@ -56,7 +49,7 @@ class FinalRead {
   Duration ReplyLimit() const;
   void AwaitReplies(const KeyReader& reader);
   // Reads the keys that *readings lacks from their owners. Returns whether it has all of them.
-  bool ReadFromOwners(judge::KeyReadings* readings);
+  bool ReadFromOwners(KeyReadings* readings);
   // Reads the unreadable keys from the replicas and former owners.
   void ReadFromOthers();
   // Reads until at least so many keys have been served and `read_more` is done, and starts the
@@ -74,7 +67,7 @@ class FinalRead {
   const RunUntil run_until_;
   std::map<uint32_t, uint32_t>
       keys_;  // those that were written, with the node that last ran a write
-  judge::Readings readings_;
+  Readings readings_;
   bool aborted_ = false;
 };
 

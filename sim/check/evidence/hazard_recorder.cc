@@ -9,8 +9,7 @@
 #include "absl/strings/str_join.h"
 #include "core/base/integer_text.h"
 #include "core/base/strings.h"
-#include "sim/check/nodes/data_checks.h"
-#include "sim/model/workload.h"
+#include "sim/check/nodes/sync_checks.h"
 #include "sim/model/world.h"
 #include "sim/scenario/expect/durable_promise.h"
 #include "sim/scenario/schema/fault_table.h"
@@ -248,13 +247,12 @@ void HazardRecorder::ExtendSyncDisabled(Instant at, HazardLog::Entry* entry) con
 
 // A primary that returns before its committee has learned of ACCEPT-LOSS wins a term again.
 void HazardRecorder::ExtendAcceptedLoss(HazardLog::Entry* entry) const {
-  if (world_->workload() == nullptr) {
+  if (sync_ == nullptr) {
     // That cannot be observed on a real program.
     entry->until = SettledAt(world_->now());
     return;
   }
-  const SyncChecks& sync = world_->workload()->data().checks().sync();
-  const std::optional<Instant> served_at = sync.OverruledPrimaryServedAt(entry->node);
+  const std::optional<Instant> served_at = sync_->OverruledPrimaryServedAt(entry->node);
   if (served_at > entry->from) entry->until = std::max(entry->until, SettledAt(*served_at));
 }
 

@@ -17,12 +17,17 @@
 
 namespace gossamer::sim {
 
+class SyncChecks;
+
 class HazardRecorder final : public Observer {
  public:
   const HazardLog& log() const { return log_; }
+  // Takes the checks of simulated data planes, which outlive all calls.
+  void Consult(const SyncChecks* sync) { sync_ = sync; }
 
   void OnStart(const World& world) override;
   bool WatchesLinks() const override { return false; }
+  bool WatchesFinalRead() const override { return true; }
   void OnEvent(Instant at, NodeIndex node, const Event& event) override;
   void OnIncident(Instant at, const Incident& incident) override;
   void OnIncidentEnd(Instant at, const Incident& incident) override;
@@ -53,6 +58,7 @@ class HazardRecorder final : public Observer {
   void ExtendSyncDisabled(Instant at, HazardLog::Entry* entry) const;
 
   const World* world_ = nullptr;
+  const SyncChecks* sync_ = nullptr;
   HazardLog log_;
   // By node. Only client histories are judged by slot, so both are empty without a workload.
   std::vector<SlotSet> slots_;

@@ -8,7 +8,7 @@
 #include <memory>
 #include <optional>
 
-#include "sim/clients/client_result.h"
+#include "sim/check/common/verdict.h"
 #include "sim/clients/map_replies.h"
 #include "sim/node/byte_streams.h"
 #include "sim/node/resp_client.h"
@@ -30,7 +30,7 @@ class MapFetcher {
   void Fetch(uint32_t node);
   bool pending(uint32_t node);
   const Result& latest(uint32_t node) { return nodes_[node].latest; }
-  const HistoryVerdict& verdict() const { return verdict_; }
+  const InvariantVerdict& verdict() const { return verdict_; }
 
  private:
   struct Node {
@@ -45,7 +45,7 @@ class MapFetcher {
 
   ByteStreams& streams_;
   std::map<uint32_t, Node> nodes_;
-  HistoryVerdict verdict_;
+  InvariantVerdict verdict_{Invariant::kSlotMaps};
 };
 
 }  // namespace gossamer::sim

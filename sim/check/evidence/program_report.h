@@ -8,25 +8,21 @@
 #include <set>
 #include <string>
 
-#include "sim/clients/client_result.h"
+#include "sim/check/common/verdict.h"
 #include "sim/model/common/group_report.h"
 
 namespace gossamer::sim {
 
 struct ProgramReport {
-  HistoryVerdict valid_replies;
-  HistoryVerdict no_alarm;
-  HistoryVerdict consistent_info;
+  Verdicts verdicts;
   // The reply types, errors and warnings that the servers have shown, without their numbers.
   std::set<std::string> observations;
   // Those of GuestPrograms::ChangedLines that have run.
   std::set<std::string> changed_lines;
   // With RunOptions::keeps_files: the nodes' files and other evidence, by relative path.
   std::map<std::string, std::string> files;
-  // These are of a group, at the end of the measured run.
+  // The state of a group at the end of the measured run.
   std::optional<GroupReport> group;
-  HistoryVerdict one_leader;
-  HistoryVerdict group_settles;
   // The system calls and options that have failed or had no effect, because they are not simulated.
   std::set<std::string> not_simulated;
   // The first of them that a server has not survived, or empty. The run ends there, undecided.

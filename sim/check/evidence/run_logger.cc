@@ -175,16 +175,15 @@ void RunLogger::SampleAll(Instant at) {
 }
 
 void RunLogger::Sample(Instant at, const std::set<uint32_t>& shards) {
-  std::vector<judge::Sample> samples;
+  std::vector<sim::Sample> samples;
   for (uint32_t i = 0; i < hosts_.size(); ++i) {
     if (!hosts_.live(i) || !shards.contains(log_.status()[i].shard)) continue;
     UpdateRole(at, i);
-    if (std::optional<judge::Sample> sample = side_.sample(i))
-      samples.push_back(*std::move(sample));
+    if (std::optional<sim::Sample> sample = side_.sample(i)) samples.push_back(*std::move(sample));
   }
   // A replica's offset is compared with that of its primary.
-  std::ranges::stable_sort(samples, std::greater(), &judge::Sample::is_primary);
-  for (const judge::Sample& sample : samples) {
+  std::ranges::stable_sort(samples, std::greater(), &sim::Sample::is_primary);
+  for (const sim::Sample& sample : samples) {
     nodes_[sample.node].has_damaged_files = false;
     log_.AddSample(at, sample);
   }

@@ -36,6 +36,7 @@ class RunLogger final : public Observer {
   void SampleAll(Instant at);
 
   bool WatchesLinks() const override { return false; }
+  bool WatchesFinalRead() const override { return true; }
   void OnSecond(Instant at) override;
   void OnEvent(Instant at, NodeIndex node, const Event& event) override;
   void OnIncident(Instant at, const Incident& incident) override;

@@ -90,7 +90,7 @@ void Subscribers::Watch(Subscription* subscription) {
                           [this, subscription] { Watch(subscription); });
 }
 
-HistoryVerdict Subscribers::Judge(const History& history, bool others_publish) const {
+InvariantVerdict Subscribers::Judge(const History& history, bool others_publish) const {
   // By command and channel, in the order in which the one publisher has sent them.
   std::map<std::pair<std::string_view, std::string_view>, std::vector<const Operation*>> published;
   std::map<std::string_view, const Operation*> by_text;
@@ -99,7 +99,7 @@ HistoryVerdict Subscribers::Judge(const History& history, bool others_publish) c
     published[{operation.name(), operation.arguments[1]}].push_back(&operation);
     by_text[operation.arguments[2]] = &operation;
   }
-  HistoryVerdict verdict;
+  InvariantVerdict verdict{Invariant::kValidReplies};
   for (const Subscription& one : subscriptions_) {
     const Kind& kind = *std::ranges::find(kKinds, one.command, &Kind::subscribe);
     const auto report = [&](Instant at, std::string_view what, const std::string& details) {

@@ -11,7 +11,7 @@
 #include <vector>
 
 #include "core/base/rng.h"
-#include "sim/clients/client_result.h"
+#include "sim/check/common/verdict.h"
 #include "sim/clients/traffic/history.h"
 #include "sim/node/byte_streams.h"
 #include "sim/node/resp_client.h"
@@ -33,7 +33,7 @@ class Subscribers {
   // Checks that each message was published to its channel and has arrived only once, and that a
   // subscriber has missed none that was published on its own node. With `others_publish`, messages
   // that are not in the history are ignored.
-  HistoryVerdict Judge(const History& history, bool others_publish) const;
+  InvariantVerdict Judge(const History& history, bool others_publish) const;
 
  private:
   struct Message {

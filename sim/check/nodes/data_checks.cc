@@ -2,13 +2,14 @@
 
 #include <algorithm>
 #include <array>
-#include <bitset>
 #include <optional>
+#include <set>
 #include <span>
 #include <string_view>
 #include <utility>
 
 #include "absl/functional/function_ref.h"
+#include "absl/strings/str_cat.h"
 #include "core/base/strings.h"
 #include "core/commands/dispatch/eviction.h"
 #include "core/node/sync/sync_host.h"
@@ -104,13 +105,13 @@ class DataChecks::ProcessChecks final : public Keyspace::Observer {
   }
 
   void OnDiskWait(const server::ServerConfig& config, const std::string& path) {
-    if (MayWaitFor(path, config, process_)) return Judge(DataRule::kDiskWaits, "");
+    if (MayWaitFor(path, config, process_)) return Judge(Invariant::kDiskWaits, "");
     awaited_path_ = path;
   }
   // `asked`: a command that has just ended explains the wait.
   void JudgeDiskWait(bool asked) {
     if (awaited_path_.empty()) return;
-    Judge(DataRule::kDiskWaits, asked ? "" : "all clients wait for an fsync of " + awaited_path_);
+    Judge(Invariant::kDiskWaits, asked ? "" : "all clients wait for an fsync of " + awaited_path_);
     awaited_path_.clear();
   }
 
@@ -122,7 +123,7 @@ class DataChecks::ProcessChecks final : public Keyspace::Observer {
     JudgeSync();
     if (--turns_until_check_ == 0) {
       turns_until_check_ = kTurnsPerInvariantCheck;
-      Judge(DataRule::kInternalState, process_.CheckInvariants());
+      Judge(Invariant::kInternalState, process_.CheckInvariants());
     }
     if (now() < next_slot_check_) return;
     next_slot_check_ = now() + kSlotCheckPeriod;
@@ -132,8 +133,7 @@ class DataChecks::ProcessChecks final : public Keyspace::Observer {
 
   void JudgeSync() {
     const std::optional<std::string> verdict = checks_.sync_.Judge(node_, process_);
-    if (verdict) Judge(DataRule::kSyncRules, *verdict);
-    checks_.verdicts_[static_cast<size_t>(DataRule::kSyncRules)].overruled = checks_.sync_.exempt();
+    if (verdict) Judge(Invariant::kSyncRules, *verdict);
     // A proposal lasts only a few turns, and its faults with it.
     const sync_replication::Leader* const leader = process_.sync().participant().leader();
     if (leader != nullptr && leader->open()) turns_until_check_ = 1;
@@ -152,14 +152,15 @@ class DataChecks::ProcessChecks final : public Keyspace::Observer {
  private:
   Instant now() const { return checks_.scheduler_.now(); }
 
-  // `problem` is empty if the rule holds.
-  void Judge(DataRule rule, const std::string& problem) {
-    const auto index = static_cast<size_t>(rule);
-    DataVerdict& verdict = checks_.verdicts_[index];
-    ++verdict.judged;
-    if (problem.empty() || reported_.test(index)) return;
-    reported_.set(index);
-    verdict.violations.push_back({now(), node_, problem});
+  // `problem` is empty if the rule holds. A process breaks each rule at most once.
+  void Judge(Invariant rule, const std::string& problem) {
+    if (checks_.verdicts_ == nullptr) return;
+    InvariantVerdict& verdict = (*checks_.verdicts_)[rule];
+    if (problem.empty() || !reported_.insert(rule).second) {
+      ++verdict.judged;
+    } else {
+      verdict.Record(now(), node_, absl::StrCat("node ", node_, ": ", problem));
+    }
   }
 
   void JudgeEviction() {
@@ -170,10 +171,10 @@ class DataChecks::ProcessChecks final : public Keyspace::Observer {
     measuring_credit_ = 0;
     const uint64_t bytes = MeasureKeys(data_.keys) + changed_bytes_ + kEmptyServerBytes;
     const bool needed = bytes >= limit_bytes_ / 4 * 3;
-    Judge(DataRule::kNeededEviction, needed ? ""
-                                            : "a key was evicted although the data took only " +
-                                                  std::to_string(bytes) + " of " +
-                                                  std::to_string(limit_bytes_) + " bytes");
+    Judge(Invariant::kNeededEviction, needed ? ""
+                                             : "a key was evicted although the data took only " +
+                                                   std::to_string(bytes) + " of " +
+                                                   std::to_string(limit_bytes_) + " bytes");
   }
 
   // As in Valkey, a shard keeps the keys of an abandoned key-by-key import, and those of a slot
@@ -218,14 +219,14 @@ class DataChecks::ProcessChecks final : public Keyspace::Observer {
       problem = "a serving primary keeps keys of slot " + std::to_string(slot) +
                 ", which belongs to another node";
     });
-    Judge(DataRule::kOwnedKeys, problem);
+    Judge(Invariant::kOwnedKeys, problem);
   }
 
   const uint32_t node_;
   const server::DataNode& process_;
   const DataState& data_;
   DataChecks& checks_;
-  std::bitset<kDataRules> reported_;
+  std::set<Invariant> reported_;
   uint32_t turns_until_check_ = 1;
   std::string awaited_path_;  // of a wait for the disk that only a command can explain
 
@@ -243,10 +244,24 @@ class DataChecks::ProcessChecks final : public Keyspace::Observer {
   std::map<Slot, Instant> foreign_since_;
 };
 
-DataChecks::DataChecks(size_t nodes, const Scheduler* scheduler)
-    : scheduler_(*scheduler), sync_(nodes, &records_, scheduler), processes_(nodes) {}
+DataChecks::DataChecks(size_t nodes, const Scheduler* scheduler, Verdicts* verdicts)
+    : scheduler_(*scheduler),
+      verdicts_(verdicts),
+      sync_(nodes, &records_, scheduler),
+      processes_(nodes) {}
 
 DataChecks::~DataChecks() = default;
+
+void DataChecks::Finish(const HazardLog& hazards) {
+  constexpr std::string_view kOverruled = "ACCEPT-LOSS, SYNC ENABLE or DISABLE";
+  InvariantVerdict& verdict = (*std::exchange(verdicts_, nullptr))[Invariant::kSyncRules];
+  if (sync_.exempt() == 0) return;
+  // These cases were counted as judged.
+  verdict.judged -= std::min(sync_.exempt(), verdict.judged - verdict.violation_count());
+  verdict.exemptions.emplace(kOverruled, sync_.exempt());
+  verdict.causes.emplace(kOverruled,
+                         hazards.CauseOf(kOverruled, scheduler_.now(), ExemptionCause::kAllNodes));
+}
 
 void DataChecks::OnLoaded(uint32_t node, server::DataNode* data) {
   processes_[node] = std::make_unique<ProcessChecks>(node, data, this);

@@ -1,10 +1,9 @@
-// DataChecks judge the rules of DataRule from the memory of the running data nodes. They need no
-// client history, and change nothing. SOURCE: sim/README.md, "Checkers of node state". Thread
-// safety: none.
+// DataChecks judge `internal_state`, `needed_eviction`, `owned_keys`, `sync_rules` and `disk_waits`
+// from the memory of the running data nodes. They need no client history, and change nothing.
+// SOURCE: sim/README.md, "Checkers of node state". Thread safety: none.
 #ifndef GOSSAMER_SIM_CHECK_NODES_DATA_CHECKS_H_
 #define GOSSAMER_SIM_CHECK_NODES_DATA_CHECKS_H_
 
-#include <array>
 #include <cstddef>
 #include <cstdint>
 #include <map>
@@ -14,9 +13,10 @@
 #include <vector>
 
 #include "core/slots/slot_set.h"
+#include "sim/check/common/verdict.h"
+#include "sim/check/data/hazard_log.h"
 #include "sim/check/nodes/record_history.h"
 #include "sim/check/nodes/sync_checks.h"
-#include "sim/node/data_verdict.h"
 #include "sim/node/node_observer.h"
 #include "sim/node/scheduler.h"
 
@@ -24,11 +24,12 @@ namespace gossamer::sim {
 
 class DataChecks final : public NodeObserver {
  public:
-  // The scheduler outlives the checks, which outlive all processes that they have observed.
-  DataChecks(size_t nodes, const Scheduler* scheduler);
+  // The pointers outlive all calls. The checks outlive all processes that they have observed.
+  DataChecks(size_t nodes, const Scheduler* scheduler, Verdicts* verdicts);
   ~DataChecks() override;
 
-  const DataVerdict& verdict(DataRule rule) const { return verdicts_[static_cast<size_t>(rule)]; }
+  // Completes the verdicts. It goes on watching, but judges nothing afterwards.
+  void Finish(const HazardLog& hazards);
 
   const SyncChecks& sync() const { return sync_; }
   const RecordHistory& records() const { return records_; }
@@ -57,7 +58,7 @@ class DataChecks final : public NodeObserver {
   };
 
   const Scheduler& scheduler_;
-  std::array<DataVerdict, kDataRules> verdicts_;
+  Verdicts* verdicts_;  // null after Finish
   RecordHistory records_;
   SyncChecks sync_;
   std::map<std::string, ShardSlots> shards_;               // by shard ID

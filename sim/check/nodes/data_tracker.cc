@@ -225,12 +225,12 @@ void DataTracker::Follow(Process* process, Stream* stream) {
   // A replica leaves expiry to its primary, so its clock excuses nothing.
   const std::optional<std::string> difference = Compare(*p.data_set, stream, offset, {});
   if (!difference || !p.data.complete)
-    return verdicts_.Exempt(HistoryRule::kReplicaData, now(), p.node, "incomplete or unknown data");
+    return verdicts_.Exempt(Invariant::kReplicaData, now(), p.node, "incomplete or unknown data");
   int64_t& reached = ProgressOf(p.node, stream->term).offset;
   reached = std::max(reached, offset);
   const bool differed = std::exchange(p.differs, !difference->empty());
-  if (!verdicts_.Judge(HistoryRule::kReplicaData, !p.differs) && !differed) {
-    verdicts_.Report(HistoryRule::kReplicaData, now(), p.node,
+  if (!verdicts_.Judge(Invariant::kReplicaData, !p.differs) && !differed) {
+    verdicts_.Report(Invariant::kReplicaData, now(), p.node,
                      absl::StrCat("node ", p.node, " ", *difference));
   }
 }
@@ -246,8 +246,8 @@ void DataTracker::CheckStatus(uint32_t node) {
     synced = std::max(synced, aof.synced);
   }
   const auto check = [&](bool holds, std::string_view what, int64_t offset) {
-    if (verdicts_.Judge(HistoryRule::kSyncStatus, holds)) return;
-    verdicts_.Report(HistoryRule::kSyncStatus, now(), node,
+    if (verdicts_.Judge(Invariant::kSyncStatus, holds)) return;
+    verdicts_.Report(Invariant::kSyncStatus, now(), node,
                      absl::StrCat("node ", node, " ", std::string(what), " ", offset));
   };
   if (p.data.primary.state == "connected") {
@@ -261,8 +261,8 @@ void DataTracker::CheckStatus(uint32_t node) {
   }
   if (!p.data.complete && !p.data.primary.error.empty() && !std::exchange(p.differs, true)) {
     if (machines_.servers().error_rates(node).of_disk())
-      return verdicts_.Exempt(HistoryRule::kReplicaData, now(), node, "disk error during a sync");
-    verdicts_.Report(HistoryRule::kReplicaData, now(), node,
+      return verdicts_.Exempt(Invariant::kReplicaData, now(), node, "disk error during a sync");
+    verdicts_.Report(Invariant::kReplicaData, now(), node,
                      absl::StrCat("node ", node, " is out of sync; ", p.data.primary.error));
   }
 }
@@ -328,11 +328,10 @@ void DataTracker::BeginTerm(Process* process) {
   if (wait == nullptr) return;
   // repl-diskless-load flush-before-load drops the data, and only FORCE promotes such a replica.
   if (p.stream->process == p.number)
-    return verdicts_.Exempt(HistoryRule::kConfirmedWrites, now(), p.node,
-                            "replica flushed its data");
-  if (verdicts_.Judge(HistoryRule::kConfirmedWrites, p.offset >= p.confirmed)) return;
+    return verdicts_.Exempt(Invariant::kConfirmedWrites, now(), p.node, "replica flushed its data");
+  if (verdicts_.Judge(Invariant::kConfirmedWrites, p.offset >= p.confirmed)) return;
   verdicts_.Report(
-      HistoryRule::kConfirmedWrites, now(), p.node,
+      Invariant::kConfirmedWrites, now(), p.node,
       absl::StrCat("node ", p.node, " was promoted without a write that it had; it is at offset ",
                    p.offset, ", and ", wait->Text(), " confirmed ", p.confirmed));
 }

@@ -15,9 +15,9 @@
 #include <utility>
 #include <vector>
 
+#include "sim/check/common/verdict.h"
 #include "sim/check/nodes/disk_history.h"
 #include "sim/check/nodes/key_order.h"
-#include "sim/check/nodes/verdicts.h"
 #include "sim/clients/traffic/history.h"
 #include "sim/clients/traffic/values.h"
 #include "sim/node/machines.h"

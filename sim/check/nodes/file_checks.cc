@@ -104,8 +104,8 @@ void FileChecks::OnStop(uint32_t node, bool orderly) {
 // ---- Loaded data ----
 
 bool FileChecks::Judge(uint32_t node, const std::string& what, const std::string& wrong) {
-  if (verdicts_.Judge(HistoryRule::kRestoredData, wrong.empty())) return true;
-  verdicts_.Report(HistoryRule::kRestoredData, now(), node, absl::StrCat(what, " ", wrong));
+  if (verdicts_.Judge(Invariant::kRestoredData, wrong.empty())) return true;
+  verdicts_.Report(Invariant::kRestoredData, now(), node, absl::StrCat(what, " ", wrong));
   return false;
 }
 

@@ -19,10 +19,10 @@
 #include <string>
 #include <vector>
 
+#include "sim/check/common/verdict.h"
 #include "sim/check/nodes/data_tracker.h"
 #include "sim/check/nodes/disk_history.h"
 #include "sim/check/nodes/trial_load.h"
-#include "sim/check/nodes/verdicts.h"
 #include "sim/clients/traffic/history.h"
 #include "sim/node/machines.h"
 

@@ -35,7 +35,7 @@ HistoryChecks::HistoryChecks(uint32_t tags, bool holds_replies, Machines* machin
       log_ends_(machines->size()),
       unreleased_(machines->size()) {}
 
-void HistoryChecks::Report(HistoryRule rule, const Operation& operation, std::string_view what,
+void HistoryChecks::Report(Invariant rule, const Operation& operation, std::string_view what,
                            const std::string& details) {
   verdicts_.Report(rule, now(), operation.node,
                    absl::StrCat(std::string(what), "; ", operation.Text(), " ", details));
@@ -130,7 +130,7 @@ void HistoryChecks::AfterCommand(uint32_t node, const Session& session, const Re
   Operation* const operation = history_.Next(*connection);
   if (operation == nullptr || !std::ranges::equal(operation->arguments, request.words)) {
     return verdicts_.Report(
-        HistoryRule::kLinearizable, now(), node,
+        Invariant::kLinearizable, now(), node,
         absl::StrCat("node ", node, " has run a command out of turn; ",
                      std::string(request.words[0]),
                      operation == nullptr ? "" : " instead of " + operation->Text()));
@@ -161,7 +161,7 @@ void HistoryChecks::CheckClock(const Operation& operation) {
   const NodeProcess& process = *machines_.process(operation.node);
   const Instant seen = process.ToVirtual(tracker_.data(operation.node).now.mono);
   if (seen >= operation.sent_at) return;
-  Report(HistoryRule::kLinearizable, operation, "a command has seen a time before it was sent",
+  Report(Invariant::kLinearizable, operation, "a command has seen a time before it was sent",
          "saw " + InstantText(seen));
 }
 
@@ -196,8 +196,8 @@ void HistoryChecks::OnExec(Operation* operation, std::string_view reply) {
     const Value& value = tracker_.values()[(*before_[operation->node].data_set)[key]];
     const bool expired = value.expiry.IsOverAt({tracker_.data(operation->node).now.wall.ms()});
     const std::string& found = expired ? tracker_.values()[kAbsent].text : value.text;
-    if (verdicts_.Judge(HistoryRule::kLinearizable, found == text)) continue;
-    Report(HistoryRule::kLinearizable, *operation,
+    if (verdicts_.Judge(Invariant::kLinearizable, found == text)) continue;
+    Report(Invariant::kLinearizable, *operation,
            "a transaction has run although a watched key had changed",
            absl::StrCat("found ", Shortened(found), " in ", KeyName(key), ", and WATCH ",
                         Shortened(text)));
@@ -237,7 +237,7 @@ void HistoryChecks::Specify(Operation* operation, std::vector<Arguments> command
                       data.routing->allow_reads_when_down, tracker_.clock_skew_ms()});
   }
   if (IsUnspecified(node, keys, reply))
-    return verdicts_.Exempt(HistoryRule::kLinearizable, now(), node,
+    return verdicts_.Exempt(Invariant::kLinearizable, now(), node,
                             "reply depends on the node's state");
   // The node chooses the member, which has to be one.
   const resp::Reply popped = operation->name() == "SPOP" ? ParseReply(reply) : resp::Reply{};
@@ -252,7 +252,7 @@ void HistoryChecks::Specify(Operation* operation, std::vector<Arguments> command
     const std::string left = DescribeKey(data.keys, key, {data.now.wall.ms()});
     const std::string expected = DescribeKey(specification_.keys(), key, {data.now.wall.ms()});
     if (left == expected) continue;
-    Report(HistoryRule::kLinearizable, *operation, "a command has had the wrong effect",
+    Report(Invariant::kLinearizable, *operation, "a command has had the wrong effect",
            absl::StrCat("left ", Shortened(left), " in ", KeyName(key), " instead of ",
                         Shortened(expected)));
   }
@@ -301,9 +301,9 @@ void HistoryChecks::CheckMemory(uint32_t node, const Command& command) {
   const uint64_t bytes = before_[node].memory_bytes + kEmptyServerBytes;
   const bool has_room =
       bytes <= data.options.max_memory || data.stats.evicted != before_[node].evictions;
-  if (verdicts_.Judge(HistoryRule::kBoundedMemory, has_room)) return;
+  if (verdicts_.Judge(Invariant::kBoundedMemory, has_room)) return;
   verdicts_.Report(
-      HistoryRule::kBoundedMemory, now(), node,
+      Invariant::kBoundedMemory, now(), node,
       absl::StrCat("node ", node, " has run a write above maxmemory without evicting a key; ",
                    std::string(command.name), " with ", bytes, " of ", data.options.max_memory,
                    " bytes in use"));
@@ -325,11 +325,11 @@ void HistoryChecks::CheckBacklog(uint32_t node) {
   const bool unlimited = feeds && replica_bytes == 0;
   const bool file_behind = data.aof.on && (!data.aof.error.empty() || data.aof.synced == INT64_MIN);
   if (unlimited || file_behind || !data.migrations.under_way().empty())
-    return verdicts_.Exempt(HistoryRule::kBoundedMemory, now(), node, "stream has no limit");
+    return verdicts_.Exempt(Invariant::kBoundedMemory, now(), node, "stream has no limit");
   const auto bytes = static_cast<uint64_t>(trimmable_end - data.log.begin());
   const uint64_t limit = std::max(config.backlog_bytes, replica_bytes);
-  if (verdicts_.Judge(HistoryRule::kBoundedMemory, bytes <= limit + kSlackBytes)) return;
-  verdicts_.Report(HistoryRule::kBoundedMemory, now(), node,
+  if (verdicts_.Judge(Invariant::kBoundedMemory, bytes <= limit + kSlackBytes)) return;
+  verdicts_.Report(Invariant::kBoundedMemory, now(), node,
                    absl::StrCat("node ", node, " keeps ", bytes,
                                 " bytes of the replication stream; its limit is ", limit));
 }
@@ -350,7 +350,7 @@ void HistoryChecks::OnReply(const Operation& operation) {
 }
 
 void HistoryChecks::OnProtocolError(uint32_t node, const std::string& error) {
-  verdicts_.Report(HistoryRule::kLinearizable, now(), node,
+  verdicts_.Report(Invariant::kLinearizable, now(), node,
                    "a client got bytes that are no reply; " + error);
 }
 
@@ -358,14 +358,14 @@ void HistoryChecks::JudgeReply(const Operation& operation) {
   const resp::Reply& reply = *operation.reply;
   if (operation.expected) {
     const resp::Reply expected = Normalized(operation.arguments, *operation.expected);
-    if (verdicts_.Judge(HistoryRule::kLinearizable,
+    if (verdicts_.Judge(Invariant::kLinearizable,
                         Normalized(operation.arguments, reply) == expected))
       return;
-    Report(HistoryRule::kLinearizable, operation, "a client got the wrong reply",
+    Report(Invariant::kLinearizable, operation, "a client got the wrong reply",
            absl::StrCat("returned ", Shortened(ReplyText(reply)), " instead of ",
                         Shortened(ReplyText(expected))));
   } else if ((operation.refused || operation.run_at == kNever) && reply.kind != Kind::kError) {
-    Report(HistoryRule::kLinearizable, operation,
+    Report(Invariant::kLinearizable, operation,
            "a client got a reply to a command that has not run",
            "returned " + Shortened(ReplyText(reply)));
   }
@@ -383,12 +383,11 @@ void HistoryChecks::JudgeWait(const Operation& operation, const Position& write)
   if (counted == 0) return;
   // A node that has been a replica in between may have lost the write with its old data.
   if (!same_term)
-    return verdicts_.Exempt(HistoryRule::kConfirmedWrites, now(), write.node,
-                            "primary stepped down");
+    return verdicts_.Exempt(Invariant::kConfirmedWrites, now(), write.node, "primary stepped down");
   tracker_.Confirm(write, &operation);
   const int64_t copies = tracker_.CountCopies(write, on_disk);
-  if (verdicts_.Judge(HistoryRule::kConfirmedWrites, copies >= counted)) return;
-  Report(HistoryRule::kConfirmedWrites, operation, "a client was told of copies that do not exist",
+  if (verdicts_.Judge(Invariant::kConfirmedWrites, copies >= counted)) return;
+  Report(Invariant::kConfirmedWrites, operation, "a client was told of copies that do not exist",
          absl::StrCat("returned ", ReplyText(reply), ", but ", copies, " replicas had ",
                       on_disk ? "synced" : "reached", " offset ", write.offset));
 }
@@ -397,7 +396,7 @@ void HistoryChecks::JudgeScan(const Operation& operation) {
   Scan& scan = peers_[operation.connection].scan;
   if (!scan.check.AddReply(operation, &verdicts_)) return;
   if (scan.replaced)
-    return verdicts_.Exempt(HistoryRule::kCompleteScan, now(), operation.node,
+    return verdicts_.Exempt(Invariant::kCompleteScan, now(), operation.node,
                             "full sync during the scan");
   for (const uint32_t key : scan.stayed) scan.check.Expect(key, operation, &verdicts_);
 }
@@ -419,16 +418,9 @@ std::vector<FinalValue> HistoryChecks::FinalValues() {
   return all;
 }
 
-MixedResult HistoryChecks::Finish(const LossPolicy& policy) {
-  MixedResult result;
-  result.no_lost_write = order_.Judge(tags_, tracker_.values(), FinalValues(), policy, &verdicts_);
-  result.verdicts = verdicts_.all();
-  for (const Operation& operation : history_.operations()) {
-    ++result.commands;
-    if (!operation.reply) ++result.unanswered;
-    if (operation.reply && operation.refused) ++result.refused;
-  }
-  return result;
+const Verdicts& HistoryChecks::Finish(const LossPolicy& policy) {
+  order_.Judge(tags_, tracker_.values(), FinalValues(), policy, &verdicts_);
+  return verdicts_;
 }
 
 }  // namespace gossamer::sim::traffic

@@ -40,7 +40,7 @@ class HistoryChecks final : public NodeObserver {
   void OnReply(const Operation& operation);
   void OnProtocolError(uint32_t node, const std::string& error);
   // To be called once, at the end.
-  MixedResult Finish(const LossPolicy& policy);
+  const Verdicts& Finish(const LossPolicy& policy);
 
   void OnNewDisk(uint32_t node) override { tracker_.disk(node).Erase(); }
   void OnChangedFiles(uint32_t node, const FileChanges& changes) override {
@@ -104,7 +104,7 @@ class HistoryChecks final : public NodeObserver {
   void JudgeReply(const Operation& operation);
   void JudgeWait(const Operation& operation, const Position& write);
   void JudgeScan(const Operation& operation);
-  void Report(HistoryRule rule, const Operation& operation, std::string_view what,
+  void Report(Invariant rule, const Operation& operation, std::string_view what,
               const std::string& details);
 
   const uint32_t tags_;

@@ -59,7 +59,7 @@ class Judgement {
     if (policy_.strict()) return JudgeStrictly(access, sight);
     if (!operation.reply) return key.Allow({access.after});
     if (!needs_lease && !key.answered.empty() && access.term < key.last().term) {
-      return verdicts_.Exempt(HistoryRule::kLinearizable, operation.run_at, operation.node,
+      return verdicts_.Exempt(Invariant::kLinearizable, operation.run_at, operation.node,
                               "cluster-allow-reads-when-down");
     }
     JudgeValue(sight);
@@ -73,7 +73,7 @@ class Judgement {
     JudgeValue({final_value});
   }
 
-  HistoryVerdict TakeLosses() {
+  InvariantVerdict TakeLosses() {
     for (const auto& [number, fate] : fates_) lost_.Count(fate.at, fate.node, fate.exemption);
     return std::move(lost_);
   }
@@ -138,7 +138,7 @@ class Judgement {
       return;
     }
     if (!possible && !writes && FitsEarlier(access)) {
-      verdicts_.Judge(HistoryRule::kLinearizable, true);
+      verdicts_.Judge(Invariant::kLinearizable, true);
       return;
     }
     // A replaced primary that answers a read is behind; nothing is lost by that.
@@ -241,11 +241,11 @@ class Judgement {
     const bool possible = IsPossible(sight);
     const std::string_view exemption = possible ? "" : MayHaveChanged(sight);
     if (!exemption.empty())
-      return verdicts_.Exempt(HistoryRule::kLinearizable, sight.at, sight.node, exemption);
-    if (verdicts_.Judge(HistoryRule::kLinearizable, possible)) return JudgeAtomicity(sight);
+      return verdicts_.Exempt(Invariant::kLinearizable, sight.at, sight.node, exemption);
+    if (verdicts_.Judge(Invariant::kLinearizable, possible)) return JudgeAtomicity(sight);
     const char* const what = policy_.strict() ? "a command has missed what a client had seen; "
                                               : "a key has changed between two commands; ";
-    verdicts_.Report(HistoryRule::kLinearizable, sight.at, sight.node,
+    verdicts_.Report(Invariant::kLinearizable, sight.at, sight.node,
                      absl::StrCat(what, sight.Finder(), " found ", values_.Shown(sight.value),
                                   " in ", KeyName(sight.key),
                                   key.answered.empty()
@@ -279,11 +279,11 @@ class Judgement {
     const bool whole = first->second.taken == effect.taken;
     const std::string_view exemption = whole ? "" : MayLose(sight, operation.run_at);
     if (!exemption.empty())
-      return verdicts_.Exempt(HistoryRule::kLinearizable, sight.at, sight.node, exemption);
-    if (verdicts_.Judge(HistoryRule::kLinearizable, whole)) return;
+      return verdicts_.Exempt(Invariant::kLinearizable, sight.at, sight.node, exemption);
+    if (verdicts_.Judge(Invariant::kLinearizable, whole)) return;
     const uint32_t other = first->second.key;
     verdicts_.Report(
-        HistoryRule::kLinearizable, sight.at, sight.node,
+        Invariant::kLinearizable, sight.at, sight.node,
         absl::StrCat("a command without a reply has taken effect in part; ", operation.Text(),
                      " changed ", KeyName(effect.taken ? effect.key : other), ", but not ",
                      KeyName(effect.taken ? other : effect.key)));
@@ -309,10 +309,10 @@ class Judgement {
     const Slot slot = SlotOfTag(TagOf(access.key));
     const std::string_view exemption = policy_.MayHaveTwoWriters(slot, operation.run_at);
     if (!exemption.empty())
-      return verdicts_.Exempt(HistoryRule::kExclusiveWrites, operation.run_at, operation.node,
+      return verdicts_.Exempt(Invariant::kExclusiveWrites, operation.run_at, operation.node,
                               exemption);
-    if (verdicts_.Judge(HistoryRule::kExclusiveWrites, overlap.empty())) return;
-    verdicts_.Report(HistoryRule::kExclusiveWrites, operation.run_at, operation.node,
+    if (verdicts_.Judge(Invariant::kExclusiveWrites, overlap.empty())) return;
+    verdicts_.Report(Invariant::kExclusiveWrites, operation.run_at, operation.node,
                      absl::StrCat("two primaries have answered for slot ", slot, "; ", overlap));
   }
 
@@ -324,19 +324,18 @@ class Judgement {
   int64_t clock_skew_ms_ = 0;
   std::map<size_t, Fate> fates_;      // by acknowledged write
   std::map<size_t, Effect> effects_;  // by operation: the first that was seen
-  HistoryVerdict lost_;
+  InvariantVerdict lost_{Invariant::kNoLostWrite};
 };
 
 }  // namespace
 
-HistoryVerdict KeyOrder::Judge(uint32_t tags, const Values& values,
-                               std::span<const FinalValue> at_end, const LossPolicy& policy,
-                               Verdicts* verdicts) const {
+void KeyOrder::Judge(uint32_t tags, const Values& values, std::span<const FinalValue> at_end,
+                     const LossPolicy& policy, Verdicts* verdicts) const {
   Judgement judgement(tags, values, policy, verdicts);
   for (const Fact& fact : facts_) std::visit(judgement, fact);
-  if (!policy.strict()) return {};
+  if (!policy.strict()) return;
   for (const FinalValue& final_value : at_end) judgement.JudgeEnd(final_value);
-  return judgement.TakeLosses();
+  verdicts->Add(judgement.TakeLosses());
 }
 
 }  // namespace gossamer::sim::traffic

@@ -17,8 +17,8 @@
 #include <variant>
 #include <vector>
 
+#include "sim/check/common/verdict.h"
 #include "sim/check/data/loss_policy.h"
-#include "sim/check/nodes/verdicts.h"
 #include "sim/clients/traffic/history.h"
 #include "sim/clients/traffic/values.h"
 
@@ -72,10 +72,10 @@ class KeyOrder {
   using Fact = std::variant<Access, Overwrite, NewTerm, Handover, BrokenMigration>;
 
   void Add(const Fact& fact) { facts_.push_back(fact); }
-  // Adds the verdicts of `linearizable` and `exclusive_writes` to *verdicts, and returns that of
-  // `no_lost_write`. Only a strict policy uses `at_end`.
-  HistoryVerdict Judge(uint32_t tags, const Values& values, std::span<const FinalValue> at_end,
-                       const LossPolicy& policy, Verdicts* verdicts) const;
+  // Adds to the verdicts of `linearizable`, `exclusive_writes` and, with a strict policy,
+  // `no_lost_write`. Only that policy uses `at_end`.
+  void Judge(uint32_t tags, const Values& values, std::span<const FinalValue> at_end,
+             const LossPolicy& policy, Verdicts* verdicts) const;
 
  private:
   std::vector<Fact> facts_;

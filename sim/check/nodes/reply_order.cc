@@ -13,11 +13,11 @@
 #include <vector>
 
 #include "core/base/utf8.h"
+#include "sim/check/common/verdict.h"
 #include "sim/check/data/key_changes.h"
 #include "sim/check/nodes/order_search.h"
 #include "sim/check/nodes/scan_check.h"
 #include "sim/check/nodes/steps.h"
-#include "sim/check/nodes/verdicts.h"
 
 namespace gossamer::sim::traffic {
 namespace {
@@ -61,12 +61,11 @@ int64_t ToleranceMs(const Scenario& scenario, const judge::Evidence& evidence, S
 
 class TagJudge {
  public:
-  TagJudge(uint32_t tag, int64_t tolerance_ms, const judge::Evidence& evidence,
-           HistoryVerdict* linearizable, Verdicts* scans)
+  TagJudge(uint32_t tag, int64_t tolerance_ms, const judge::Evidence& evidence, Verdicts* verdicts)
       : tag_(tag),
         evidence_(evidence),
-        linearizable_(*linearizable),
-        scan_verdicts_(*scans),
+        linearizable_((*verdicts)[Invariant::kLinearizable]),
+        verdicts_(*verdicts),
         search_(tolerance_ms) {}
 
   void Judge(const std::vector<ClientStep>& steps, const std::vector<const Scan*>& scans) {
@@ -143,12 +142,11 @@ class TagJudge {
     weak.strict = false;
     if (const Exemption exemption =
             judge::WhyKeysMayChange(service, evidence_.log, evidence_.hazards, weak)) {
-      return scan_verdicts_.Exempt(HistoryRule::kCompleteScan, service.to, scan.last->node,
-                                   exemption.reason);
+      return verdicts_.Exempt(Invariant::kCompleteScan, service.to, scan.last->node,
+                              exemption.reason);
     }
     for (uint32_t i = 0; i < kKeysPerTag; ++i) {
-      if (open.stayed.test(i))
-        scan.check.Expect(tag_ * kKeysPerTag + i, *scan.last, &scan_verdicts_);
+      if (open.stayed.test(i)) scan.check.Expect(tag_ * kKeysPerTag + i, *scan.last, &verdicts_);
     }
   }
 
@@ -171,8 +169,8 @@ class TagJudge {
 
   const uint32_t tag_;
   const judge::Evidence& evidence_;
-  HistoryVerdict& linearizable_;
-  Verdicts& scan_verdicts_;
+  InvariantVerdict& linearizable_;
+  Verdicts& verdicts_;
   OrderSearch search_;
   Instant known_since_;                       // the search relies on no earlier step
   std::map<uint32_t, Instant> served_until_;  // by node
@@ -182,24 +180,20 @@ class TagJudge {
 
 }  // namespace
 
-void JudgeReplies(const Scenario& scenario, const judge::Evidence& evidence,
-                  OutsideVerdicts* verdicts) {
+void JudgeReplies(const Scenario& scenario, const judge::Evidence& evidence, Verdicts* verdicts) {
   const MixedSpec& spec = *scenario.workload->mixed;
   const auto tags = static_cast<uint32_t>(spec.tags);
   const std::vector<std::vector<ClientStep>> steps = StepsOf(evidence.commands, tags);
-  Verdicts scan_verdicts;
-  const std::vector<Scan> all_scans = ScansOf(evidence.commands, &scan_verdicts);
+  const std::vector<Scan> all_scans = ScansOf(evidence.commands, verdicts);
   for (uint32_t tag = 0; tag < tags; ++tag) {
     std::vector<const Scan*> scans;
     for (const Scan& scan : all_scans) {
       if (evidence.commands.connection(scan.first->connection).database == spec.DatabaseOfTag(tag))
         scans.push_back(&scan);
     }
-    TagJudge(tag, ToleranceMs(scenario, evidence, SlotOfTag(tag)), evidence,
-             &verdicts->linearizable, &scan_verdicts)
+    TagJudge(tag, ToleranceMs(scenario, evidence, SlotOfTag(tag)), evidence, verdicts)
         .Judge(steps[tag], scans);
   }
-  verdicts->complete_scan.Add(scan_verdicts.all()[static_cast<size_t>(HistoryRule::kCompleteScan)]);
 }
 
 }  // namespace gossamer::sim::traffic

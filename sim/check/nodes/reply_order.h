@@ -5,15 +5,14 @@
 #ifndef GOSSAMER_SIM_CHECK_NODES_REPLY_ORDER_H_
 #define GOSSAMER_SIM_CHECK_NODES_REPLY_ORDER_H_
 
+#include "sim/check/common/verdict.h"
 #include "sim/check/data/data_judge.h"
-#include "sim/clients/client_result.h"
 #include "sim/scenario/types/scenario.h"
 
 namespace gossamer::sim::traffic {
 
-// Adds to the two verdicts of *verdicts. REQUIRES: the scenario has mixed clients.
-void JudgeReplies(const Scenario& scenario, const judge::Evidence& evidence,
-                  OutsideVerdicts* verdicts);
+// Adds to *verdicts. REQUIRES: the scenario has mixed clients.
+void JudgeReplies(const Scenario& scenario, const judge::Evidence& evidence, Verdicts* verdicts);
 
 }  // namespace gossamer::sim::traffic
 

@@ -9,7 +9,7 @@
 #include <string>
 
 #include "core/base/integer_text.h"
-#include "sim/check/nodes/verdicts.h"
+#include "sim/check/common/verdict.h"
 #include "sim/clients/traffic/history.h"
 #include "sim/clients/traffic/values.h"
 
@@ -31,7 +31,7 @@ class ScanCheck {
 
   // The key has existed throughout the iteration, which the call `last` has ended.
   void Expect(uint32_t key, const Operation& last, Verdicts* verdicts) const {
-    if (verdicts->Judge(HistoryRule::kCompleteScan, returned_.contains(key))) return;
+    if (verdicts->Judge(Invariant::kCompleteScan, returned_.contains(key))) return;
     Report(last, "a scan has missed a key",
            "ended it without " + KeyName(key) + ", which existed throughout", verdicts);
   }
@@ -39,7 +39,7 @@ class ScanCheck {
  private:
   static void Report(const Operation& call, const std::string& what, const std::string& details,
                      Verdicts* verdicts) {
-    verdicts->Report(HistoryRule::kCompleteScan, call.answered_at, call.node,
+    verdicts->Report(Invariant::kCompleteScan, call.answered_at, call.node,
                      what + "; " + call.Text() + " " + details);
   }
 

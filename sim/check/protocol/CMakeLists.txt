@@ -8,7 +8,6 @@ gossamer_layer(sim_check
     common/reach.cc
     common/unserved_cause.cc
     safety/bounded_tables.cc
-    safety/client_history.cc
     safety/durable_vote.cc
     safety/durable_claim.cc safety/durable_claim.h
     safety/epoch_owner.cc
@@ -20,7 +19,7 @@ gossamer_layer(sim_check
     safety/lost_writes.cc
     safety/minority_stops.cc
     safety/needed_changes.cc safety/needed_changes.h
-    safety/node_state.cc safety/node_state.h
+    safety/internal_state.cc safety/internal_state.h
     safety/one_owner.cc
     safety/one_writer.cc
     safety/quorum_fail.cc
@@ -42,13 +41,10 @@ gossamer_layer(sim_check
     liveness/promptness.h
     liveness/sync_progress.h
     liveness/viability.h
-    safety/no_lost_write.h
     safety/program_failures.h
     common/failover_obstacle.h
     common/node_conditions.h
     common/unserved_cause.h
-    safety/client_history.h
-    common/outside_checker.h
   HEADERS
     common/checker.h
     common/cluster_probe.h
@@ -62,7 +58,6 @@ gossamer_layer(sim_check
     safety/failover_ends.h
     safety/fit_replica.h
     safety/forgotten_stay.h
-    safety/kept_writes.h
     safety/lost_writes.h
     safety/minority_stops.h
     safety/one_owner.h
@@ -77,5 +72,5 @@ gossamer_layer(sim_check
     liveness/one_primary.h
     quality/false_fail.h
     checkers.h
-  DEPS gossamer::sim_model gossamer::cluster
+  DEPS gossamer::sim_evidence gossamer::sim_model gossamer::cluster
   PRIVATE_DEPS absl::strings absl::str_format)

@@ -12,13 +12,16 @@
 #include <vector>
 
 #include "absl/status/status.h"
-#include "sim/check/app/application_log.h"
 #include "sim/engine/trace.h"
 #include "sim/model/common/node_info.h"
 #include "sim/node/byte_streams.h"
 #include "sim/scenario/types/scenario.h"
 
 namespace gossamer::sim {
+
+namespace app {
+struct ApplicationLog;
+}  // namespace app
 
 // What a run gives its application. The pointers outlive the RunningApplication.
 struct ApplicationWorld {
@@ -28,7 +31,6 @@ struct ApplicationWorld {
   std::vector<uint32_t> beside;  // the nodes that `app.beside` selects
   ByteStreams* streams = nullptr;
   Trace* trace = nullptr;  // takes its system calls; their machine is kNoServer plus the copy
-  app::ApplicationLog* log = nullptr;                     // is empty
   std::function<std::string(uint32_t node)> hostname_of;  // that it announces, or an empty one
   std::function<void(uint32_t copy, std::string_view line)> on_output;
   // Ends the run without a result; see RunResult::error.
@@ -49,6 +51,8 @@ class RunningApplication {
   // Kills the processes that are left, and completes the log.
   virtual void Stop() = 0;
 
+  // Returns the log, which the world passes on unread as RunResult::application.
+  virtual std::shared_ptr<const app::ApplicationLog> log() const = 0;
   // Says whether a process that got SIGTERM still runs.
   virtual bool IsShuttingDown() const = 0;
 };

@@ -10,15 +10,16 @@
 #include <string_view>
 #include <vector>
 
-#include "sim/check/app/data/write_log.h"
-#include "sim/check/data/hazard_log.h"
-#include "sim/check/data/run_log.h"
 #include "sim/clients/clients.h"
 #include "sim/clients/readings.h"
+#include "sim/clients/sample.h"
+#include "sim/clients/stored_value.h"
 #include "sim/clients/workload_history.h"
 #include "sim/node/byte_streams.h"
 
 namespace gossamer::sim {
+
+class Verdicts;
 
 // Replicas are compared in at most so many keys of the plain clients.
 inline constexpr uint32_t kComparedKeys = 256;
@@ -31,17 +32,17 @@ struct ClientSide {
   bool lists = false;  // see RequestPool::UseLists
   std::vector<std::string> compared_keys;
   // Looks at a live node without changing the run. Returns nothing if it would not answer now.
-  std::function<std::optional<judge::Sample>(uint32_t node)> sample;
+  std::function<std::optional<Sample>(uint32_t node)> sample;
   // Ends the clients' requests, and returns what they have measured.
-  std::function<ClientResult(const HazardLog&)> stop;
+  std::function<ClientResult()> stop;
   // Reads the served keys from the nodes' memory, as far as that is possible. `with_files`: also
   // looks for the others on all nodes, which may change their files.
-  std::function<judge::Readings(bool with_files)> peek;
+  std::function<Readings(bool with_files)> peek;
   // Returns the versions of the first keys on a node that has just started. Null for binaries,
   // which have not loaded their files by then.
   std::function<std::vector<uint32_t>(uint32_t node)> loaded = nullptr;
   // Returns the value of a compared key on a node that has just been sampled. May be null.
-  judge::DescribeValue describe = nullptr;
+  DescribeValue describe = nullptr;
   // These return the known bug, if any, that may have made replicas differ by that time, or lost a
   // write. Both are null, or neither.
   std::function<std::string_view(Instant, uint32_t node)> known_divergence = nullptr;
@@ -54,9 +55,11 @@ struct ClientSide {
   std::function<bool()> is_loading = nullptr;
   // Says whether the application is still shutting down, and so may change keys. May be null.
   std::function<bool()> application_runs = nullptr;
-  app::ReadKeys read_keys = nullptr;
+  ReadKeys read_keys = nullptr;
   // Returns the node of a group to which clients are directed. Null for a cluster.
   std::function<uint32_t()> named_primary = nullptr;
+  // Adds the verdicts that the hosts of binaries have reached by the time of `stop`. May be null.
+  std::function<void(Verdicts*)> add_verdicts = nullptr;
 };
 
 }  // namespace gossamer::sim

@@ -162,7 +162,7 @@ class Observer {
   // With a workload the nodes write the server's log, at the level notice, if an observer says yes.
   virtual bool WatchesServerLog() const { return false; }
   virtual void OnServerLog(Instant, NodeIndex, bool /*warning*/, std::string_view /*line*/) {}
-  // Tells what the clients of a workload saw, just before OnEnd.
+  // Tells what the clients of a workload saw, just before OnEnd. Their writes are not judged yet.
   virtual void OnClients(Instant, const ClientResult&) {}
   // Is called at each full virtual second, after the events of that instant.
   virtual void OnSecond(Instant) {}
@@ -177,9 +177,8 @@ class Observer {
   // These two are called just before it happens.
   virtual void OnIntervention(Instant, NodeIndex, Intervention) {}
   virtual void OnMigration(Instant, const MigrationRequest&) {}
-  // If it does, its OnClients follows OnEnd and the final read (RunOptions::final_read). For the
-  // others, writes to keys that are not served at the end count as unknown.
-  virtual bool AwaitsFinalRead() const { return false; }
+  // If it does, it goes on hearing of events after OnEnd, in the final read.
+  virtual bool WatchesFinalRead() const { return false; }
   // If it does, it is left out of runs with real programs.
   virtual bool NeedsModel() const { return false; }
   // If it does, it is left out of runs with a group.

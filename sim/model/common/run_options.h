@@ -55,9 +55,10 @@ struct RunOptions {
   // The nodes run these in place of the model. Then `transport`, `bugs`, `cpu` and `tap` must keep
   // their defaults.
   std::shared_ptr<const GuestPrograms> programs = nullptr;
-  // With a workload, the cluster is healed after Observer::OnEnd, and a client reads the keys. That
-  // changes no time and no digest, but the nodes run on. Without it, the keys are taken from the
-  // nodes' memory and files, and an unreadable one is no violation.
+  // With a workload and an Examiner, as RunRecorder has one, the cluster is healed after
+  // Observer::OnEnd, and a client reads the keys. That changes no time and no digest, but the nodes
+  // run on. Without it, the keys are taken from the nodes' memory and files, and an unreadable one
+  // is no violation.
   bool final_read = false;
   // The user's own client program. REQUIRES: the scenario has `app`.
   std::shared_ptr<const Application> application = nullptr;
@@ -114,8 +115,9 @@ struct RunResult {
   TrafficTotals traffic;
   MemoryByKind memory;
   SharedWork work;
-  std::shared_ptr<const ClientResult> clients;  // null without a workload that has clients
-  uint64_t codec_mismatches = 0;                // shadow or wire transport found a difference
+  // Null without a workload that has clients, and without an Examiner among the observers.
+  std::shared_ptr<const ClientResult> clients;
+  uint64_t codec_mismatches = 0;  // shadow or wire transport found a difference
   // The sorted shards that went on without any of their data after a restart or a failover.
   std::vector<int64_t> emptied_shards;
   std::vector<FinalNodeState> final_nodes = {};  // by node index

@@ -82,7 +82,6 @@ DataNodes::DataNodes(const WorkloadSpec& spec, Duration lag, uint64_t seed, cons
 DataNodes::~DataNodes() = default;
 
 Machines& DataNodes::machines() { return impl_->machines; }
-const DataChecks& DataNodes::checks() const { return impl_->machines.checks(); }
 Operators& DataNodes::operators() { return impl_->operators; }
 
 WriteAudit& DataNodes::audit() { return impl_->audit; }

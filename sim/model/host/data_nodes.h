@@ -26,7 +26,6 @@
 
 namespace gossamer::sim {
 
-class DataChecks;
 class Machines;
 class Operators;
 class WriteAudit;
@@ -128,7 +127,6 @@ class DataNodes {
 
   // For the simulator itself; their headers are not installed.
   Machines& machines();
-  const DataChecks& checks() const;
   WriteAudit& audit();
   Operators& operators();
 

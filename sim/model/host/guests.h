@@ -10,11 +10,11 @@
 
 #include <cstdint>
 #include <map>
+#include <memory>
 #include <string>
 #include <string_view>
 #include <vector>
 
-#include "sim/check/evidence/program_report.h"
 #include "sim/model/common/node_info.h"
 #include "sim/model/common/run_options.h"
 #include "sim/model/host/data_plane.h"
@@ -58,7 +58,7 @@ class Guests : public DataPlane {
   // REQUIRES: the scenario has a workload, and Begin was called.
   virtual ClientSide client_side() = 0;
   // To be called once, after the final read. The measured run has ended at `end`.
-  virtual ProgramReport Finish(Instant end, bool keeps_files) = 0;
+  virtual std::shared_ptr<const ProgramReport> Finish(Instant end, bool keeps_files) = 0;
 
   // Errors in later replies to Command and Configure are added there. It may be null.
   virtual void ReportRefusalsTo(std::vector<std::string>* refusals) = 0;

@@ -58,24 +58,24 @@ std::string LostText(const ClientResult& c, const NodeNames& names) {
                       names.Named(absl::StrCat("node ", first.node)));
 }
 
-std::string JudgedText(const HistoryVerdict& verdict, std::string_view what) {
-  return absl::StrCat(Plural(verdict.judged, what), " judged, ", CountText(verdict.excused),
+std::string JudgedText(const InvariantVerdict& verdict, std::string_view what) {
+  return absl::StrCat(Plural(verdict.judged, what), " judged, ", CountText(verdict.exempt()),
                       " excused");
 }
 
-void AddMixedLines(const MixedResult& mixed, bool of_binaries, std::vector<ClientLine>* lines) {
+void AddMixedLines(const RunReport& report, const MixedResult& mixed,
+                   std::vector<ClientLine>* lines) {
   lines->push_back({"mixed commands", absl::StrCat(CountText(mixed.commands), ", ",
                                                    CountText(mixed.refused), " of them refused, ",
                                                    CountText(mixed.unanswered), " unanswered")});
   // The checks below look inside simulated nodes, so their counts would all be 0 for a binary.
-  if (of_binaries) return;
+  if (report.programs != nullptr) return;
   std::string cases;
-  for (size_t i = 0; i < kHistoryRules; ++i) {
-    const HistoryVerdict& verdict = mixed.verdicts[i];
-    absl::StrAppend(&cases, i == 0 ? "" : ", ", ToAbsl(kHistoryRuleNames[i]), " ",
+  for (const InvariantVerdict& verdict : report.mixed_checks) {
+    absl::StrAppend(&cases, cases.empty() ? "" : ", ", verdict.name(), " ",
                     CountText(verdict.judged));
-    if (verdict.excused > 0)
-      absl::StrAppend(&cases, " (", CountText(verdict.excused), " more excused)");
+    if (verdict.exempt() > 0)
+      absl::StrAppend(&cases, " (", CountText(verdict.exempt()), " more excused)");
   }
   lines->push_back({"cases judged", std::move(cases)});
 }
@@ -116,10 +116,13 @@ std::vector<ClientLine> ClientLines(const RunReport& report) {
                                                  "; the write had been acknowledged for up to ",
                                                  SecondsText(c.stalest), " s")});
   }
-  if (c.mixed) AddMixedLines(*c.mixed, report.programs != nullptr, &lines);
+  if (c.mixed) AddMixedLines(report, *c.mixed, &lines);
+  for (const InvariantVerdict& verdict : report.strict_checks) {
+    const bool of_writes = verdict.invariant == Invariant::kNoLostWrite;
+    lines.push_back({of_writes ? "no_lost_write" : "strict linearizable",
+                     JudgedText(verdict, of_writes ? "write" : "case")});
+  }
   if (c.durability) {
-    lines.push_back({"no_lost_write", JudgedText(c.durability->no_lost_write, "write")});
-    lines.push_back({"strict linearizable", JudgedText(c.durability->linearizable, "case")});
     const DelayHistogram& writes = c.durability->write_latency;
     lines.push_back(
         {"write latency", absl::StrCat("p50 ", ThousandthsText(writes.QuantileUs(50)), ", p99 ",

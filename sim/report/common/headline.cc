@@ -218,7 +218,7 @@ Effects OtherEffects(const RunReport& run, const Outcome& o,
   Effects effects;
   if (!run.violations.empty()) {
     const auto first = std::ranges::min_element(run.violations, {}, &Violation::at);
-    effects.push_back("breaks the invariant " + first->invariant);
+    effects.push_back("breaks the invariant " + first->name());
   }
   if (std::string downtime = DowntimeEffect(o);
       !downtime.empty() && (!lead || lead->effect != downtime))

@@ -269,14 +269,14 @@ void AddApplicationPeriods(const ApplicationReport& app, Story* story) {
 
 // The whole text of a violation can be very long; the details have it.
 void AddViolations(const RunReport& run, Story* story) {
-  std::set<std::pair<Duration, std::string>> told;
+  std::set<std::pair<Instant, std::string>> told;
   for (const Violation& violation : run.violations) {
     if (told.size() == kMaxEntriesOfAKind) break;
-    if (!told.emplace(violation.at, violation.invariant).second) continue;
-    story->push_back({Instant{} + violation.at,
-                      absl::StrCat("The invariant ", violation.invariant, " is broken, ",
-                                   SecondsText(violation.at), " s into the run: ",
-                                   violation.text.substr(0, violation.text.find(';')), ".")});
+    if (!told.emplace(violation.at, violation.name()).second) continue;
+    story->push_back(
+        {violation.at, absl::StrCat("The invariant ", violation.name(), " is broken, ",
+                                    SecondsText(violation.at - Instant{}), " s into the run: ",
+                                    violation.text.substr(0, violation.text.find(';')), ".")});
   }
 }
 

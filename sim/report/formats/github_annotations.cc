@@ -63,9 +63,9 @@ void NoteRun(const RunReport& run, const SeedsReport& file, std::vector<Finding>
          findings);
   }
   for (const Violation& violation : run.violations) {
-    Note({true, 0, absl::StrCat(run.scenario.name, ": violated: ", violation.invariant),
-          &file.violated.at(violation.invariant), &run,
-          absl::StrCat(SecondsText(violation.at), " s: ", violation.text)},
+    Note({true, 0, absl::StrCat(run.scenario.name, ": violated: ", violation.name()),
+          &file.violated.at(violation.name()), &run,
+          absl::StrCat(SecondsText(violation.at - Instant{}), " s: ", violation.text)},
          findings);
   }
 }

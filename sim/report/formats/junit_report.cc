@@ -27,8 +27,8 @@ std::string RunOutput(const RunReport& run) {
       absl::StrCat("digest ", DigestText(run.result.digest), "\n", ImpactText(OutcomeOf(run)));
   for (const std::string& warning : run.warnings) absl::StrAppend(&out, "\nWarning: ", warning);
   for (const Violation& violation : run.violations) {
-    absl::StrAppend(&out, "\n", violation.invariant, " violated at ", SecondsText(violation.at),
-                    " s: ", violation.text);
+    absl::StrAppend(&out, "\n", violation.name(), " violated at ",
+                    SecondsText(violation.at - Instant{}), " s: ", violation.text);
   }
   return out;
 }

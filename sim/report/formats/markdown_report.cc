@@ -78,7 +78,7 @@ void WriteFailures(const SeedsReport& summary, Document* out) {
     items.resize(std::min(items.size(), kReasonsShown));
     for (size_t i = 0; i < run.violations.size() && i < kReasonsShown; ++i) {
       const Violation& v = run.violations[i];
-      items.push_back(absl::StrCat(SecondsText(v.at), " s, ", v.invariant, ": ", v.text));
+      items.push_back(absl::StrCat(SecondsText(v.at - Instant{}), " s, ", v.name(), ": ", v.text));
     }
     out->List(items);
     out->Commands(std::vector{ReproduceCommand(run)});

@@ -79,7 +79,7 @@ std::string ViolationsTable(const SeedsReport& summary) {
   for (const RunReport& run : summary.whole) {
     for (const Violation& v : run.violations) {
       if (++rows <= kFailuresShown) {
-        table.push_back({absl::StrCat(run.seed), v.invariant, SecondsText(v.at), v.text});
+        table.push_back({absl::StrCat(run.seed), v.name(), SecondsText(v.at - Instant{}), v.text});
       }
     }
   }

@@ -289,7 +289,7 @@ Json RequestsData(RequestSeries series, Instant end) {
 
 Instant PosterTime(const RunReport& run, const Outcome& outcome, const SlotCurve& down) {
   if (!run.violations.empty()) {
-    return Instant{} + std::ranges::min_element(run.violations, {}, &Violation::at)->at;
+    return std::ranges::min_element(run.violations, {}, &Violation::at)->at;
   }
   if (!outcome.recovery_time) return run.result.ended_at;
   if (down.empty()) return ClockZero(run);
@@ -351,7 +351,7 @@ std::string ReplayData(const RunReport& run, const Outcome& outcome,
   }
   data["violations"] = Json::array();
   for (const Violation& violation : run.violations) {
-    data["violations"].push_back({clock(Instant{} + violation.at), violation.invariant});
+    data["violations"].push_back({clock(violation.at), violation.name()});
   }
   for (const StoryEntry& entry : story) {
     std::vector<int64_t> nodes;

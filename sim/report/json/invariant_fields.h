@@ -8,7 +8,7 @@
 
 namespace gossamer::sim {
 
-void InvariantFields(const InvariantCases& invariant, JsonFields& out);
+void InvariantFields(const InvariantVerdict& invariant, JsonFields& out);
 
 }  // namespace gossamer::sim
 

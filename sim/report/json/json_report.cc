@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <cstdint>
+#include <functional>
 #include <optional>
 #include <string>
 #include <utility>
@@ -256,21 +257,17 @@ void SyncFields(const SyncTotals& syncs, JsonFields& out) {
 
 // ---- Clients ----
 
-using HistoryCheck = std::pair<std::string_view, HistoryVerdict>;
-
-void HistoryCheckFields(const HistoryCheck& check, JsonFields& out) {
-  out.Add("invariant", check.first, "name of the invariant");
-  out.Add("judged", check.second.judged, "cases checked");
-  out.Add("excused", check.second.excused, "cases skipped because no guarantee applies");
+void HistoryCheckFields(const InvariantVerdict& check, JsonFields& out) {
+  out.Add("invariant", check.name(), "name of the invariant");
+  out.Add("judged", check.judged, "cases checked");
+  out.Add("excused", check.exempt(), "cases skipped because no guarantee applies");
 }
 
-void MixedFields(const MixedResult& mixed, JsonFields& out) {
-  std::vector<HistoryCheck> checks(kHistoryRules);
-  for (size_t i = 0; i < kHistoryRules; ++i) checks[i] = {kHistoryRuleNames[i], mixed.verdicts[i]};
+void MixedFields(const RunReport& run, const MixedResult& mixed, JsonFields& out) {
   out.Add("commands", mixed.commands, "commands that the mixed clients sent");
   out.Add("refused", mixed.refused, "commands that were rejected without being executed");
   out.Add("unanswered", mixed.unanswered, "commands that got no reply");
-  out.List("checks", checks, "checks of the command history", HistoryCheckFields);
+  out.List("checks", run.mixed_checks, "checks of the command history", HistoryCheckFields);
 }
 
 void ErrorTimeFields(const ErrorTime& period, JsonFields& out) {
@@ -285,7 +282,7 @@ void LostWriteFields(const LostWrite& write, JsonFields& out) {
   out.Add("acknowledged_us", write.acknowledged_at, "when the client received the reply");
 }
 
-void ClientFields(const ClientResult& c, JsonFields& out) {
+void ClientFields(const RunReport& run, const ClientResult& c, JsonFields& out) {
   const auto latency = [&](uint32_t percent) {
     return static_cast<int64_t>(c.latency.QuantileUs(percent));
   };
@@ -317,13 +314,10 @@ void ClientFields(const ClientResult& c, JsonFields& out) {
           "acknowledged writes that are not known to be lost, but are not served at the end");
   out.Add("stale_reads", c.stale_reads, AboutValue("client-stale-reads"));
   out.Add("stalest_us", c.stalest, "age of the oldest acknowledged write that a read missed");
-  out.ObjectOrNull("mixed", c.mixed, "results of the mixed clients, if any", MixedFields);
-  std::vector<HistoryCheck> checks;
-  if (c.durability) {
-    checks = {{"no_lost_write", c.durability->no_lost_write},
-              {"linearizable", c.durability->linearizable}};
-  }
-  out.List("durability", checks, "empty unless no_lost_write is checked", HistoryCheckFields);
+  out.ObjectOrNull("mixed", c.mixed, "results of the mixed clients, if any",
+                   std::bind_front(MixedFields, std::cref(run)));
+  out.List("durability", run.strict_checks, "empty unless no_lost_write is checked",
+           HistoryCheckFields);
   out.Add("evicted", c.evicted, AboutValue("client-evicted-writes"));
 }
 
@@ -400,8 +394,8 @@ void AddTrafficByType(const TrafficTotals& traffic, JsonFields& out) {
 // ---- A run ----
 
 void ViolationFields(const Violation& violation, JsonFields& out) {
-  out.Add("invariant", violation.invariant, "name of the invariant");
-  out.Add("at_us", violation.at, "time from the start of the run");
+  out.Add("invariant", violation.name(), "name of the invariant");
+  out.Add("at_us", violation.at - Instant{}, "time from the start of the run");
   out.Add("text", violation.text, "description of the violation");
 }
 
@@ -432,7 +426,8 @@ void CheckFields(const RunReport& run, JsonFields& out) {
 }
 
 void DetailFields(const RunReport& run, JsonFields& out) {
-  out.ObjectOrNull("clients", run.result.clients, "null without a workload", ClientFields);
+  out.ObjectOrNull("clients", run.result.clients, "null without a workload",
+                   std::bind_front(ClientFields, std::cref(run)));
   out.List("outages", run.outages, "periods in which slots had no server, by shard", OutageFields);
   out.List("refusals", run.refusals,
            "periods in which at least half of the live nodes refused all requests", RefusalFields);

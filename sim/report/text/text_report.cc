@@ -190,19 +190,19 @@ std::string InvariantsText(const RunReport& report, const Paint& paint) {
   std::vector<std::string> unjudged;
   std::vector<std::string> need_model;
   std::string exempt;
-  for (const InvariantCases& invariant : report.invariants) {
-    const CaseCounts& cases = invariant.cases;
-    if (report.programs != nullptr && !JudgesPrograms(invariant.name)) {
-      need_model.push_back(invariant.name);
-    } else if (cases.judged == 0) {
-      unjudged.push_back(invariant.name);
+  for (const InvariantVerdict& invariant : report.invariants) {
+    if (report.programs != nullptr && !InfoOf(invariant.invariant).on_binaries()) {
+      need_model.push_back(invariant.name());
+    } else if (invariant.judged == 0) {
+      unjudged.push_back(invariant.name());
     } else {
-      judged.push_back(absl::StrCat(invariant.name, " ", CountText(cases.judged)));
+      judged.push_back(absl::StrCat(invariant.name(), " ", CountText(invariant.judged)));
     }
-    if (cases.exemptions.empty()) continue;
+    if (invariant.exemptions.empty()) continue;
     exempt += Wrap(
-        absl::StrCat("exempt from ", invariant.name, ": ", ExemptionsText(cases.exemptions)), 2);
-    for (const auto& [reason, cause] : cases.causes)
+        absl::StrCat("exempt from ", invariant.name(), ": ", ExemptionsText(invariant.exemptions)),
+        2);
+    for (const auto& [reason, cause] : invariant.causes)
       exempt += Wrap((cause.event == reason ? "" : reason + ": ") + CauseText(cause), 4);
   }
   if (report.invariants.empty()) return {};
@@ -217,9 +217,9 @@ std::string ViolationsText(const RunReport& report, const Paint& paint) {
   std::string out =
       absl::StrCat(paint(Tone::kBad, "Violations:"), " ", CountText(report.violation_count), "\n");
   for (const Violation& violation : report.violations) {
-    out += Wrap(
-        absl::StrCat(SecondsText(violation.at), " s  ", violation.invariant, ": ", violation.text),
-        2);
+    out += Wrap(absl::StrCat(SecondsText(violation.at - Instant{}), " s  ", violation.name(), ": ",
+                             violation.text),
+                2);
   }
   return out + BacktraceText(report);
 }

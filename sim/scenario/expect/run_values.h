@@ -35,6 +35,7 @@ struct ValueUses {
   std::string_view label = {};  // in their tables and sentences, if the name does not read well
   std::string_view key = {};    // overrides RunValue::Key()
   int64_t negligible = 0;       // a difference of up to this many units is no harm to users
+  bool groups = false;          // it also has a meaning without cluster mode
 };
 
 struct RunValue {

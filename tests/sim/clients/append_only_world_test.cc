@@ -5,6 +5,7 @@
 #include <utility>
 #include <vector>
 
+#include "tests/sim/check/evidence/examined_world.h"
 #include "tests/sim/model/world_fixture.h"
 
 namespace gossamer::sim {
@@ -26,7 +27,7 @@ ClientResult Written(Persistence kept, std::vector<TimelineItem> timeline, uint6
   clients.persistence = kept;
   RunOptions options;
   options.seed = seed;
-  ClientResult seen = *World(scenario, options, {}).Run().clients;
+  ClientResult seen = *ExaminedWorld(scenario, options, {}).Run().clients;
   EXPECT_TRUE(seen.broken_promises.empty()) << seen.broken_promises.front().text;
   EXPECT_EQ(seen.out_of_reach, 0u);
   EXPECT_GT(seen.acknowledged, 500u);
@@ -71,7 +72,7 @@ TEST(AppendOnlyWorld, ADisconnectedReplicasSnapshotLacksItsPrimarysWrites) {
   WorkloadSpec& clients = scenario.workload.emplace();
   clients.rate = 100;
   clients.reads = {0};
-  const ClientResult seen = *World(scenario, {}, {}).Run().clients;
+  const ClientResult seen = *ExaminedWorld(scenario, {}, {}).Run().clients;
   EXPECT_LT(seen.first_lost, Instant{} + Seconds(24));
   EXPECT_GT(seen.lost, 0u);
   EXPECT_TRUE(seen.broken_promises.empty()) << seen.broken_promises.front().text;

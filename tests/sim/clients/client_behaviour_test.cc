@@ -11,6 +11,7 @@
 #include "sim/scenario/generate/scenario_text.h"
 #include "sim/scenario/load/loader.h"
 #include "sim/scenario/types/client_library.h"
+#include "tests/sim/check/evidence/examined_world.h"
 
 namespace gossamer::sim {
 namespace {
@@ -40,7 +41,7 @@ Scenario ScenarioOfClients(const ClientRun& run) {
 }
 
 ClientResult ObserveScenario(const Scenario& scenario) {
-  World world(scenario, {}, {});
+  ExaminedWorld world(scenario, {}, {});
   return *world.Run().clients;
 }
 
@@ -73,7 +74,7 @@ TEST(ClientsOnSharedCores, ANodeThatResumesAnswersWhatHasWaited) {
   for (uint64_t seed = 1; seed <= 10; ++seed) {
     RunOptions options;
     options.seed = seed;
-    const ClientResult seen = *World(scenario, options, {}).Run().clients;
+    const ClientResult seen = *ExaminedWorld(scenario, options, {}).Run().clients;
     EXPECT_EQ(seen.hanging, 0u) << seed;
     EXPECT_EQ(seen.out_of_reach, 0u) << seed;
     EXPECT_GT(seen.lost, 0u)

@@ -4,6 +4,7 @@
 #include <cstdint>
 #include <vector>
 
+#include "tests/sim/check/evidence/examined_world.h"
 #include "tests/sim/model/world_fixture.h"
 
 namespace gossamer::sim {
@@ -19,7 +20,7 @@ uint64_t LostInRestart(Scenario scenario, WorkloadSpec::Persistence persistence,
   clients.reads = {0};
   clients.wait_replicas = 1;
   clients.persistence = persistence;
-  const ClientResult seen = *World(scenario, {}, {}).Run().clients;
+  const ClientResult seen = *ExaminedWorld(scenario, {}, {}).Run().clients;
   EXPECT_TRUE(seen.broken_promises.empty()) << seen.broken_promises.front().text;
   EXPECT_EQ(seen.out_of_reach, 0u);
   return seen.lost;

@@ -7,6 +7,7 @@
 #include "sim/fuzz/draw_scenario.h"
 #include "sim/model/world.h"
 #include "sim/scenario/generate/scenario_text.h"
+#include "tests/sim/check/evidence/examined_world.h"
 
 namespace gossamer::sim {
 namespace {
@@ -44,7 +45,7 @@ TEST(ClientsFuzzTest, ReplicatedOrPersistedWritesAreKept) {
     clients.policy.timeout = Seconds(1);
     clients.persistence = static_cast<WorkloadSpec::Persistence>(seed / 2 % 6);
     if (seed % 5 == 0) clients.wait_replicas = 1;
-    World world(scenario, {}, {});
+    ExaminedWorld world(scenario, {}, {});
     const RunResult result = world.Run();
     acknowledged += result.clients->acknowledged;
     lost += result.clients->lost;

@@ -21,18 +21,19 @@ RunReport Report() {
 TEST(SymptomTest, ASafetyViolationTakesPrecedenceOverItsConsequences) {
   RunReport report = Report();
   EXPECT_FALSE(SymptomOf(report).has_value());
-  report.violations = {{"convergence", Seconds(5), "views differ"},
-                       {"vote_once", Seconds(9), "node 1 voted twice"}};
+  report.violations = {{Invariant::kConvergence, Instant{} + Seconds(5), 0, "views differ"},
+                       {Invariant::kVoteOnce, Instant{} + Seconds(9), 0, "node 1 voted twice"}};
   EXPECT_EQ(SymptomOf(report)->rule, "vote_once");
 }
 
 TEST(SymptomTest, OnlyWhatIsExpectedCounts) {
   RunReport report = Report();
-  report.violations = {{"quorum_win", Seconds(5), "node 1 won alone"}};
+  report.violations = {{Invariant::kQuorumWin, Instant{} + Seconds(5), 0, "node 1 won alone"}};
   EXPECT_FALSE(SymptomOf(report).has_value());
   report.scenario.expect.front().name = "all";
   EXPECT_EQ(SymptomOf(report)->rule, "quorum_win");
-  report.violations = {{"false_fail", Seconds(5), "node 1 set FAIL on node 2"}};
+  report.violations = {
+      {Invariant::kFalseFail, Instant{} + Seconds(5), 0, "node 1 set FAIL on node 2"}};
   EXPECT_FALSE(SymptomOf(report).has_value()) << "no promise of the protocol";
 }
 

@@ -156,7 +156,7 @@ TEST(BrokenLinksTest, CheckerCountsLinkDowntimeFromBeforeTheRun) {
   for (const char* age : {"link_down_for: 5m", "never_synced: true"}) {
     const FinishedRun run(
         BrokenLink(age, kPrimaryIsAway, "{base: valkey-9.1, bugs: data-age-ignored}"));
-    EXPECT_EQ(run.report.violations.at(0).invariant, "fit_replica") << age;
+    EXPECT_EQ(run.report.violations.at(0).name(), "fit_replica") << age;
   }
 }
 

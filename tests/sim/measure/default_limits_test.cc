@@ -11,6 +11,7 @@
 #include <vector>
 
 #include "core/base/rng.h"
+#include "sim/check/common/evaluate.h"
 #include "sim/measure/outcome.h"
 #include "sim/measure/phase_facts.h"
 #include "sim/scenario/expect/expectations.h"

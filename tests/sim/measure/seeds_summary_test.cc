@@ -43,7 +43,8 @@ TEST(SeedsSummaryTest, KeepsTheFirstReportOfEachFinding) {
   SeedsSummary summary;
   for (uint64_t seed = 1; seed <= 100; ++seed) {
     RunReport run = Seed(seed, seed <= 50);
-    if (seed == 70 || seed == 80) run.violations = {{"vote_once", Seconds(61), "twice"}};
+    if (seed == 70 || seed == 80)
+      run.violations = {{Invariant::kVoteOnce, Instant{} + Seconds(61), 0, "twice"}};
     if (seed == 90) run.incidents[0].ok = {};
     summary.Add(std::move(run));
   }

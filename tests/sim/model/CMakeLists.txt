@@ -30,7 +30,7 @@ gossamer_test(sim_world_test
     triggers_test.cc
     world_faults_test.cc
     world_fixture.h
-  DEPS gossamer::sim_model gossamer::sim_fuzz
+  DEPS gossamer::sim_check gossamer::sim_fuzz
   LABELS unit)
 
 # A program of its own, because it replaces operator new, as the sanitizers do.

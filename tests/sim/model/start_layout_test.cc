@@ -7,6 +7,7 @@
 #include "core/cluster/settings/rules.h"
 #include "sim/scenario/layout/layout.h"
 #include "sim/scenario/types/client_library.h"
+#include "tests/sim/check/evidence/examined_world.h"
 #include "tests/sim/model/world_fixture.h"
 
 namespace gossamer::sim {
@@ -49,7 +50,7 @@ Scenario Pasted(const std::string& text, std::string_view rules) {
 // Runs it and expects that the cluster serves every request from time zero on.
 void ExpectCalm(const Scenario& scenario, size_t live) {
   Watcher seen;
-  World world(scenario, {}, {&seen});
+  ExaminedWorld world(scenario, {}, {&seen});
   EXPECT_EQ(NodesOk(world), live) << scenario.rules;
   EXPECT_EQ(world.Run().clients->failed(), 0u) << scenario.rules;
   for (const EventType type : {EventType::kStateChanged, EventType::kPfailSet, EventType::kFailSet,

@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "sim/scenario/types/client_library.h"
+#include "tests/sim/check/evidence/examined_world.h"
 #include "tests/sim/model/world_fixture.h"
 
 namespace gossamer::sim {
@@ -26,7 +27,7 @@ Scenario Used(const std::string& library = "none") {
 ClientResult ResultOf(const Scenario& scenario, uint64_t seed = 1) {
   RunOptions options;
   options.seed = seed;
-  World world(scenario, options, {});
+  ExaminedWorld world(scenario, options, {});
   const RunResult result = world.Run();
   EXPECT_TRUE(result.clients->broken_promises.empty())
       << result.clients->broken_promises.front().text;
@@ -48,7 +49,7 @@ TEST(WorldClients, AHealthyClusterServesEveryRequest) {
 
 TEST(WorldClients, NoClientResultWithoutAWorkload) {
   const Scenario scenario = SixNodes();
-  World world(scenario, {}, {});
+  ExaminedWorld world(scenario, {}, {});
   EXPECT_EQ(world.Run().clients, nullptr);
 }
 
@@ -245,7 +246,7 @@ TEST(WorldClients, TheDigestHasWhatClientsSaw) {
   const auto digest = [](const Scenario& scenario, Transport transport) {
     RunOptions options;
     options.transport = transport;
-    World world(scenario, options, {});
+    ExaminedWorld world(scenario, options, {});
     return world.Run().digest;
   };
   Scenario scenario = Used();

@@ -15,6 +15,7 @@
 #include "sim/model/world.h"
 #include "sim/node/machines.h"
 #include "sim/node/resp_client.h"
+#include "tests/sim/check/evidence/examined_world.h"
 #include "tests/sim/model/world_fixture.h"
 
 namespace gossamer::sim {
@@ -53,7 +54,7 @@ class NodeRig final : public Observer {
   void At(Duration at, std::function<void()> task) { tasks_.emplace_back(at, std::move(task)); }
 
   ClientResult Run() {
-    World world(scenario, {}, {this, &seen});
+    ExaminedWorld world(scenario, {}, {this, &seen});
     world_ = &world;
     for (auto& [at, task] : tasks_) machines().scheduler().At(Instant{} + at, std::move(task));
     ClientResult result = *world.Run().clients;

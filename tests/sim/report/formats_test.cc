@@ -40,7 +40,7 @@ RunReport HostileReport() {
   report.scenario.expect[0].place = {12, 5};
   report.expectations[0] = {0, Verdict::kFail, kHostile};
   report.incidents[0].text = kHostile;
-  report.violations = {{kHostile, Millis(1500), kHostile}};
+  report.violations = {{Invariant::kVoteOnce, Instant{} + Millis(1500), 0, kHostile}};
   report.violation_count = 1;
   DecideVerdict(true, &report);
   return report;

@@ -273,7 +273,7 @@ TEST(HtmlReportTest, HoldsHostileNamesAndRunsWithoutIncidents) {
   report.scenario.name = report.scenario.about = report.scenario.file = hostile;
   report.scenario.expect[0].text = report.incidents[0].text = hostile;
   report.expectations[0] = {0, Verdict::kFail, hostile};
-  report.violations = {{hostile, Millis(1), hostile}};
+  report.violations = {{Invariant::kVoteOnce, Instant{} + Millis(1), 0, hostile}};
   report.violation_count = 1;
   report.steps = {{AtMillis(60000), "kill", hostile, {NodeIndex{1}}, {hostile}}};
   DecideVerdict(true, &report);

@@ -273,7 +273,7 @@ TEST(PaintTest, ColoursAddNothingButColours) {
   RunReport report = HappyReport();
   report.steps = {{AtMillis(70000), "restart", "restart node 0", {NodeIndex{0}}, {"node 0: no"}}};
   report.expectations[0].verdict = Verdict::kFail;
-  report.violations = {{"vote_once", Seconds(61), "node 3 voted twice"}};
+  report.violations = {{Invariant::kVoteOnce, Instant{} + Seconds(61), 0, "node 3 voted twice"}};
   report.violation_count = 1;
   DecideVerdict(true, &report);
   const std::string painted = TextReport(report, Paint(true));

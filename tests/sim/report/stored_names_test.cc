@@ -25,6 +25,7 @@
 #include "sim/measure/run_report.h"
 #include "sim/report/common/output_filter.h"
 #include "sim/report/html/html_plots.h"
+#include "sim/scenario/expect/invariants.h"
 
 namespace gossamer::sim {
 namespace {
@@ -134,6 +135,19 @@ TEST(StoredNamesTest, Campaigns) {
       "snapshot-pauses-writes eviction-during-snapshot departed-keys-dropped "
       "import-ended-by-demotion withdrawn-import-reopened export-timed-out-after-grant "
       "export-outbids-claim dual-channel-sync");
+}
+
+TEST(StoredNamesTest, Invariants) {
+  ExpectNames<Invariant, '_'>(
+      "vote_once quorum_win epoch_owner durable_vote epochs_monotonic replication_tree "
+      "one_owner one_writer minority_stops saved_state bounded_tables quorum_fail failover_ends "
+      "fit_replica lost_writes kept_writes linearizable exclusive_writes confirmed_writes "
+      "replica_data restored_data sync_status complete_scan bounded_memory no_lost_write "
+      "sync_progress forgotten_stay shard_settles internal_state needed_eviction owned_keys "
+      "sync_rules durable_claim fresh_views needed_changes one_primary convergence progress "
+      "promptness false_fail no_crash no_hang slot_maps replica_progress operation_progress "
+      "disk_waits valid_replies no_alarm consistent_info one_leader group_settles "
+      "operations_finish");
 }
 
 }  // namespace

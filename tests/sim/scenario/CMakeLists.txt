@@ -1,7 +1,6 @@
 gossamer_test(scenario_test
   SOURCES
     diagnostics_test.cc
-    expectations_test.cc
     fault_table_test.cc
     file_text_test.cc
     layout_test.cc

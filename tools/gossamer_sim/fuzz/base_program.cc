@@ -30,9 +30,8 @@ class ReplayListener : public RunListener {
       for (const std::string& shown : programs->observations) one.observations.erase(shown);
       if (runs_[index].second) one.base_observations = programs->observations;
     }
-    for (const sim::InvariantCases& checker : outcome->report->invariants) {
-      if (runs_[index].second && checker.cases.judged > 0)
-        one.judging_checkers.push_back(checker.name);
+    for (const sim::InvariantVerdict& checker : outcome->report->invariants) {
+      if (runs_[index].second && checker.judged > 0) one.judging_checkers.push_back(checker.name());
     }
     for (const sim::Symptom& shown : sim::SymptomsOf(*outcome->report)) {
       const auto same = std::ranges::find(one.symptoms, shown.Kind(), &sim::Symptom::Kind);

@@ -40,7 +40,7 @@ std::string StoryUpTo(const sim::RunReport& report, const sim::Symptom& symptom)
   std::vector<sim::StoryEntry> story = sim::StoryOf(report, sim::OutcomeOf(report));
   const auto violation = std::ranges::find(report.violations, symptom.text, &sim::Violation::text);
   if (violation != report.violations.end()) {
-    const Instant end = Instant{} + violation->at + Millis(1);
+    const Instant end = violation->at + Millis(1);
     std::erase_if(story, [end](const sim::StoryEntry& entry) { return entry.at > end; });
   }
   if (std::ssize(story) > kMostLines) {

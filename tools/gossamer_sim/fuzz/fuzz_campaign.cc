@@ -278,9 +278,9 @@ void FuzzCampaign::Take(Trial* trial, size_t jobs) {
   one.points = coverage.points();
   one.rare_paths = coverage.rare_paths();
   one.counted_runs = 1;
-  for (const sim::InvariantCases& checker : report.invariants) {
-    const uint64_t cases = std::max(checker.cases.judged, checker.violations);
-    if (cases > 0) one.judged[checker.name] = cases;
+  for (const sim::InvariantVerdict& checker : report.invariants) {
+    const uint64_t cases = std::max(checker.judged, checker.violation_count());
+    if (cases > 0) one.judged[checker.name()] = cases;
   }
   if (report.result.clients && report.result.clients->coverage) {
     const sim::WriteCoverage& writes = *report.result.clients->coverage;

@@ -11,7 +11,7 @@
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_format.h"
 #include "sim/measure/outcome_text.h"
-#include "sim/scenario/expect/expectations.h"
+#include "sim/scenario/expect/invariants.h"
 #include "sim/text/escape.h"
 #include "sim/text/text_format.h"
 #include "tools/gossamer_sim/cli/command_files.h"
@@ -55,14 +55,14 @@ void PrintIdleCheckers(const FuzzPlan& plan, const FuzzBlock& found) {
   const bool binary = !plan.programs.empty();
   std::vector<std::string> idle;
   std::vector<std::string> unable;
-  for (const sim::NameInfo& info : sim::InvariantNames()) {
-    const std::string name(info.name);
-    // false_fail only counts events, and has no cases.
-    if (name == "all" || name == "false_fail" || found.judged.contains(name)) continue;
-    if (!binary && sim::NeedsPrograms(name)) continue;
-    if (plan.wishes.topology.empty() ? sim::NeedsGroup(name) : !sim::JudgesGroups(name)) continue;
-    if (name == "operations_finish" && plan.base.empty()) continue;
-    (binary && !sim::JudgesPrograms(name) ? unable : idle).push_back(name);
+  for (const sim::InvariantInfo& info : sim::Invariants()) {
+    const std::string name = sim::InvariantName(info.id);
+    // An invariant of quality only counts events, and has no cases.
+    if (info.kind == sim::InvariantKind::kQuality || found.judged.contains(name)) continue;
+    if (!binary && !info.on_model()) continue;
+    if (!(plan.wishes.topology.empty() ? info.on_clusters() : info.on_groups())) continue;
+    if (info.id == sim::Invariant::kOperationsFinish && plan.base.empty()) continue;
+    (binary && !info.on_binaries() ? unable : idle).push_back(name);
   }
   const std::string head =
       "Checkers that judged nothing in " + sim::Plural(found.counted_runs, "run") + ":";

@@ -11,7 +11,7 @@
 #include "absl/strings/str_cat.h"
 #include "core/base/integer_text.h"
 #include "core/base/utf8.h"
-#include "sim/scenario/expect/expectations.h"
+#include "sim/scenario/expect/invariants.h"
 #include "sim/text/text_format.h"
 
 namespace gossamer::tool {
@@ -103,7 +103,10 @@ std::string BlindCheckersText(const FuzzBlock& found) {
   const uint64_t enough = std::min<uint64_t>(found.runs, 2);
   std::vector<std::string> names;
   for (const auto& [name, runs] : found.judged_on_base) {
-    if (runs >= enough && sim::IsInAll(name) && !found.judged.contains(name)) names.push_back(name);
+    const std::optional<sim::Invariant> invariant = sim::InvariantNamed(name);
+    if (runs >= enough && (!invariant || sim::InfoOf(*invariant).in_all()) &&
+        !found.judged.contains(name))
+      names.push_back(name);
   }
   if (names.empty()) return {};
   return "\n" +

@@ -7,7 +7,7 @@
 #include <vector>
 
 #include "sim/fuzz/shrink.h"
-#include "sim/scenario/expect/expectations.h"
+#include "sim/scenario/expect/invariants.h"
 #include "tools/gossamer_sim/fuzz/search_request.h"
 #include "tools/gossamer_sim/run/run_pool.h"
 
@@ -32,8 +32,8 @@ bool MeetsExpectations(const RunOutcome& outcome) {
 std::map<std::string, std::string> FailuresOf(const sim::RunReport& report) {
   std::map<std::string, std::string> failures;
   for (const sim::Violation& violation : report.violations) {
-    if (sim::JudgesPrograms(violation.invariant))
-      failures.emplace(violation.invariant, violation.text);
+    if (sim::InfoOf(violation.invariant).on_binaries())
+      failures.emplace(violation.name(), violation.text);
   }
   for (const sim::ExpectationResult& result : report.expectations) {
     const sim::Expectation& expected = report.scenario.expect[result.index];

@@ -75,18 +75,19 @@ bool HasAnswered(const sim::app::HttpLog& http) {
 
 }  // namespace
 
-ApplicationCopy::ApplicationCopy(const sim::ApplicationWorld& world, const ClusterNames& names,
-                                 Resolver resolve, uint32_t copy)
+ApplicationCopy::ApplicationCopy(const sim::ApplicationWorld& world, sim::app::ApplicationLog* log,
+                                 const ClusterNames& names, Resolver resolve, uint32_t copy)
     : world_(world),
       names_(names),
       resolve_(std::move(resolve)),
       copy_(copy),
-      log_(world.log->copies[copy]),
+      shared_log_(*log),
+      log_(log->copies[copy]),
       wire_{.recording = {.log = &log_},
             .scheduler = &world.streams->scheduler(),
-            .copies = world.log->copies.size(),
+            .copies = log->copies.size(),
             .abort = std::bind_front(&ApplicationCopy::Abort, this)},
-      output_(&world.log->matches, &log_),
+      output_(&log->matches, &log_),
       machine_(OptionsOf(world, copy), this) {
   if (world.scenario->workload->clients > 0)
     wire_.recording.on_write = std::bind_front(&ApplicationCopy::OnWrite, this);
@@ -258,7 +259,7 @@ void ApplicationCopy::OnUnknownName(uint32_t /*machine*/, std::string_view name)
 void ApplicationCopy::OnOtherService(const std::string& what, const std::string& explanation) {
   // A program may try any number of addresses.
   constexpr size_t kMostListed = 30;
-  if (world_.log->ignored_calls.size() < kMostListed) world_.log->ignored_calls.insert(what);
+  if (shared_log_.ignored_calls.size() < kMostListed) shared_log_.ignored_calls.insert(what);
   needs_.OnService(
       absl::StrCat(explanation,
                    "; other services are not simulated, and the nodes are in $NODES and at ",
@@ -283,7 +284,7 @@ void ApplicationCopy::OnCall(uint32_t /*machine*/, const CallRecord& call) {
 }
 
 void ApplicationCopy::OnIgnoredCall(uint32_t /*machine*/, std::string_view what) {
-  world_.log->ignored_calls.insert(EscapeBytes(what));
+  shared_log_.ignored_calls.insert(EscapeBytes(what));
 }
 
 void ApplicationCopy::OnFileWrite(uint32_t /*machine*/, const std::string& path,

@@ -31,8 +31,8 @@ class ApplicationCopy final : private Environment {
       std::function<absl::StatusOr<Executable>(const std::vector<std::string>& variables)>;
 
   // `world` and `names` outlive it, and the world's log has an entry for this copy.
-  ApplicationCopy(const sim::ApplicationWorld& world, const ClusterNames& names, Resolver resolve,
-                  uint32_t copy);
+  ApplicationCopy(const sim::ApplicationWorld& world, sim::app::ApplicationLog* log,
+                  const ClusterNames& names, Resolver resolve, uint32_t copy);
   ~ApplicationCopy() override;
 
   void Start();
@@ -88,6 +88,7 @@ class ApplicationCopy final : private Environment {
   const ClusterNames& names_;
   const Resolver resolve_;
   const uint32_t copy_;
+  sim::app::ApplicationLog& shared_log_;  // of all copies
   sim::app::CopyLog& log_;
   std::optional<sim::app::CopyLog> measured_log_;  // from SIGTERM until Stop
   WireTap::Context wire_;

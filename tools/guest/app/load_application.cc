@@ -28,12 +28,12 @@ class Copies final : public sim::RunningApplication {
  public:
   Copies(sim::ApplicationWorld world, const ApplicationCopy::Resolver& resolve)
       : world_(std::move(world)), names_(world_) {
-    world_.log->copies.resize(static_cast<size_t>(world_.scenario->app->copies));
+    log_->copies.resize(static_cast<size_t>(world_.scenario->app->copies));
     for (const sim::Expectation& expected : world_.scenario->expect) {
-      if (expected.kind == sim::ExpectKind::kOutput) world_.log->matches[expected.name] = {};
+      if (expected.kind == sim::ExpectKind::kOutput) log_->matches[expected.name] = {};
     }
-    for (uint32_t i = 0; i < world_.log->copies.size(); ++i)
-      copies_.emplace_back(world_, names_, resolve, i);
+    for (uint32_t i = 0; i < log_->copies.size(); ++i)
+      copies_.emplace_back(world_, log_.get(), names_, resolve, i);
     StartWhenFormed();
   }
 
@@ -46,6 +46,8 @@ class Copies final : public sim::RunningApplication {
     for (ApplicationCopy& copy : copies_) copy.BeginShutdown();
   }
 
+  std::shared_ptr<const sim::app::ApplicationLog> log() const override { return log_; }
+
   bool IsShuttingDown() const override {
     return std::ranges::any_of(copies_, &ApplicationCopy::is_shutting_down);
   }
@@ -57,7 +59,7 @@ class Copies final : public sim::RunningApplication {
       for (std::string& path : copy.HostFilesRead()) paths.insert(std::move(path));
     }
     const uint64_t hash = HashHostFiles(std::vector(paths.begin(), paths.end()));
-    world_.log->files = {paths.size(), absl::StrCat(absl::Hex(hash, absl::kZeroPad16))};
+    log_->files = {paths.size(), absl::StrCat(absl::Hex(hash, absl::kZeroPad16))};
   }
 
  private:
@@ -80,6 +82,8 @@ class Copies final : public sim::RunningApplication {
   }
 
   const sim::ApplicationWorld world_;
+  const std::shared_ptr<sim::app::ApplicationLog> log_ =
+      std::make_shared<sim::app::ApplicationLog>();
   ClusterNames names_;
   CoreBinding core_;
   std::deque<ApplicationCopy> copies_;

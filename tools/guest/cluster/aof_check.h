@@ -14,7 +14,7 @@
 
 #include "core/base/time.h"
 #include "core/slots/key_slot.h"
-#include "sim/clients/client_result.h"
+#include "sim/check/common/verdict.h"
 #include "tools/guest/cluster/binary.h"
 #include "tools/guest/cluster/compared_data.h"
 #include "tools/guest/linux/machine.h"
@@ -48,11 +48,11 @@ class AofCheck {
   // Does nothing without append-only files. REQUIRES: the machine can be probed.
   // Returns the log of the copy if it has found a violation that no known bug explains.
   std::optional<std::string> Check(Instant at, const Server& server);
-  const sim::HistoryVerdict& verdict() const { return verdict_; }
+  const sim::InvariantVerdict& verdict() const { return verdict_; }
 
  private:
   const ComparedData& data_;
-  sim::HistoryVerdict verdict_;
+  sim::InvariantVerdict verdict_{sim::Invariant::kRestoredData};
   std::map<uint32_t, Omission> omissions_;  // by node
   std::set<uint32_t> failed_;               // nodes with a violation that no known bug explains
 };

@@ -10,7 +10,6 @@
 #include "absl/strings/str_cat.h"
 #include "core/base/utf8.h"
 #include "core/slots/key_slot.h"
-#include "sim/check/data/list_versions.h"
 #include "sim/clients/key_values.h"
 #include "sim/clients/traffic/values.h"
 #include "sim/model/host/simulated_backend.h"
@@ -45,7 +44,7 @@ class GuestClients::Backend final : public sim::ServersBackend {
     if (request.write) {
       sim::WriteHistory& history = owner_.history_.writes;
       history.Run(request.version, 0, node, now());
-      history.SetDepth(request.version, sim::judge::kUnknownDepth);
+      history.SetDepth(request.version, sim::kUnknownDepth);
       history.SetSlot(request.version, KeySlot(sim::KeyText(request.key)));
     }
     owner_.requests_.Send(client, machine, node, request);
@@ -117,8 +116,8 @@ std::vector<ComparedData::Key> GuestClients::ComparedKeys() const {
   return keys;
 }
 
-sim::HistoryVerdict GuestClients::JudgeMessages() const {
-  if (!subscribers_) return {};
+sim::InvariantVerdict GuestClients::JudgeMessages() const {
+  if (!subscribers_) return {sim::Invariant::kValidReplies};
   const auto publishes = [](const sim::TimelineItem& item) {
     return absl::AsciiStrToLower(item.command).find("publish") != std::string::npos;
   };
@@ -146,9 +145,10 @@ sim::ClientSide GuestClients::client_side() {
           .lists = true,
           .compared_keys = compared_.Names(),
           .sample = nullptr,
-          .stop = [this](const sim::HazardLog& /*hazards*/) { return Stop(); },
-          .peek = [](bool /*with_files*/) { return sim::judge::Readings(); },
-          .disconnect = [this] { Disconnect(); }};
+          .stop = [this] { return Stop(); },
+          .peek = [](bool /*with_files*/) { return sim::Readings(); },
+          .disconnect = [this] { Disconnect(); },
+          .add_verdicts = [this](sim::Verdicts* verdicts) { verdicts->Add(maps_.verdict()); }};
 }
 
 void GuestClients::Disconnect() {
@@ -160,7 +160,6 @@ void GuestClients::Disconnect() {
 sim::ClientResult GuestClients::Stop() {
   stopped_ = true;
   sim::ClientResult result = clients_.Finish();
-  result.outside.slot_maps = maps_.verdict();
   if (!mixed_) return result;
   mixed_->Stop();
   subscribers_->Stop();

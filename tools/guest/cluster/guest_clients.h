@@ -10,6 +10,7 @@
 #include <string>
 #include <vector>
 
+#include "sim/check/common/verdict.h"
 #include "sim/check/evidence/map_fetcher.h"
 #include "sim/check/evidence/subscribers.h"
 #include "sim/clients/clients.h"
@@ -36,7 +37,7 @@ class GuestClients {
   // Returns the keys whose digests do not depend on a node's clock.
   const ComparedData& compared() const { return compared_; }
   // Judges what the subscribers have received.
-  sim::HistoryVerdict JudgeMessages() const;
+  sim::InvariantVerdict JudgeMessages() const;
   // Returns a line for each command of the mixed clients, with its reply.
   std::string CommandLog() const;
 

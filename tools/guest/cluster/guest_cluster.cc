@@ -156,16 +156,19 @@ sim::ClientSide GuestCluster::client_side() {
     const std::optional<Inspector::Subject> subject = SubjectOf(node);
     return subject ? inspector_->Describe(*subject, key) : "unknown";
   };
-  side.stop = [this, stop = side.stop](const sim::HazardLog& hazards) {
-    sim::ClientResult result = stop(hazards);
+  side.stop = [this, stop = side.stop] {
+    sim::ClientResult result = stop();
     clients_run_ = false;
     for (uint32_t i = 0; i < nodes_.size(); ++i) {
       CheckAof(i);
       // The final read needs nodes that can be probed.
       nodes_[i].machine.SetLongestDelay({});
     }
-    result.outside.restored_data = inspector_->restored_data();
     return result;
+  };
+  side.add_verdicts = [this, add = side.add_verdicts](sim::Verdicts* verdicts) {
+    add(verdicts);
+    verdicts->Add(inspector_->restored_data());
   };
   side.known_divergence = std::bind_front(&MigrationBugs::OfCopies, &migration_bugs_);
   side.known_loss = std::bind_front(&MigrationBugs::OfLosses, &migration_bugs_);
@@ -181,8 +184,8 @@ sim::ClientSide GuestCluster::client_side() {
   return side;
 }
 
-sim::ProgramReport GuestCluster::Finish(Instant end, bool keeps_files) {
-  if (clients_) report_.valid_replies.Add(clients_->JudgeMessages());
+std::shared_ptr<const sim::ProgramReport> GuestCluster::Finish(Instant end, bool keeps_files) {
+  if (clients_) report_.verdicts.Add(clients_->JudgeMessages());
   for (uint32_t i = 0; i < nodes_.size(); ++i) {
     NoteChangedLines(nodes_[i].binary, &nodes_[i].machine, &report_);
     if (keeps_files) KeepFiles(absl::StrCat("node-", i), nodes_[i].machine, &report_);
@@ -190,11 +193,10 @@ sim::ProgramReport GuestCluster::Finish(Instant end, bool keeps_files) {
   if (clients_ && keeps_files && world_.scenario->workload->mixed)
     report_.files["mixed-clients.log"] = clients_->CommandLog();
   if (!keeps_files) report_.files.clear();
-  // Reports have only the times of the measured run.
-  for (auto* verdict : {&report_.valid_replies, &report_.no_alarm, &report_.consistent_info}) {
-    for (auto& violation : verdict->violations) violation.at = std::clamp(violation.at, {}, end);
-  }
-  return report_;
+  using enum sim::Invariant;
+  for (const sim::Invariant invariant : {kValidReplies, kNoAlarm, kConsistentInfo})
+    report_.verdicts[invariant].ClampTo(end);
+  return std::make_shared<const sim::ProgramReport>(report_);
 }
 
 void GuestCluster::WriteBack() {

@@ -14,6 +14,7 @@
 #include <vector>
 
 #include "core/base/utf8.h"
+#include "sim/check/evidence/program_report.h"
 #include "sim/clients/operators.h"
 #include "sim/model/common/kinds.h"
 #include "sim/model/host/guests.h"
@@ -45,7 +46,7 @@ class GuestCluster final : public sim::Guests, private Environment, private Topo
   void Handle(const sim::TimedEvent& event) override;
   void UpdateMirrors() override;
   sim::ClientSide client_side() override;
-  sim::ProgramReport Finish(Instant end, bool keeps_files) override;
+  std::shared_ptr<const sim::ProgramReport> Finish(Instant end, bool keeps_files) override;
 
   void ReportRefusalsTo(std::vector<std::string>* refusals) override { refusals_ = refusals; }
   std::string Command(uint32_t node, std::vector<std::string> arguments) override;

@@ -35,7 +35,7 @@ void Inspector::CheckAnswers(Instant at, const Subject& subject, bool keeps_othe
   };
   const uint32_t node = subject.server.machine.options().node;
   const SelfDescription answers = CheckSelfDescription(ask, keeps_other_keys);
-  sim::HistoryVerdict& verdict = report_.consistent_info;
+  sim::InvariantVerdict& verdict = report_.verdicts[sim::Invariant::kConsistentInfo];
   verdict.judged += answers.compared;
   if (answers.compared == 0) verdict.Count(at, node, "node does not answer");
   for (const std::string& text : answers.contradictions)

@@ -9,6 +9,7 @@
 #include <optional>
 #include <string>
 
+#include "sim/check/common/verdict.h"
 #include "sim/check/evidence/program_report.h"
 #include "sim/model/common/observer.h"
 #include "tools/guest/cluster/aof_check.h"
@@ -34,7 +35,7 @@ class Inspector {
       : data_(*data), report_(*report), aof_check_(data), command_fuzzer_(seed) {}
 
   void CheckAof(Instant at, const Subject& subject);
-  const sim::HistoryVerdict& restored_data() const { return aof_check_.verdict(); }
+  const sim::InvariantVerdict& restored_data() const { return aof_check_.verdict(); }
   // See CheckSelfDescription.
   void CheckAnswers(Instant at, const Subject& subject, bool keeps_other_keys);
   // Returns the crash of a copy that has got random commands.

@@ -121,7 +121,7 @@ void NodeWatch::AcceptStatus(const ProbeResult& probe, bool may_change) {
   probe_due_at_ = now() + (may_change ? kLeastProbeInterval : kProbeInterval);
 }
 
-std::optional<sim::judge::Sample> NodeWatch::Sample(const ComparedData& data) const {
+std::optional<sim::Sample> NodeWatch::Sample(const ComparedData& data) const {
   if (!CanProbe()) return std::nullopt;
   const std::vector<std::string_view> status = {"INFO",  "replication", "persistence", "memory",
                                                 "stats", "sync",        "keyspace"};
@@ -150,7 +150,7 @@ std::optional<sim::judge::Sample> NodeWatch::Sample(const ComparedData& data) co
   const std::string database = InfoField(info, "db0");
   const std::vector<std::string_view> counts = SplitWords(database, "=,");
   const int64_t key_count = counts.size() < 2 ? 0 : ParseInteger(counts[1]).value_or(0);
-  sim::judge::Sample sample{
+  sim::Sample sample{
       .node = node_,
       .is_primary = is("role", "master"),
       .link_up = is("master_link_status", "up"),

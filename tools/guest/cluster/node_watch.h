@@ -53,7 +53,7 @@ class NodeWatch {
   // With a timer due or a thread that is late, a copy would get ahead of the process.
   virtual bool CanProbe() const;
   // Probes its replication state and these data. Returns nothing if it would not answer now.
-  std::optional<sim::judge::Sample> Sample(const ComparedData& data) const;
+  std::optional<sim::Sample> Sample(const ComparedData& data) const;
   // Sends the commands to a copy, after a login. REQUIRES: CanProbe().
   ProbeResult Ask(SlotProbe::Commands commands) const;
 

@@ -114,8 +114,8 @@ class OutputChecks::Tap final : public sim::ReplyTap {
     const bool is_refusal =
         sent_.empty() && last_.name.empty() && error.starts_with("a reply without a command: -");
     if (may_switch || is_refusal || IsParserLimit(error)) {
-      return owner_.report_.valid_replies.Count(owner_.scheduler_.now(), node,
-                                                "reply that the client cannot read");
+      return owner_.report_.verdicts[sim::Invariant::kValidReplies].Count(
+          owner_.scheduler_.now(), node, "reply that the client cannot read");
     }
     Report(node, absl::StrCat("a client got bytes that are no reply to a command; ", error,
                               last_.name.empty() ? "" : ", after the reply to ", last_.name));
@@ -130,7 +130,7 @@ class OutputChecks::Tap final : public sim::ReplyTap {
 
   void Judge(uint32_t node, const Command& command, const resp::Reply& reply) {
     sim::ProgramReport& report = owner_.report_;
-    ++report.valid_replies.judged;
+    ++report.verdicts[sim::Invariant::kValidReplies].judged;
     if (reply.kind == Kind::kError) {
       report.observations.insert("error: " + WithoutNumbers(reply.text));
       return;
@@ -150,8 +150,8 @@ class OutputChecks::Tap final : public sim::ReplyTap {
   // After one wrong reply, the later ones of the connection may belong to other commands.
   void Report(uint32_t node, const std::string& text) {
     if (std::exchange(has_reported_, true)) return;
-    owner_.report_.valid_replies.Report(owner_.scheduler_.now(), node,
-                                        EscapeBytes(absl::StrCat(text, ", on node ", node)));
+    owner_.report_.verdicts[sim::Invariant::kValidReplies].Report(
+        owner_.scheduler_.now(), node, EscapeBytes(absl::StrCat(text, ", on node ", node)));
   }
 
   OutputChecks& owner_;
@@ -177,7 +177,7 @@ void OutputChecks::OnLog(uint32_t node, bool is_warning, std::string_view text,
   if (is_warning) report_.observations.insert("log: " + WithoutNumbers(text));
   const auto* const alarm = std::ranges::find_if(kAlarms, has, &Alarm::part);
   if (!is_warning || alarm == std::end(kAlarms)) {
-    ++report_.no_alarm.judged;
+    ++report_.verdicts[sim::Invariant::kNoAlarm].judged;
     return;
   }
   // The import then fails, and its source keeps the keys.
@@ -189,12 +189,13 @@ void OutputChecks::OnLog(uint32_t node, bool is_warning, std::string_view text,
   if (alarm->input != Input::kBusMessage && damaged_nodes_.contains(node))
     exemption = kDamagedFiles;
   if (refuses_import) exemption = "target refuses writes";
-  report_.no_alarm.Count(scheduler_.now(), node, exemption);
+  report_.verdicts[sim::Invariant::kNoAlarm].Count(scheduler_.now(), node, exemption);
   if (!exemption.empty()) return;
-  report_.no_alarm.Report(scheduler_.now(), node,
-                          absl::StrCat("node ", node, " ", std::string(alarm->meaning), "; ",
-                                       EscapeBytes(text.substr(0, kShownBytes))),
-                          std::string(alarm->is_of_stream ? known_bug : ""));
+  report_.verdicts[sim::Invariant::kNoAlarm].Report(
+      scheduler_.now(), node,
+      absl::StrCat("node ", node, " ", std::string(alarm->meaning), "; ",
+                   EscapeBytes(text.substr(0, kShownBytes))),
+      std::string(alarm->is_of_stream ? known_bug : ""));
 }
 
 }  // namespace gossamer::guest

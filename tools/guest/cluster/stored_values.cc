@@ -15,13 +15,12 @@ constexpr size_t kKeysPerProbe = 200;
 constexpr size_t kCommandsPerKey = 5;
 
 // Returns the replies to the commands for each key, as far as they come.
-std::vector<resp::Reply> Ask(const NodeWatch& node,
-                             std::span<const sim::app::DatabaseKey* const> keys) {
+std::vector<resp::Reply> Ask(const NodeWatch& node, std::span<const sim::DatabaseKey* const> keys) {
   std::vector<std::string> databases;
   databases.reserve(keys.size());
   // The copy has no files in which it could log the deletion of an expired key.
   SlotProbe::Commands commands = {{"CLIENT", "PAUSE", "1000", "WRITE"}};
-  for (const sim::app::DatabaseKey* key : keys) {
+  for (const sim::DatabaseKey* key : keys) {
     commands.insert(commands.end(),
                     {{"SELECT", databases.emplace_back(std::to_string(key->database))},
                      {"ASKING"},
@@ -36,9 +35,9 @@ std::vector<resp::Reply> Ask(const NodeWatch& node,
 
 }  // namespace
 
-std::vector<std::optional<sim::app::StoredValue>> ReadStoredValues(
-    const NodeWatch& node, std::span<const sim::app::DatabaseKey* const> keys) {
-  std::vector<std::optional<sim::app::StoredValue>> values(keys.size());
+std::vector<std::optional<sim::StoredValue>> ReadStoredValues(
+    const NodeWatch& node, std::span<const sim::DatabaseKey* const> keys) {
+  std::vector<std::optional<sim::StoredValue>> values(keys.size());
   for (size_t next = 0; next < keys.size() && node.CanProbe();) {
     const size_t count = std::min(kKeysPerProbe, keys.size() - next);
     std::vector<resp::Reply> replies = Ask(node, keys.subspan(next, count));

@@ -1,4 +1,4 @@
-// ReadStoredValues() is app::ReadKeys for a real server: it asks copies of the process for DUMP.
+// ReadStoredValues() is ReadKeys for a real server: it asks copies of the process for DUMP.
 // Thread safety: that of the Machine.
 #ifndef GOSSAMER_TOOLS_GUEST_CLUSTER_STORED_VALUES_H_
 #define GOSSAMER_TOOLS_GUEST_CLUSTER_STORED_VALUES_H_
@@ -12,8 +12,8 @@
 
 namespace gossamer::guest {
 
-std::vector<std::optional<sim::app::StoredValue>> ReadStoredValues(
-    const NodeWatch& node, std::span<const sim::app::DatabaseKey* const> keys);
+std::vector<std::optional<sim::StoredValue>> ReadStoredValues(
+    const NodeWatch& node, std::span<const sim::DatabaseKey* const> keys);
 
 }  // namespace gossamer::guest
 

@@ -15,6 +15,8 @@
 #include "core/cluster/text/nodes_conf.h"
 #include "sim/scenario/expect/durable_promise.h"
 #include "sim/scenario/expect/expectations.h"
+#include "sim/scenario/expect/invariants.h"
+#include "sim/scenario/expect/run_values.h"
 #include "sim/scenario/generate/scenario_text.h"
 #include "sim/scenario/layout/layout.h"
 #include "sim/scenario/load/load_directives.h"
@@ -27,6 +29,15 @@
 
 namespace gossamer::guest {
 namespace {
+
+bool AppliesToGroups(const sim::Expectation& e) {
+  if (e.kind == sim::ExpectKind::kMetric)
+    return sim::RunValueNamed(e.name.substr(0, e.name.find('.'))).uses.groups;
+  if (e.kind != sim::ExpectKind::kInvariant)
+    return e.kind != sim::ExpectKind::kState || e.name == "served";
+  const std::optional<sim::Invariant> invariant = sim::InvariantNamed(e.name);
+  return !invariant || sim::InfoOf(*invariant).on_groups();
+}
 
 constexpr char kOnlySimulated[] = "it needs simulated nodes";
 constexpr int64_t kMostGuests = 300;
@@ -200,11 +211,7 @@ class Remover {
   bool Keeps(const sim::Expectation& e) {
     place_ = e.place;
     if (e.kind == sim::ExpectKind::kEvent) return !RefuseUnobserved(e.name);
-    const bool is_of_cluster = e.kind == sim::ExpectKind::kMetric ? !sim::MeasuresGroups(e.name)
-                               : e.kind == sim::ExpectKind::kInvariant
-                                   ? !sim::JudgesGroups(e.name)
-                                   : e.kind == sim::ExpectKind::kState && e.name != "served";
-    if (RefuseInGroupIf(is_of_cluster, Quoted(e.name),
+    if (RefuseInGroupIf(!AppliesToGroups(e), Quoted(e.name),
                         "a group has the state served, and metrics such as write-downtime, "
                         "failovers and two-primaries"))
       return false;

@@ -7,39 +7,20 @@
 #include <cstddef>
 #include <cstdint>
 #include <deque>
-#include <functional>
 #include <map>
 #include <optional>
-#include <span>
 #include <string>
 #include <string_view>
 #include <vector>
 
 #include "core/base/time.h"
-#include "core/keyspace/entry.h"
 #include "core/slots/key_slot.h"
 #include "core/slots/slot_set.h"
 #include "sim/check/app/wire/reply_scanner.h"
 #include "sim/check/data/application_writes.h"
+#include "sim/clients/stored_value.h"
 
 namespace gossamer::sim::app {
-
-struct DatabaseKey {
-  auto operator<=>(const DatabaseKey&) const = default;
-
-  uint32_t database = 0;
-  std::string name;
-};
-
-struct StoredValue {
-  std::string payload;  // as DUMP returns it; empty if the key does not exist
-  Expiry expiry = {};
-};
-
-// Reads keys on a running primary without changing it, as a client would after ASKING. There is a
-// result for each key, which is empty if the node would not give it.
-using ReadKeys = std::function<std::vector<std::optional<StoredValue>>(
-    uint32_t node, std::span<const DatabaseKey* const> keys)>;
 
 // A tenure is a node between two of its starts or role changes. Only from one tenure to the next
 // can a key lose writes.

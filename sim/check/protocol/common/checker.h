@@ -17,58 +17,38 @@
 #include <vector>
 
 #include "core/base/time.h"
+#include "sim/check/common/verdict.h"
 #include "sim/check/protocol/common/cluster_probe.h"
 #include "sim/model/common/observer.h"
 
 namespace gossamer::sim {
 
-// A Breach of a rule has an invalid `node` where it concerns no node in particular.
-struct Breach {
-  Instant at;
-  NodeIndex node;
-  std::string text;
-  std::string known_bug = {};  // see Checker::Report
-};
-
-// How often an invariant was checked, and how often it did not apply.
-struct CaseCounts {
-  uint64_t exempt() const;
-
-  uint64_t judged = 0;  // with or without a violation
-  Exemptions exemptions;
-  ExemptionCauses causes = {};  // one for each reason
-};
-
 class Checker : public Observer {
  public:
-  // A rule of safety is never broken, whatever fails. One of liveness is true after all faults are
-  // over and time has passed. One of quality is not promised by the protocol; its breaches are
-  // counted, and the scenario's expectations judge them.
-  enum class Kind : uint8_t { kSafety, kLiveness, kQuality };
+  explicit Checker(Invariant invariant) : own_{invariant} {}
+  Checker(const Checker&) = delete;
+  Checker& operator=(const Checker&) = delete;
 
-  // A rule can be broken millions of times by one mistake; this many breaches are kept in words,
-  // and as many of known bugs.
-  static constexpr size_t kKept = 20;
+  // Has it exempt cases for these hazards, and record into *verdicts unless that is null. Both
+  // outlive their use. On its own, a checker knows no hazards and keeps its verdict to itself.
+  void Join(const HazardLog* hazards, Verdicts* verdicts) {
+    hazards_ = hazards;
+    if (verdicts != nullptr) verdict_ = &(*verdicts)[own_.invariant];
+  }
 
-  virtual std::string_view name() const = 0;
-  // Returns the rule in one line.
-  virtual std::string_view rule() const = 0;
-  virtual Kind kind() const { return Kind::kSafety; }
-
-  // These return the first kKept breaches, by time, and the number of all of them.
-  const std::vector<Breach>& violations() const { return violations_; }
-  uint64_t violation_count() const { return count_; }
-  const CaseCounts& cases() const { return cases_; }
+  const InvariantVerdict& verdict() const { return *verdict_; }
+  const std::vector<Violation>& violations() const { return verdict_->violations; }
+  uint64_t violation_count() const { return verdict_->violation_count(); }
 
   // Takes the cluster to watch. OnStart does it; tests call it with a probe of their own.
   void Attach(std::shared_ptr<const ClusterProbe> probe) {
     probe_ = std::move(probe);
     Begin();
   }
-  void OnStart(const World& world) final { Attach(ProbeOf(world)); }
+  void OnStart(const World& world) final;
   bool WatchesLinks() const override { return false; }
-  bool NeedsModel() const override;
-  bool NeedsCluster() const override;
+  bool NeedsModel() const override { return !InfoOf(own_.invariant).on_binaries(); }
+  bool NeedsCluster() const override { return !InfoOf(own_.invariant).on_groups(); }
 
  protected:
   // Is the first call after Attach.
@@ -79,7 +59,7 @@ class Checker : public Observer {
   bool ExpectedByName() const;
 
   // Each of these four counts one case. The first two judge it: the rule holds, or is violated.
-  void Pass() { ++cases_.judged; }
+  void Pass() { ++verdict_->judged; }
   // `known_bug` names the entry of tools/manual/evidence/bugs.md whose cause is present, if any. It
   // is ignored if the node runs Gossamer, which has none of them, or a version without that bug.
   void Report(Instant at, NodeIndex node, std::string text, std::string_view known_bug = {});
@@ -92,10 +72,8 @@ class Checker : public Observer {
                     std::string_view known_bug = {});
 
   // Takes back a Pass, so that a case that is watched over time can be counted again.
-  void RetractPass() { --cases_.judged; }
+  void RetractPass() { --verdict_->judged; }
 
-  // Takes the cases and violations of a check on a client history.
-  void Adopt(const HistoryVerdict& verdict);
   // Returns an exemption if the node is not under test in a mixed cluster, or else an empty string.
   std::string_view OtherRules(NodeIndex node) const;
   // Returns that known bug if a step back of its clock can keep the node from suspecting a peer.
@@ -103,9 +81,9 @@ class Checker : public Observer {
 
  private:
   std::shared_ptr<const ClusterProbe> probe_;
-  std::vector<Breach> violations_;
-  uint64_t count_ = 0;
-  CaseCounts cases_;
+  const HazardLog* hazards_ = nullptr;
+  InvariantVerdict own_;
+  InvariantVerdict* verdict_ = &own_;
 };
 
 }  // namespace gossamer::sim

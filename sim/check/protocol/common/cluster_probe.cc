@@ -4,6 +4,7 @@
 #include "absl/strings/str_format.h"
 #include "core/cluster/cluster_node.h"
 #include "sim/check/data/hazard_log.h"
+#include "sim/check/evidence/examination.h"
 #include "sim/model/host/data_size.h"
 #include "sim/model/world.h"
 
@@ -12,7 +13,7 @@ namespace {
 
 class WorldProbe : public ClusterProbe {
  public:
-  explicit WorldProbe(const World& world) : world_(world) {}
+  WorldProbe(const World& world, const HazardLog* hazards) : world_(world), hazards_(hazards) {}
 
   size_t node_count() const override { return world_.node_count(); }
   bool live(NodeIndex node) const override { return world_.live(node); }
@@ -110,9 +111,6 @@ class WorldProbe : public ClusterProbe {
   NodeKey slot_owner(NodeIndex node, Slot slot) const override {
     return world_.node(node)->state().slots.owner(slot);
   }
-  const DataVerdict* data_verdict(DataRule rule) const override {
-    return world_.data_verdict(rule);
-  }
   bool has_other_rules(NodeIndex node) const override {
     return node != NodeIndex{} && world_.HasOtherRules(node);
   }
@@ -120,10 +118,16 @@ class WorldProbe : public ClusterProbe {
   bool may_show_bug(NodeIndex node, std::string_view bug) const override {
     return world_.MayShowBug(node, bug);
   }
-  const HazardLog& hazards() const override { return world_.hazards(); }
+  std::string_view bug_if_possible(NodeIndex node, std::string_view bug) const override {
+    return BugIfPossible(world_, node, bug);
+  }
+  const HazardLog& hazards() const override {
+    return hazards_ != nullptr ? *hazards_ : ClusterProbe::hazards();
+  }
 
  private:
   const World& world_;
+  const HazardLog* const hazards_;
   const ClusterOptions defaults_;
 };
 
@@ -140,8 +144,8 @@ SlotRefusals ClusterProbe::refusals(NodeIndex node) const {
   return {{SlotSet::All(), obstacle}};
 }
 
-std::unique_ptr<ClusterProbe> ProbeOf(const World& world) {
-  return std::make_unique<WorldProbe>(world);
+std::unique_ptr<ClusterProbe> ProbeOf(const World& world, const HazardLog* hazards) {
+  return std::make_unique<WorldProbe>(world, hazards);
 }
 
 std::string NodeText(NodeIndex node) {

@@ -30,8 +30,6 @@ namespace gossamer::sim {
 
 class HazardLog;
 struct NodeInfo;
-struct DataVerdict;
-enum class DataRule : uint8_t;
 
 // OwnEpochs are a node's own opinion about epochs and its role.
 struct OwnEpochs {
@@ -106,10 +104,8 @@ class ClusterProbe {
   virtual NodeKey slot_owner(NodeIndex node, Slot slot) const = 0;
   // Returns null for a probe that has only tables.
   virtual const Scenario* scenario() const { return nullptr; }
-  // See World::data_verdict.
-  virtual const DataVerdict* data_verdict(DataRule /*rule*/) const { return nullptr; }
 
-  // These two also apply while no process runs. See World::HasOtherRules and World::hazards.
+  // These two also apply while no process runs. See World::HasOtherRules.
   virtual bool has_other_rules(NodeIndex /*node*/) const { return false; }
   virtual const HazardLog& hazards() const;
   // Returns the node's own slots in its nodes.conf, or null if that was never saved.
@@ -123,13 +119,17 @@ class ClusterProbe {
   virtual SlotRefusals refusals(NodeIndex node) const;
   // See World::MayShowBug.
   virtual bool may_show_bug(NodeIndex /*node*/, std::string_view /*bug*/) const { return true; }
+  // See BugIfPossible.
+  virtual std::string_view bug_if_possible(NodeIndex /*node*/, std::string_view bug) const {
+    return bug;
+  }
 
  private:
   mutable ClusterOptions default_options_;  // for probes that do not override options()
 };
 
-// Returns a probe of `world`, which must outlive it.
-std::unique_ptr<ClusterProbe> ProbeOf(const World& world);
+// Returns a probe of `world`. The arguments must outlive it; without `hazards` it knows none.
+std::unique_ptr<ClusterProbe> ProbeOf(const World& world, const HazardLog* hazards = nullptr);
 
 // Returns "node 17", or "an unknown node" for an invalid index.
 std::string NodeText(NodeIndex node);

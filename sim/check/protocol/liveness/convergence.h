@@ -23,7 +23,6 @@
 
 #include <cstdint>
 #include <string>
-#include <string_view>
 #include <vector>
 
 #include "core/slots/slot_set.h"
@@ -41,11 +40,7 @@ class Convergence : public Checker {
     std::string difference;
   };
 
-  std::string_view name() const override { return "convergence"; }
-  std::string_view rule() const override {
-    return "after heal and quiet, live nodes agree on slots, roles and epochs";
-  }
-  Kind kind() const override { return Kind::kLiveness; }
+  Convergence() : Checker(Invariant::kConvergence) {}
 
   void OnEvent(Instant at, NodeIndex node, const Event& event) override;
   void OnIncident(Instant at, const Incident& incident) override;

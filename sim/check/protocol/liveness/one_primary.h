@@ -8,7 +8,6 @@
 #ifndef GOSSAMER_SIM_CHECK_PROTOCOL_LIVENESS_ONE_PRIMARY_H_
 #define GOSSAMER_SIM_CHECK_PROTOCOL_LIVENESS_ONE_PRIMARY_H_
 
-#include <string_view>
 #include <vector>
 
 #include "core/base/time.h"
@@ -19,11 +18,8 @@ namespace gossamer::sim {
 
 class OnePrimary : public Checker {
  public:
-  std::string_view name() const override { return "one_primary"; }
-  std::string_view rule() const override {
-    return "after heal and quiet, no shard has two primaries";
-  }
-  Kind kind() const override { return Kind::kLiveness; }
+  OnePrimary() : Checker(Invariant::kOnePrimary) {}
+
   void OnIncident(Instant at, const Incident& incident) override;
   void OnIncidentEnd(Instant at, const Incident& incident) override;
   void OnProgress(Instant at, const Incident& /*incident*/) override { disturbed_ = at; }

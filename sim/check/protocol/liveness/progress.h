@@ -27,11 +27,7 @@ inline Duration ProgressBound(Duration node_timeout, int64_t queued_shards) {
 
 class ServiceProgress : public Checker {
  public:
-  std::string_view name() const override { return "progress"; }
-  std::string_view rule() const override {
-    return "a connected majority of sound primaries serves, whatever other faults persist";
-  }
-  Kind kind() const override { return Kind::kLiveness; }
+  ServiceProgress() : Checker(Invariant::kProgress) {}
 
   void OnEvent(Instant at, NodeIndex node, const Event& event) override;
   void OnIncident(Instant at, const Incident& incident) override;

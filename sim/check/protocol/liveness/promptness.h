@@ -26,7 +26,6 @@
 #include <optional>
 #include <span>
 #include <string>
-#include <string_view>
 #include <vector>
 
 #include "core/base/time.h"
@@ -37,11 +36,7 @@ namespace gossamer::sim {
 
 class Promptness : public Checker {
  public:
-  std::string_view name() const override { return "promptness"; }
-  std::string_view rule() const override {
-    return "a calm cluster handles a single failure or planned failover in time";
-  }
-  Kind kind() const override { return Kind::kLiveness; }
+  Promptness() : Checker(Invariant::kPromptness) {}
 
   void OnEvent(Instant at, NodeIndex node, const Event& event) override;
   void OnIncident(Instant at, const Incident& incident) override;

@@ -7,7 +7,6 @@
 #define GOSSAMER_SIM_CHECK_PROTOCOL_LIVENESS_SYNC_PROGRESS_H_
 
 #include <string>
-#include <string_view>
 #include <vector>
 
 #include "core/base/time.h"
@@ -21,11 +20,8 @@ inline Duration SyncProgressBound(Duration node_timeout) { return node_timeout *
 
 class SyncProgress : public Checker {
  public:
-  std::string_view name() const override { return "sync_progress"; }
-  std::string_view rule() const override {
-    return "a shard whose complete copy reaches a majority of its committee accepts writes";
-  }
-  Kind kind() const override { return Kind::kLiveness; }
+  SyncProgress() : Checker(Invariant::kSyncProgress) {}
+
   void OnIncident(Instant at, const Incident& incident) override;
   void OnIncidentEnd(Instant at, const Incident& incident) override;
   void OnProcess(Instant at, NodeIndex /*node*/, ProcessChange /*change*/) override {

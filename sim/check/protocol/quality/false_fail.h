@@ -7,8 +7,6 @@
 #ifndef GOSSAMER_SIM_CHECK_PROTOCOL_QUALITY_FALSE_FAIL_H_
 #define GOSSAMER_SIM_CHECK_PROTOCOL_QUALITY_FALSE_FAIL_H_
 
-#include <string_view>
-
 #include "sim/check/protocol/common/checker.h"
 #include "sim/check/protocol/common/reach.h"
 
@@ -16,11 +14,7 @@ namespace gossamer::sim {
 
 class FalseFail : public Checker {
  public:
-  std::string_view name() const override { return "false_fail"; }
-  std::string_view rule() const override {
-    return "FAIL is set on no node that is live and reachable (counted; expectations decide)";
-  }
-  Kind kind() const override { return Kind::kQuality; }
+  FalseFail() : Checker(Invariant::kFalseFail) {}
 
   void OnEvent(Instant at, NodeIndex node, const Event& event) override;
   void OnIncident(Instant at, const Incident& incident) override {

@@ -7,16 +7,14 @@
 #ifndef GOSSAMER_SIM_CHECK_PROTOCOL_SAFETY_BOUNDED_TABLES_H_
 #define GOSSAMER_SIM_CHECK_PROTOCOL_SAFETY_BOUNDED_TABLES_H_
 
-#include <string_view>
-
 #include "sim/check/protocol/common/checker.h"
 
 namespace gossamer::sim {
 
 class BoundedTables : public Checker {
  public:
-  std::string_view name() const override { return "bounded_tables"; }
-  std::string_view rule() const override { return "no node knows many more nodes than there are"; }
+  BoundedTables() : Checker(Invariant::kBoundedTables) {}
+
   void OnSecond(Instant at) override;
 };
 

@@ -6,7 +6,6 @@
 #define GOSSAMER_SIM_CHECK_PROTOCOL_SAFETY_DURABLE_CLAIM_H_
 
 #include <map>
-#include <string_view>
 
 #include "sim/check/protocol/common/checker.h"
 
@@ -14,10 +13,8 @@ namespace gossamer::sim {
 
 class DurableClaim : public Checker {
  public:
-  std::string_view name() const override { return "durable_claim"; }
-  std::string_view rule() const override {
-    return "a primary accepts writes only for slots that its nodes.conf assigns to it";
-  }
+  DurableClaim() : Checker(Invariant::kDurableClaim) {}
+
   void OnEvent(Instant at, NodeIndex node, const Event& event) override;
   void OnSecond(Instant at) override;
 

@@ -16,10 +16,8 @@ namespace gossamer::sim {
 
 class DurableVote : public Checker {
  public:
-  std::string_view name() const override { return "durable_vote"; }
-  std::string_view rule() const override {
-    return "a vote, and a request for votes, is on the sender's disk before it leaves";
-  }
+  DurableVote() : Checker(Invariant::kDurableVote) {}
+
   void OnVoteSent(Instant at, NodeIndex from, NodeIndex to, const Message& message,
                   const DurableEpochs& durable) override;
   void OnServerLog(Instant at, NodeIndex node, bool warning, std::string_view line) override;

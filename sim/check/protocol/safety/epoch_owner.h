@@ -12,7 +12,6 @@
 #include <cstddef>
 #include <cstdint>
 #include <map>
-#include <string_view>
 #include <vector>
 
 #include "sim/check/protocol/common/checker.h"
@@ -22,8 +21,8 @@ namespace gossamer::sim {
 
 class EpochOwner : public Checker {
  public:
-  std::string_view name() const override { return "epoch_owner"; }
-  std::string_view rule() const override { return "an epoch won by election belongs to one node"; }
+  EpochOwner() : Checker(Invariant::kEpochOwner) {}
+
   void OnEvent(Instant at, NodeIndex node, const Event& event) override;
 
  private:

@@ -14,7 +14,6 @@
 #include <map>
 #include <span>
 #include <string>
-#include <string_view>
 #include <vector>
 
 #include "sim/check/protocol/common/checker.h"
@@ -23,11 +22,8 @@ namespace gossamer::sim {
 
 class EpochsMonotonic : public Checker {
  public:
-  std::string_view name() const override { return "epochs_monotonic"; }
-  std::string_view rule() const override {
-    return "currentEpoch, lastVoteEpoch and a primary's configEpoch never fall while the disk is "
-           "kept";
-  }
+  EpochsMonotonic() : Checker(Invariant::kEpochsMonotonic) {}
+
   void OnEvent(Instant at, NodeIndex node, const Event& event) override;
   void OnVoteSent(Instant at, NodeIndex from, NodeIndex to, const Message& message,
                   const DurableEpochs& durable) override;

@@ -7,7 +7,6 @@
 #ifndef GOSSAMER_SIM_CHECK_PROTOCOL_SAFETY_FAILOVER_ENDS_H_
 #define GOSSAMER_SIM_CHECK_PROTOCOL_SAFETY_FAILOVER_ENDS_H_
 
-#include <string_view>
 #include <vector>
 
 #include "core/base/time.h"
@@ -18,10 +17,8 @@ namespace gossamer::sim {
 
 class FailoverEnds : public Checker {
  public:
-  std::string_view name() const override { return "failover_ends"; }
-  std::string_view rule() const override {
-    return "a manual failover succeeds or ends within its timeout";
-  }
+  FailoverEnds() : Checker(Invariant::kFailoverEnds) {}
+
   void OnEvent(Instant at, NodeIndex node, const Event& event) override;
   void OnIncident(Instant at, const Incident& incident) override;
   void OnIncidentEnd(Instant at, const Incident& incident) override;

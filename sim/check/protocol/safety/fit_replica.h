@@ -6,7 +6,6 @@
 #ifndef GOSSAMER_SIM_CHECK_PROTOCOL_SAFETY_FIT_REPLICA_H_
 #define GOSSAMER_SIM_CHECK_PROTOCOL_SAFETY_FIT_REPLICA_H_
 
-#include <string_view>
 #include <vector>
 
 #include "core/base/time.h"
@@ -16,10 +15,8 @@ namespace gossamer::sim {
 
 class FitReplica : public Checker {
  public:
-  std::string_view name() const override { return "fit_replica"; }
-  std::string_view rule() const override {
-    return "no replica stands for election that may not, or whose data are too old";
-  }
+  FitReplica() : Checker(Invariant::kFitReplica) {}
+
   void OnEvent(Instant at, NodeIndex node, const Event& event) override;
   void OnProcess(Instant at, NodeIndex node, ProcessChange change) override;
   void OnRestart(Instant at, NodeIndex node, bool with_disk) override;

@@ -15,10 +15,8 @@ namespace gossamer::sim {
 
 class ForgottenStay : public Checker {
  public:
-  std::string_view name() const override { return "forgotten_stay"; }
-  std::string_view rule() const override {
-    return "gossip does not bring back whom an operator had a node forget";
-  }
+  ForgottenStay() : Checker(Invariant::kForgottenStay) {}
+
   void OnEvent(Instant at, NodeIndex node, const Event& event) override;
   void OnIncident(Instant at, const Incident& incident) override;
   void OnRestart(Instant at, NodeIndex node, bool with_disk) override;

@@ -13,7 +13,6 @@
 #include <map>
 #include <set>
 #include <string>
-#include <string_view>
 
 #include "core/base/time.h"
 #include "sim/check/protocol/common/checker.h"
@@ -22,10 +21,8 @@ namespace gossamer::sim {
 
 class FreshViews : public Checker {
  public:
-  std::string_view name() const override { return "fresh_views"; }
-  std::string_view rule() const override {
-    return "late messages do not undo what a node has learned about a failover";
-  }
+  FreshViews() : Checker(Invariant::kFreshViews) {}
+
   void OnEvent(Instant at, NodeIndex node, const Event& event) override;
   void OnProcess(Instant at, NodeIndex node, ProcessChange change) override;
 

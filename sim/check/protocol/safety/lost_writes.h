@@ -5,7 +5,6 @@
 #ifndef GOSSAMER_SIM_CHECK_PROTOCOL_SAFETY_LOST_WRITES_H_
 #define GOSSAMER_SIM_CHECK_PROTOCOL_SAFETY_LOST_WRITES_H_
 
-#include <string_view>
 #include <vector>
 
 #include "core/base/time.h"
@@ -16,10 +15,8 @@ namespace gossamer::sim {
 
 class LostWritesBound : public Checker {
  public:
-  std::string_view name() const override { return "lost_writes"; }
-  std::string_view rule() const override {
-    return "no acknowledged write is lost that the successor had received";
-  }
+  LostWritesBound() : Checker(Invariant::kLostWrites) {}
+
   void OnIncident(Instant /*at*/, const Incident& incident) override {
     apart_.OnIncident(incident);
   }

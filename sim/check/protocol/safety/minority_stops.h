@@ -20,10 +20,8 @@ namespace gossamer::sim {
 
 class MinorityStops : public Checker {
  public:
-  std::string_view name() const override { return "minority_stops"; }
-  std::string_view rule() const override {
-    return "a primary that reaches no majority says after 2 T that the cluster is down";
-  }
+  MinorityStops() : Checker(Invariant::kMinorityStops) {}
+
   void OnIncident(Instant at, const Incident& incident) override;
   void OnIncidentEnd(Instant at, const Incident& incident) override;
   void OnProcess(Instant at, NodeIndex node, ProcessChange change) override;

@@ -26,10 +26,8 @@ namespace gossamer::sim {
 
 class NeededChanges : public Checker {
  public:
-  std::string_view name() const override { return "needed_changes"; }
-  std::string_view rule() const override {
-    return "slots, shards and members change only after an operator's command or as configured";
-  }
+  NeededChanges() : Checker(Invariant::kNeededChanges) {}
+
   void OnEvent(Instant at, NodeIndex node, const Event& event) override;
   void OnIncident(Instant at, const Incident& incident) override;
   void OnIncidentEnd(Instant /*at*/, const Incident& incident) override {

@@ -8,7 +8,6 @@
 #ifndef GOSSAMER_SIM_CHECK_PROTOCOL_SAFETY_ONE_OWNER_H_
 #define GOSSAMER_SIM_CHECK_PROTOCOL_SAFETY_ONE_OWNER_H_
 
-#include <string_view>
 #include <vector>
 
 #include "core/slots/slot_set.h"
@@ -19,10 +18,8 @@ namespace gossamer::sim {
 
 class OneOwner : public Checker {
  public:
-  std::string_view name() const override { return "one_owner"; }
-  std::string_view rule() const override {
-    return "two primaries that hear each other do not both serve a slot for more than T";
-  }
+  OneOwner() : Checker(Invariant::kOneOwner) {}
+
   void OnEvent(Instant at, NodeIndex node, const Event& event) override;
   void OnIncident(Instant at, const Incident& incident) override;
   void OnIncidentEnd(Instant at, const Incident& incident) override;

@@ -19,17 +19,13 @@ namespace gossamer::sim {
 
 class OneWriter : public Checker {
  public:
-  std::string_view name() const override { return "one_writer"; }
-  std::string_view rule() const override {
-    return "with leases, no successor serves while the old primary may still accept writes";
-  }
+  OneWriter() : Checker(Invariant::kOneWriter) {}
+
   void OnEvent(Instant at, NodeIndex node, const Event& event) override;
   void OnRestart(Instant at, NodeIndex node, bool with_disk) override;
   void OnSecond(Instant at) override;
 
   // Every promotion counts in one of the two.
-  uint64_t judged() const { return cases().judged; }
-  uint64_t excused() const { return cases().exempt(); }
 
  private:
   struct Replacement {

@@ -15,13 +15,8 @@ namespace gossamer::sim {
 
 class ProgramFailures : public Checker {
  public:
-  explicit ProgramFailures(bool hangs) : hangs_(hangs) {}
-
-  std::string_view name() const override { return hangs_ ? "no_hang" : "no_crash"; }
-  std::string_view rule() const override {
-    return hangs_ ? "with --binary, no program loops forever"
-                  : "with --binary, no program crashes, fails an assertion or exits with an error";
-  }
+  explicit ProgramFailures(bool hangs)
+      : Checker(hangs ? Invariant::kNoHang : Invariant::kNoCrash), hangs_(hangs) {}
 
   void OnProgramFailure(const ProgramFailure& failure) override {
     if (failure.hangs != hangs_) return;
@@ -30,7 +25,7 @@ class ProgramFailures : public Checker {
         hangs_ && LooksUpPrimary(failure) ? "endless_primary_lookup" : KnownCrashOf(failure));
   }
   void OnEnd(Instant /*at*/) override {
-    while (probe().runs_programs() && cases().judged < probe().node_count()) Pass();
+    while (probe().runs_programs() && verdict().judged < probe().node_count()) Pass();
   }
 
  private:

@@ -20,10 +20,8 @@ namespace gossamer::sim {
 
 class QuorumFail : public Checker {
  public:
-  std::string_view name() const override { return "quorum_fail"; }
-  std::string_view rule() const override {
-    return "FAIL is decided by a quorum of primaries that suspected the node";
-  }
+  QuorumFail() : Checker(Invariant::kQuorumFail) {}
+
   void OnEvent(Instant at, NodeIndex node, const Event& event) override;
   void OnRestart(Instant at, NodeIndex node, bool with_disk) override;
   void OnProcess(Instant at, NodeIndex node, ProcessChange change) override;

@@ -10,7 +10,6 @@
 
 #include <cstdint>
 #include <map>
-#include <string_view>
 #include <vector>
 
 #include "sim/check/protocol/common/checker.h"
@@ -23,10 +22,8 @@ class QuorumWin : public Checker {
   // The votes of so many epochs are remembered; no election lasts that long.
   static constexpr uint64_t kEpochsKept = 8192;
 
-  std::string_view name() const override { return "quorum_win"; }
-  std::string_view rule() const override {
-    return "a winner had the votes of a quorum of distinct voters in its epoch";
-  }
+  QuorumWin() : Checker(Invariant::kQuorumWin) {}
+
   void OnEvent(Instant at, NodeIndex node, const Event& event) override;
 
  private:

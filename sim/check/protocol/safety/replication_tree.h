@@ -32,10 +32,8 @@ class ReplicationTree : public Checker {
   static constexpr int kMaxDepth = 4;
   static constexpr uint64_t kSlowLook = 16;
 
-  std::string_view name() const override { return "replication_tree"; }
-  std::string_view rule() const override {
-    return "in every live node's view, replicaof is acyclic and its chains are short";
-  }
+  ReplicationTree() : Checker(Invariant::kReplicationTree) {}
+
   void OnEvent(Instant at, NodeIndex node, const Event& event) override;
   void OnIncident(Instant /*at*/, const Incident& incident) override {
     apart_.OnIncident(incident);

@@ -6,18 +6,14 @@
 #ifndef GOSSAMER_SIM_CHECK_PROTOCOL_SAFETY_SAVED_STATE_H_
 #define GOSSAMER_SIM_CHECK_PROTOCOL_SAFETY_SAVED_STATE_H_
 
-#include <string_view>
-
 #include "sim/check/protocol/common/checker.h"
 
 namespace gossamer::sim {
 
 class SavedState : public Checker {
  public:
-  std::string_view name() const override { return "saved_state"; }
-  std::string_view rule() const override {
-    return "a node's nodes.conf reads back as the same state";
-  }
+  SavedState() : Checker(Invariant::kSavedState) {}
+
   void OnEvent(Instant at, NodeIndex node, const Event& event) override;
   void OnEnd(Instant at) override;
 

@@ -8,7 +8,6 @@
 #define GOSSAMER_SIM_CHECK_PROTOCOL_SAFETY_SHARD_SETTLES_H_
 
 #include <map>
-#include <string_view>
 #include <vector>
 
 #include "core/base/time.h"
@@ -18,10 +17,8 @@ namespace gossamer::sim {
 
 class ShardSettles : public Checker {
  public:
-  std::string_view name() const override { return "shard_settles"; }
-  std::string_view rule() const override {
-    return "no shard has more than ten elections won within T";
-  }
+  ShardSettles() : Checker(Invariant::kShardSettles) {}
+
   void OnEvent(Instant at, NodeIndex node, const Event& event) override;
 
  private:

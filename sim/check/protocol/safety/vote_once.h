@@ -9,7 +9,6 @@
 #define GOSSAMER_SIM_CHECK_PROTOCOL_SAFETY_VOTE_ONCE_H_
 
 #include <map>
-#include <string_view>
 #include <vector>
 
 #include "sim/check/protocol/common/checker.h"
@@ -18,10 +17,8 @@ namespace gossamer::sim {
 
 class VoteOnce : public Checker {
  public:
-  std::string_view name() const override { return "vote_once"; }
-  std::string_view rule() const override {
-    return "a voter votes once per epoch, across restarts with its disk";
-  }
+  VoteOnce() : Checker(Invariant::kVoteOnce) {}
+
   void OnVoteSent(Instant at, NodeIndex from, NodeIndex to, const Message& message,
                   const DurableEpochs& durable) override;
   void OnFileDamage(Instant at, NodeIndex node, const DamagedFiles& files) override;

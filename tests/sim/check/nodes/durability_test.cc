@@ -9,6 +9,7 @@
 
 #include "absl/strings/substitute.h"
 #include "sim/check/protocol/checkers.h"
+#include "tests/sim/check/evidence/examined_world.h"
 #include "tests/sim/check/nodes/traffic_fixture.h"
 
 namespace gossamer::sim {
@@ -28,6 +29,7 @@ constexpr char kLaggingFailover[] =
 struct DurabilityRun {
   std::map<std::string, std::string, std::less<>> found;  // by checker
   ClientResult clients;
+  Verdicts strict;
 };
 
 // `rest` is what follows the cluster in the scenario, which lasts `seconds`.
@@ -37,19 +39,17 @@ DurabilityRun RunWithCheckers(const std::string& rest, int seconds = 7,
   const std::optional<Scenario> scenario = LoadScenario(
       cluster + rest + "duration: " + std::to_string(seconds) + "s\n", "", &diagnostics);
   EXPECT_TRUE(scenario.has_value()) << Render(diagnostics);
-  const Checkers checkers = MakeCheckers();
-  std::vector<Observer*> observers;
-  for (const auto& checker : checkers.all) observers.push_back(checker.get());
+  Checkers checkers;
   DurabilityRun run;
   RunOptions options;
   options.final_read = true;
   options.seed = scenario.value().seed;
-  run.clients = *World(*scenario, options, observers).Run().clients;
-  for (const auto& checker : checkers.all) {
-    for (const Breach& breach : checker->violations()) {
-      run.found[std::string(checker->name())] += breach.text + "\n";
-    }
+  run.clients = *World(*scenario, options, checkers.observers()).Run().clients;
+  for (const InvariantVerdict& verdict : checkers.verdicts()) {
+    for (const Violation& one : verdict.violations) run.found[one.name()] += one.text + "\n";
   }
+  for (const InvariantVerdict& verdict : checkers.examination().strict_checks())
+    run.strict.Add(verdict);
   return run;
 }
 
@@ -57,10 +57,10 @@ TEST(DurabilityTest, AsynchronousFailoverLosesWritesOfPlainClients) {
   DurabilityRun run = RunWithCheckers(std::string(kPlain) + kLaggingFailover + kByName);
   EXPECT_THAT(run.found["no_lost_write"], HasSubstr("an acknowledged write is lost; the write to"));
   EXPECT_THAT(run.found["linearizable"], HasSubstr("a read is stale"));
-  const HistoryVerdict& verdict = run.clients.durability->no_lost_write;
+  const InvariantVerdict& verdict = run.strict[Invariant::kNoLostWrite];
   EXPECT_EQ(verdict.violations.size(), run.clients.lost);
   EXPECT_EQ(verdict.judged, run.clients.acknowledged);
-  EXPECT_EQ(verdict.excused, 0U);
+  EXPECT_EQ(verdict.exempt(), 0U);
 }
 
 TEST(DurabilityTest, AsynchronousFailoverLosesWritesOfMixedClients) {
@@ -107,8 +107,8 @@ TEST(DurabilityTest, AnOrderlyFailoverAMigrationAndAFlushLoseNothing) {
       "5500},"
       "{at: 5s, action: command, command: FLUSHALL, target: {node: 2}}]\n");
   EXPECT_THAT(run.found, testing::IsEmpty());
-  EXPECT_GT(run.clients.mixed->no_lost_write.judged, 100U);
-  EXPECT_EQ(run.clients.mixed->no_lost_write.excused, 0U);
+  EXPECT_GT(run.strict[Invariant::kNoLostWrite].judged, run.clients.acknowledged + 100);
+  EXPECT_EQ(run.strict[Invariant::kNoLostWrite].exempt(), 0U);
 }
 
 TEST(DurabilityTest, AShardThatIsDownWithoutFilesHasLostItsWrites) {
@@ -153,7 +153,7 @@ TEST(SyncProgressTest, AShardWithoutACompleteCopyMayStayDown) {
       run.clients.durability->stalls,
       testing::Contains(AllOf(testing::Field(&WriteStall::obstacle, HasSubstr("no complete copy")),
                               testing::Field(&WriteStall::missing, HasSubstr("ACCEPT-LOSS")))));
-  EXPECT_GT(run.clients.durability->no_lost_write.excused, 0U);
+  EXPECT_GT(run.strict[Invariant::kNoLostWrite].exempt(), 0U);
 }
 
 TEST(SyncProgressTest, AShardThatCouldServeMustNotStayDown) {
@@ -262,7 +262,7 @@ TEST(SyncProgressTest, AFailoverLosesNothingAndEnds) {
   const DurabilityRun run = RunInSyncMode("{at: 4s, fault: host-loss, target: {node: 0}}");
   EXPECT_THAT(run.found, testing::IsEmpty());
   EXPECT_THAT(run.clients.durability->stalls, testing::IsEmpty());
-  EXPECT_EQ(run.clients.durability->no_lost_write.judged, run.clients.acknowledged);
+  EXPECT_EQ(run.strict[Invariant::kNoLostWrite].judged, run.clients.acknowledged);
   EXPECT_GT(run.clients.durability->longest_write_gap, Seconds(1));
 }
 
@@ -439,11 +439,11 @@ TEST(SyncCommandTest, ANodeThatHasLostItsRecordAndDataNeverServes) {
   };
   DurabilityRun guarded = run_with("PING");
   EXPECT_EQ(guarded.found["linearizable"], "");
-  EXPECT_EQ(guarded.clients.durability->linearizable.excused, 0U);
+  EXPECT_EQ(guarded.strict[Invariant::kLinearizable].exempt(), 0U);
   // The node has learned the record from the witnesses, and refuses this.
   DurabilityRun disabled = run_with("CLUSTER SYNC DISABLE");
   EXPECT_EQ(disabled.found["linearizable"], "");
-  EXPECT_EQ(disabled.clients.durability->linearizable.excused, 0U);
+  EXPECT_EQ(disabled.strict[Invariant::kLinearizable].exempt(), 0U);
 }
 
 TEST(SyncCommandTest, ACommandThatChangesNothingLeavesTheNodeIdle) {
@@ -451,7 +451,7 @@ TEST(SyncCommandTest, ACommandThatChangesNothingLeavesTheNodeIdle) {
       "rate: 10", 5, "{at: 3s, action: command, target: {node: 0}, command: CLUSTER SYNC DISABLE}");
   RunOptions options;
   options.max_events = 20'000;
-  EXPECT_EQ(World(scenario, options, {}).Run().end, RunEnd::kDuration);
+  EXPECT_EQ(ExaminedWorld(scenario, options, {}).Run().end, RunEnd::kDuration);
 }
 
 // Node 1 takes and claims the slot of the only key while its source, node 0, is paused. Then it

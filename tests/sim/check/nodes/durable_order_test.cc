@@ -46,8 +46,9 @@ class DurableOrderTest : public testing::Test {
 
   void Judge(const std::vector<FinalValue>& at_end = {}) {
     Verdicts verdicts;
-    lost_ = order_.Judge(1, values_, at_end, LossPolicy(&hazards_, /*strict=*/true), &verdicts);
-    linearizable_ = verdicts.all()[static_cast<size_t>(HistoryRule::kLinearizable)];
+    order_.Judge(1, values_, at_end, LossPolicy(&hazards_, /*strict=*/true), &verdicts);
+    lost_ = verdicts[Invariant::kNoLostWrite];
+    linearizable_ = verdicts[Invariant::kLinearizable];
   }
 
   void ExpectViolations(size_t lost, size_t not_linearizable) {
@@ -57,8 +58,8 @@ class DurableOrderTest : public testing::Test {
   }
 
   HazardLog hazards_;
-  HistoryVerdict lost_;
-  HistoryVerdict linearizable_;
+  InvariantVerdict lost_;
+  InvariantVerdict linearizable_;
 
  private:
   KeyOrder order_;
@@ -76,7 +77,7 @@ TEST_F(DurableOrderTest, AFailoverMayLoseOnlyUnansweredWrites) {
   ExpectViolations(1, 1);
   // Nothing has looked at the last write.
   EXPECT_EQ(lost_.judged, 2U);
-  EXPECT_EQ(lost_.excused, 1U);
+  EXPECT_EQ(lost_.exempt(), 1U);
 }
 
 TEST_F(DurableOrderTest, AnUnansweredCommandOnOldDataExcusesNothing) {

@@ -9,6 +9,7 @@
 #include <cstdint>
 #include <string>
 
+#include "tests/sim/check/evidence/examined_world.h"
 #include "tests/sim/check/nodes/traffic_fixture.h"
 
 namespace gossamer::sim {
@@ -73,7 +74,7 @@ ClientResult ClientsOf(const char* rules, const std::string& workload,
   const Scenario scenario = WithClients("rate: 50, " + workload, 12, timeline);
   RunOptions options;
   options.rules = rules;
-  return *World(scenario, options, {}).Run().clients;
+  return *ExaminedWorld(scenario, options, {}).Run().clients;
 }
 
 TEST(FileDamageTest, ARollbackLosesTheWritesSinceTheFaultWhenTheNodeNextStarts) {
@@ -119,7 +120,7 @@ TEST(FileDamageTest, NeitherAHarmlessCommandNorAnEarlierFlipExcusesALoss) {
             "{at: 120s, for: 100ms, fault: kill, target: {node: 0}}");
     RunOptions options;
     options.bugs = {Bug::kRestartUnchecked};
-    EXPECT_THAT(World(scenario, options, {}).Run().clients->broken_promises,
+    EXPECT_THAT(ExaminedWorld(scenario, options, {}).Run().clients->broken_promises,
                 testing::Not(testing::IsEmpty()))
         << earlier;
   }
@@ -141,7 +142,7 @@ TEST(RestartTest, ADamagedPrimaryWaitsForItsReplicaOnlyAsLongAsItIsConfiguredTo)
         "{at: 3s, fault: file-damage, target: {node: 0}, file: data, damage: rollback}, "
         "{at: 8s, for: 1s, fault: host-loss, target: {node: [0, 1, 2, 4, 5]}}, "
         "{at: 8s, for: 25s, fault: host-loss, target: {node: 3}}");
-    const RunResult run = World(scenario, {}, {}).Run();
+    const RunResult run = ExaminedWorld(scenario, {}, {}).Run();
     EXPECT_EQ(run.clients->lost > 0, alone == "yes");
     EXPECT_THAT(run.clients->broken_promises, testing::IsEmpty());
   }
@@ -162,7 +163,7 @@ TEST(ValkeyRulesTest, ASlowFsyncOfNodesConfBlocksClients) {
   scenario.fsync = Millis(400);
   RunOptions options;
   options.rules = "valkey-9.1";
-  EXPECT_GT(World(scenario, options, {}).Run().clients->latency.max_us(), 300'000U);
+  EXPECT_GT(ExaminedWorld(scenario, options, {}).Run().clients->latency.max_us(), 300'000U);
 }
 
 // The next two results are those of Valkey 9.1.2.

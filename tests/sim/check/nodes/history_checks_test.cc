@@ -10,10 +10,10 @@
 
 #include "core/commands/dispatch/call.h"
 #include "core/slots/key_slot.h"
-#include "sim/check/nodes/verdicts.h"
-#include "sim/check/protocol/checkers.h"
+#include "sim/check/common/verdict.h"
 #include "sim/clients/traffic/history.h"
 #include "sim/clients/traffic/values.h"
+#include "tests/sim/check/evidence/examined_world.h"
 #include "tests/sim/check/nodes/traffic_fixture.h"
 
 namespace gossamer::sim {
@@ -64,15 +64,14 @@ class Saboteur : public Observer {
 // Returns all that the checker of that name reports.
 std::string Found(std::string_view invariant, const Scenario& scenario, uint32_t node,
                   Sabotage sabotage) {
-  const Checkers checkers = MakeCheckers();
   Saboteur saboteur(node, std::move(sabotage));
+  ExaminedWorld world(scenario, {}, {&saboteur});
+  world.Run();
+  ReplacedCommand::Undo();
   std::string found;
-  for (const auto& checker : checkers.all) {
-    if (checker->name() != invariant) continue;
-    World(scenario, {}, {&saboteur, checker.get()}).Run();
-    ReplacedCommand::Undo();
-    for (const Breach& breach : checker->violations()) found += breach.text + "\n";
-  }
+  for (const Violation& one :
+       world.examination.verdicts()[InvariantNamed(invariant).value()].violations)
+    found += one.text + "\n";
   return found;
 }
 
@@ -104,14 +103,16 @@ TEST(HistoryChecksTest, ASoundClusterIsJudgedByEveryRuleAndBreaksNone) {
       "{at: 2s, action: migrate-slots, mode: atomic, target: {node: 0}, to: {node: 1}, slots: 0},"
       "{at: 3s, action: migrate-slots, target: {node: 1}, to: {node: 2}, slots: 5500},"
       "{at: 5s, for: 3s, fault: host-loss, target: {node: 2}}");
-  const RunResult result = World(scenario, {}, {}).Run();
+  ExaminedWorld world(scenario, {}, {});
+  const RunResult result = world.Run();
   EXPECT_TRUE(result.clients->broken_promises.empty());
-  for (size_t i = 0; i < kHistoryRules; ++i) {
-    SCOPED_TRACE(kHistoryRuleNames[i]);
-    const HistoryVerdict& verdict = result.clients->mixed->verdicts[i];
-    EXPECT_GT(verdict.judged, 10 * verdict.excused);
+  EXPECT_EQ(world.examination.mixed_checks().size(), 8U);
+  for (const InvariantVerdict& verdict : world.examination.mixed_checks()) {
+    SCOPED_TRACE(verdict.name());
+    EXPECT_GT(verdict.judged, 10 * verdict.exempt());
     for (const auto& violation : verdict.violations) ADD_FAILURE() << violation.text;
   }
+  // The examination changes nothing.
   EXPECT_EQ(World(scenario, {}, {}).Run().digest, result.digest);
 }
 
@@ -199,9 +200,9 @@ TEST(HistoryChecksTest, FindsAWriteAboveMaxmemory) {
 }
 
 TEST(VerdictsTest, BinaryValuesAreEscapedInAViolation) {
-  traffic::Verdicts verdicts;
-  verdicts.Report(HistoryRule{}, Instant(), 0, "read \"\xff\n\xc3\xa9\"");
-  EXPECT_EQ(verdicts.all()[0].violations.at(0).text, "read \"\\xff\\x0a\xc3\xa9\"");
+  Verdicts verdicts;
+  verdicts.Report(Invariant{}, Instant(), 0, "read \"\xff\n\xc3\xa9\"");
+  EXPECT_EQ(verdicts[Invariant{}].violations.at(0).text, "read \"\\xff\\x0a\xc3\xa9\"");
 }
 
 }  // namespace

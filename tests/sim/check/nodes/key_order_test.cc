@@ -31,12 +31,12 @@ class KeyOrderTest : public testing::Test {
         Access{&operation, 0, term, ValueOf(before), ValueOf(after), {}, false, stale_reads_});
   }
 
-  HistoryVerdict Judged(HistoryRule rule) {
+  InvariantVerdict Judged(Invariant rule) {
     Verdicts verdicts;
     order_.Judge(1, values_, {}, LossPolicy(&hazards_, /*strict=*/false), &verdicts);
-    return verdicts.all()[static_cast<size_t>(rule)];
+    return verdicts[rule];
   }
-  size_t Violations() { return Judged(HistoryRule::kLinearizable).violations.size(); }
+  size_t Violations() { return Judged(Invariant::kLinearizable).violations.size(); }
 
   KeyOrder order_;
   HazardLog hazards_;
@@ -66,7 +66,7 @@ TEST_F(KeyOrderTest, AFailoverMayLoseWritesOnce) {
   order_.Add(NewTerm{0, 2, true});
   Write(2, "a", "c");
   EXPECT_EQ(Violations(), 0U);
-  EXPECT_EQ(Judged(HistoryRule::kLinearizable).excused, 1U);
+  EXPECT_EQ(Judged(Invariant::kLinearizable).exempt(), 1U);
   Write(2, "a", "d");
   EXPECT_EQ(Violations(), 1U);
 }
@@ -95,16 +95,16 @@ TEST_F(KeyOrderTest, AReplacedPrimaryMustNotAcknowledgeWhereLeasesPromiseIt) {
   Write(1, "a", "b");
   Write(2, "a", "c");
   Write(1, "b", "d", /*answered=*/false);
-  EXPECT_TRUE(Judged(HistoryRule::kExclusiveWrites).violations.empty());
+  EXPECT_TRUE(Judged(Invariant::kExclusiveWrites).violations.empty());
   Write(1, "d", "e");
-  const HistoryVerdict verdict = Judged(HistoryRule::kExclusiveWrites);
+  const InvariantVerdict verdict = Judged(Invariant::kExclusiveWrites);
   ASSERT_EQ(verdict.violations.size(), 1U);
   EXPECT_THAT(
       verdict.violations[0].text,
       testing::HasSubstr(
           "then `SET {3560}:text c` on node 2 at 3.000 s, then `SET {3560}:text e` on node 1"));
   hazards_.Add({Hazard::kTakeover, 0, Instant{}, kNever, SlotSet::All()});
-  EXPECT_TRUE(Judged(HistoryRule::kExclusiveWrites).violations.empty());
+  EXPECT_TRUE(Judged(Invariant::kExclusiveWrites).violations.empty());
 }
 
 TEST_F(KeyOrderTest, AReplacedPrimaryMustNotAnswerAReadUnlessThatIsAllowed) {
@@ -113,10 +113,10 @@ TEST_F(KeyOrderTest, AReplacedPrimaryMustNotAnswerAReadUnlessThatIsAllowed) {
   Write(2, "a", "b");
   stale_reads_ = true;
   Write(1, "a", "a");
-  EXPECT_TRUE(Judged(HistoryRule::kExclusiveWrites).violations.empty());
+  EXPECT_TRUE(Judged(Invariant::kExclusiveWrites).violations.empty());
   stale_reads_ = false;
   Write(1, "a", "a");
-  EXPECT_EQ(Judged(HistoryRule::kExclusiveWrites).violations.size(), 1U);
+  EXPECT_EQ(Judged(Invariant::kExclusiveWrites).violations.size(), 1U);
 }
 
 TEST_F(KeyOrderTest, AReplyMustNotLeaveAfterTheSuccessorHasRunACommand) {
@@ -125,10 +125,10 @@ TEST_F(KeyOrderTest, AReplyMustNotLeaveAfterTheSuccessorHasRunACommand) {
   order_.Add(NewTerm{0, 2, true});
   reply_delay_ = Millis(1001);
   Write(2, "a", "b");
-  EXPECT_TRUE(Judged(HistoryRule::kExclusiveWrites).violations.empty());
+  EXPECT_TRUE(Judged(Invariant::kExclusiveWrites).violations.empty());
   order_.Add(NewTerm{0, 3, true});
   Write(3, "a", "c");
-  const HistoryVerdict verdict = Judged(HistoryRule::kExclusiveWrites);
+  const InvariantVerdict verdict = Judged(Invariant::kExclusiveWrites);
   ASSERT_EQ(verdict.violations.size(), 1U);
   EXPECT_THAT(verdict.violations[0].text, testing::HasSubstr("left at 3.001 s, after `SET"));
 }

@@ -5,6 +5,7 @@
 #include <string>
 #include <vector>
 
+#include "tests/sim/check/evidence/examined_world.h"
 #include "tests/sim/check/nodes/traffic_fixture.h"
 #include "tests/sim/model/world_fixture.h"
 
@@ -61,7 +62,7 @@ TEST(OperatorsTest, ACommandRunsAndItsErrorIsARefusal) {
                   "{at: 1s, action: command, target: {node: 1}, command: SWAPDB 0 1},"
                   "{at: 1s, action: command, target: {node: 5}, command: SHUTDOWN NOSAVE}");
   RefusalWatcher watcher;
-  World world(scenario, {}, {&watcher});
+  ExaminedWorld world(scenario, {}, {&watcher});
   world.Run();
   EXPECT_EQ(DataOf(world, 0).options.max_memory, 1U << 20);
   EXPECT_EQ(world.node(NodeIndex{5}), nullptr);
@@ -71,7 +72,7 @@ TEST(OperatorsTest, ACommandRunsAndItsErrorIsARefusal) {
 TEST(OperatorsTest, AFlushLosesWritesAndBreaksNoPromise) {
   const Scenario scenario = WithClients(
       "rate: 30", 3, "{at: 2500ms, action: command, target: {node: 0}, command: FLUSHALL}");
-  const RunResult result = World(scenario, {}, {}).Run();
+  const RunResult result = ExaminedWorld(scenario, {}, {}).Run();
   EXPECT_GT(result.clients->lost, 0U);
   EXPECT_EQ(result.clients->evicted, 0U);
   EXPECT_THAT(result.clients->broken_promises, IsEmpty());
@@ -80,7 +81,7 @@ TEST(OperatorsTest, AFlushLosesWritesAndBreaksNoPromise) {
 TEST(OperatorsTest, EvictionLosesNoWritesAndBreaksNoPromise) {
   const Scenario scenario =
       WithClients("rate: 30, server: {maxmemory: 1500, maxmemory-policy: allkeys-lru}", 3);
-  const RunResult result = World(scenario, {}, {}).Run();
+  const RunResult result = ExaminedWorld(scenario, {}, {}).Run();
   EXPECT_EQ(result.clients->lost, 0U);
   EXPECT_GT(result.clients->evicted, 0U);
   EXPECT_THAT(result.clients->broken_promises, IsEmpty());
@@ -94,7 +95,7 @@ TEST(OperatorsTest, OperatorWritesToWorkloadKeysAreNotTakenForClientWrites) {
                     "ipairs(redis.call('KEYS', 'key:*')) do redis.call('DEL', k) redis.call(" +
                         write + ") end\\\" 0\"}");
     RefusalWatcher watcher;
-    const RunResult result = World(scenario, {}, {&watcher}).Run();
+    const RunResult result = ExaminedWorld(scenario, {}, {&watcher}).Run();
     EXPECT_THAT(watcher.refusals, IsEmpty());
     EXPECT_GT(result.clients->lost, 0U);
     EXPECT_THAT(result.clients->broken_promises, IsEmpty());
@@ -109,7 +110,7 @@ TEST(OperatorsTest, AnAtomicMigrationMovesTheKeysOrSaysWhyNot) {
                                         "{at: 3s, action: migrate-slots, mode: atomic, target: "
                                         "{node: 0}, to: {node: 2}, slots: 5000}");
   RefusalWatcher watcher;
-  World world(scenario, {}, {&watcher});
+  ExaminedWorld world(scenario, {}, {&watcher});
   EXPECT_THAT(world.Run().clients->broken_promises, IsEmpty());
   const Routing& routing = *DataOf(world, 1).routing;
   EXPECT_EQ(routing.owner[3000], routing.myself);
@@ -123,7 +124,7 @@ TEST(OperatorsTest, OnlyAStallOfTheBusThreadOrALongOneCausesAFailover) {
     const Scenario scenario = WithClients(
         workload, 8, "{at: 2s, for: 4s, fault: stall, target: {node: 0}, mode: " + mode + "}");
     Watcher watcher;
-    World world(scenario, {}, {&watcher});
+    ExaminedWorld world(scenario, {}, {&watcher});
     world.Run();
     EXPECT_EQ(NodesOk(world), 6U);
     return watcher.Count(EventType::kPromoted);

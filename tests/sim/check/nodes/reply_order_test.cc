@@ -78,15 +78,15 @@ class ReplyOrderTest : public ::testing::Test {
         "*2\r\n" + (value.empty() ? kNil : Bulk(payload)) + ":" + std::to_string(expiry) + "\r\n");
   }
 
-  OutsideVerdicts Judge() {
-    OutsideVerdicts verdicts;
+  Verdicts Judge() {
+    Verdicts verdicts;
     JudgeReplies(scenario_, {guarantees_, log_, HazardLog(), {}, history_, true, At(100'000)},
                  &verdicts);
     return verdicts;
   }
   std::string Violations() {
     std::string text;
-    for (const auto& one : Judge().linearizable.violations) text += one.text + "\n";
+    for (const auto& one : Judge()[Invariant::kLinearizable].violations) text += one.text + "\n";
     return text;
   }
 
@@ -115,7 +115,7 @@ TEST_F(ReplyOrderTest, ConcurrentCommandsMayRunInEitherOrderButOnlyInOne) {
   Add({11, 19, 1}, "SET :text b", kOk);
   Add({30, 31}, "GET :text", Bulk("b"));
   EXPECT_THAT(Violations(), IsEmpty());
-  EXPECT_EQ(Judge().linearizable.judged, 3);
+  EXPECT_EQ(Judge()[Invariant::kLinearizable].judged, 3);
   Add({40, 41}, "GET :text", Bulk("a"));
   EXPECT_THAT(Violations(),
               HasSubstr("returned \"a\" on node 0 at 0.041 s, but {3560}:text should be \"b\""));
@@ -149,7 +149,7 @@ TEST_F(ReplyOrderTest, AWriteWithoutReplyMayRunUntilItsConnectionEnds) {
   AddSnapshot({4000, 4001}, "a");
   AddSnapshot({6000, 6001}, "a");
   EXPECT_THAT(Violations(), IsEmpty());
-  EXPECT_EQ(Judge().linearizable.judged, 0);
+  EXPECT_EQ(Judge()[Invariant::kLinearizable].judged, 0);
   AddSnapshot({7000, 7001}, "");
   EXPECT_THAT(Violations(), HasSubstr("had nothing in {3560}:text at 7.001 s instead of \"a\""));
 }
@@ -175,7 +175,7 @@ TEST_F(ReplyOrderTest, OnlyAnAsynchronousFailoverMayLoseAWrite) {
   log_.Add(Kind::kPromotionAfterFail, At(3000), 1);
   Add({4000, 4001, 1, /*node=*/1}, "GET :text", kNil);
   EXPECT_THAT(Violations(), IsEmpty());
-  EXPECT_EQ(Judge().linearizable.exemptions.at("failover or restart"), 1);
+  EXPECT_EQ(Judge()[Invariant::kLinearizable].exemptions.at("failover or restart"), 1);
   guarantees_.strict = true;
   EXPECT_THAT(Violations(), HasSubstr("the last write was `SET {3560}:text a`"));
 }
@@ -205,7 +205,7 @@ TEST_F(ReplyOrderTest, AScanReturnsTheKeysThatNoCommandHasTouchedMeanwhile) {
   Add({10, 11}, "SET :counter 1", kOk);
   Add({20, 30, 1}, "SCAN 0", "*2\r\n" + Bulk("0") + "*0\r\n");
   Add({25, 26}, "DEL :counter", ":1\r\n");
-  const HistoryVerdict verdict = Judge().complete_scan;
+  const InvariantVerdict verdict = Judge()[Invariant::kCompleteScan];
   ASSERT_EQ(verdict.violations.size(), 1);
   EXPECT_THAT(verdict.violations[0].text, HasSubstr("without {3560}:text"));
 }
@@ -215,7 +215,7 @@ TEST_F(ReplyOrderTest, TooManyOrdersAreUnknownAndNoPass) {
     Add({10, 20 + client, client}, "LTRIM :queue 0 " + std::to_string(client), kOk);
   for (uint32_t client = 9; client < 18; ++client)
     Add({10, 20 + client, client}, "SET :text " + std::to_string(client), kOk);
-  EXPECT_EQ(Judge().linearizable.exemptions.count("too many concurrent commands"), 1);
+  EXPECT_EQ(Judge()[Invariant::kLinearizable].exemptions.count("too many concurrent commands"), 1);
   EXPECT_THAT(Violations(), IsEmpty());
 }
 

@@ -6,10 +6,12 @@
 #include <gtest/gtest.h>
 
 #include <memory>
+#include <set>
 #include <string>
 #include <utility>
 #include <vector>
 
+#include "sim/check/protocol/quality/false_fail.h"
 #include "sim/check/protocol/safety/bounded_tables.h"
 #include "sim/check/protocol/safety/durable_vote.h"
 #include "sim/check/protocol/safety/epoch_owner.h"
@@ -21,7 +23,6 @@
 #include "sim/check/protocol/safety/saved_state.h"
 #include "sim/check/protocol/safety/vote_once.h"
 #include "sim/model/network/link_faults.h"
-#include "sim/scenario/expect/expectations.h"
 #include "tests/sim/check/protocol/checker_bench.h"
 #include "tests/sim/check/protocol/fake_cluster.h"
 
@@ -31,12 +32,14 @@ namespace {
 using ::testing::HasSubstr;
 using ::testing::IsEmpty;
 
-TEST(CheckersTest, AreNamedAsTheScenarioLanguageNamesThem) {
-  std::vector<std::string> names = {"all"};
-  for (const auto& checker : MakeCheckers().all) names.emplace_back(checker->name());
-  std::vector<std::string> known;
-  for (const NameInfo& info : InvariantNames()) known.emplace_back(info.name);
-  EXPECT_EQ(names, known);
+TEST(CheckersTest, EachRecordsIntoTheVerdictOfAnInvariantOfItsOwn) {
+  const Checkers checkers;
+  std::set<Invariant> seen;
+  for (const auto& checker : checkers.all()) {
+    const InvariantVerdict& verdict = checker->verdict();
+    EXPECT_EQ(&verdict, &checkers.verdicts()[verdict.invariant]) << verdict.name();
+    EXPECT_TRUE(seen.insert(verdict.invariant).second) << verdict.name();
+  }
 }
 
 TEST(VoteOnceTest, TakesOneVotePerEpoch) {
@@ -54,7 +57,7 @@ TEST(VoteOnceTest, RefusesASecondVoteInOneEpoch) {
   bench.Vote(2, 1, 4, 7, 7);
   EXPECT_EQ(bench.first(), "node 1 voted twice in epoch 7: for node 3 and for node 4");
   EXPECT_EQ(bench.checker.violations()[0].at, AtSecond(2));
-  EXPECT_EQ(bench.checker.violations()[0].node, NodeIndex{1});
+  EXPECT_EQ(bench.checker.violations()[0].node, 1U);
 }
 
 TEST(VoteOnceTest, RemembersAcrossARestartWithItsDisk) {
@@ -447,7 +450,7 @@ TEST(CheckerTest, KeepsTheFirstBreachesAndCountsAll) {
   Bench<VoteOnce> bench;
   for (int64_t i = 0; i < 50; ++i) bench.Vote(i, 1, 3, 7, 7);
   EXPECT_EQ(bench.checker.violation_count(), 49u);
-  EXPECT_EQ(bench.checker.violations().size(), Checker::kKept);
+  EXPECT_EQ(bench.checker.violations().size(), InvariantVerdict::kKept);
 }
 
 // Two primaries serve slot 0: node 3 was promoted, and node 0 does not believe it.

@@ -13,6 +13,7 @@
 #include "sim/check/protocol/safety/needed_changes.h"
 #include "sim/model/world.h"
 #include "sim/scenario/load/loader.h"
+#include "tests/sim/check/evidence/examined_world.h"
 
 namespace gossamer::sim {
 namespace {
@@ -32,13 +33,13 @@ std::string FirstViolation(int replicas, const std::vector<std::string>& items,
                      std::to_string(replicas) + "\n  config: {cluster-node-timeout: " + timeout +
                      ", cluster-require-full-coverage: false}"
                      "\nnetwork: {latency: " +
-                     latency + "}\nexpect: [{invariant: " + std::string(rule.name()) +
+                     latency + "}\nexpect: [{invariant: " + rule.verdict().name() +
                      "}]\ntimeline:\n";
   for (const std::string& item : items) text += "  - {" + item + "}\n";
   std::vector<Diagnostic> diagnostics;
   const std::optional<Scenario> scenario = LoadScenario(text, "", &diagnostics);
   if (!scenario) return Render(diagnostics);
-  World(*scenario, {}, {&rule}).Run();
+  ExaminedWorld(*scenario, {}, {&rule}).Run();
   return rule.violations().empty() ? "" : rule.violations().front().text;
 }
 
@@ -49,13 +50,13 @@ void RunWithCommands(Checker* rule, const std::vector<std::string>& items,
       "version: 1\nname: x\nduration: 200s\nworkload: {clients: 1, rate: 1, keys: 3}\n"
       "cluster: {config: {cluster-node-timeout: 2s, cluster-require-full-coverage: false}}\n"
       "expect: [{invariant: " +
-      std::string(rule->name()) + "}]\ntimeline:\n";
+      rule->verdict().name() + "}]\ntimeline:\n";
   for (const std::string& item : items) text += "  - {" + item + "}\n";
   std::vector<Diagnostic> diagnostics;
   const std::optional<Scenario> scenario = LoadScenario(text, "", &diagnostics);
   ASSERT_TRUE(scenario) << Render(diagnostics);
   observers.push_back(rule);
-  World(*scenario, {}, observers).Run();
+  ExaminedWorld(*scenario, {}, observers).Run();
 }
 
 // Makes node 0 drop a slot at 100 s without any command, as a bug would.
@@ -88,7 +89,7 @@ TEST(ProgressTest, ASlotThatAnOperatorDeletedStaysExempt) {
   ServiceProgress rule;
   RunWithCommands(&rule, {kDeleteSlot, kLateChange});
   EXPECT_EQ(rule.violation_count(), 0u);
-  EXPECT_EQ(rule.cases().exemptions, (Exemptions{{"slots were left without an owner", 2}}));
+  EXPECT_EQ(rule.verdict().exemptions, (Exemptions{{"slots were left without an owner", 2}}));
 }
 
 TEST(ProgressTest, ADeletedSlotDoesNotExemptTheLaterLossOfAnother) {
@@ -105,7 +106,7 @@ TEST(ProgressTest, TheExemptionLastsWhileANodeIsAway) {
   RunWithCommands(&rule, {kDeleteSlot, "at: 11s, fault: kill, target: {node: 4}", kLateChange},
                   {&dropper});
   EXPECT_EQ(rule.violation_count(), 0u);
-  EXPECT_THAT(rule.cases().exemptions, Contains(Key("slots were left without an owner")));
+  EXPECT_THAT(rule.verdict().exemptions, Contains(Key("slots were left without an owner")));
 }
 
 TEST(ProgressTest, AMajorityHasToServeWhileAZoneStaysLost) {
@@ -157,8 +158,8 @@ bool ExemptsFailover(int node, const std::string& command, const std::string& th
   Promptness rule;
   RunWithCommands(&rule, items);
   EXPECT_EQ(rule.violation_count(), 0u) << command;
-  const bool exempt = rule.cases().exemptions.contains("a command may delay replication");
-  EXPECT_EQ(rule.cases().exempt(), exempt ? 1u : 0u) << command;
+  const bool exempt = rule.verdict().exemptions.contains("a command may delay replication");
+  EXPECT_EQ(rule.verdict().exempt(), exempt ? 1u : 0u) << command;
   return exempt;
 }
 

@@ -115,7 +115,7 @@ TEST(QuorumFailTest, ExemptsOnlyTheReceiverOfARecentCorruptedMessage) {
       bench.cluster->AddHazard({Hazard::kCorruptMessage, receiver, AtSecond(10), AtSecond(until)});
       bench.Event(22, 2, EventType::kFailSet, 0);
       const bool exempt = receiver == 2 && until == 22;
-      EXPECT_EQ(bench.checker.cases().exempt(), exempt ? 1u : 0u);
+      EXPECT_EQ(bench.checker.verdict().exempt(), exempt ? 1u : 0u);
       EXPECT_EQ(bench.checker.violation_count(), exempt ? 0u : 1u);
     }
   }
@@ -126,7 +126,7 @@ TEST(QuorumWinTest, ANodeWithOtherRulesMayMiscountVotesButNeedsAQuorumOfThem) {
   bench.cluster->at(3).other_rules = true;
   bench.Event(20, 1, EventType::kVoteGranted, 3, 101);
   bench.Event(20, 3, EventType::kElectionWon, 0, 101, 2);
-  EXPECT_EQ(bench.checker.cases().exemptions, (Exemptions{{"node with other rules", 1}}));
+  EXPECT_EQ(bench.checker.verdict().exemptions, (Exemptions{{"node with other rules", 1}}));
   EXPECT_EQ(bench.first(), "");
   bench.Event(20, 3, EventType::kElectionWon, 0, 101, 1);
   EXPECT_EQ(bench.checker.violation_count(), 1u);
@@ -148,8 +148,8 @@ TEST(OneWriterTest, JudgesEveryFailoverButAForcedOne) {
     ReplaceNodeZero(&bench, 21);
     const bool judged = mode == Mode::kDefault;
     EXPECT_EQ(bench.first().starts_with("node 3 serves 5461 slots for which node 0"), judged);
-    EXPECT_EQ(bench.checker.judged(), judged ? 1u : 0u);
-    EXPECT_EQ(bench.checker.excused(), judged ? 0u : 1u);
+    EXPECT_EQ(bench.checker.verdict().judged, judged ? 1u : 0u);
+    EXPECT_EQ(bench.checker.verdict().exempt(), judged ? 0u : 1u);
   }
 }
 
@@ -186,7 +186,7 @@ TEST(OneWriterTest, ExcusesALeaseOfOtherVotersUntilItCanHaveRunOut) {
     bench.Event(changed_s, 0, EventType::kSlotsChanged, 2);
     ReplaceNodeZero(&bench, 100);
     EXPECT_EQ(bench.first().empty(), changed_s == 10);
-    EXPECT_EQ(bench.checker.excused(), changed_s == 10 ? 1u : 0u);
+    EXPECT_EQ(bench.checker.verdict().exempt(), changed_s == 10 ? 1u : 0u);
   }
 }
 

@@ -270,18 +270,6 @@ class MoreLost : public Passing {
   }
 };
 
-// A client's write is gone from the replica that took over, though it had it.
-class ForgottenWrite : public Passing {
- public:
-  using Passing::Passing;
-  void OnEnd(Instant at) override {
-    ClientResult clients;
-    clients.broken_promises.push_back({5, "the write to key:1 is lost"});
-    checker_->OnClients(at, clients);
-    Passing::OnEnd(at);
-  }
-};
-
 // An operator has node 1 forget node 8, which comes back with the next gossip.
 class BriefOblivion : public Passing {
  public:
@@ -372,49 +360,45 @@ struct Sabotage {
 };
 
 constexpr Sabotage kSabotages[] = {
-    {"vote_once", Make<DoubledVotes>},        {"quorum_win", Make<LostVotes>},
-    {"epoch_owner", Make<SecondWinner>},      {"durable_vote", Make<StaleDisk>},
-    {"epochs_monotonic", Make<FallingEpoch>}, {"replication_tree", Make<Circle>},
-    {"one_owner", Make<SecondOwner>},         {"minority_stops", Make<HugeCluster>},
-    {"saved_state", Make<UnreadableFile>},    {"bounded_tables", Make<Ghosts>},
-    {"quorum_fail", Make<UnfoundedFail>},     {"failover_ends", Make<EndlessFailover>},
-    {"fit_replica", Make<HeldBack>},          {"lost_writes", Make<MoreLost>},
-    {"kept_writes", Make<ForgottenWrite>},    {"forgotten_stay", Make<BriefOblivion>},
-    {"shard_settles", Make<ManyWins>},        {"one_primary", Make<SharedShard>},
-    {"convergence", Make<LateDisagreement>},  {"false_fail", Make<FailOfTheLiving>},
-    {"one_writer", Make<EarlySuccessor>},     {"internal_state", Make<VoteInTheFuture>},
+    {"vote_once", Make<DoubledVotes>},         {"quorum_win", Make<LostVotes>},
+    {"epoch_owner", Make<SecondWinner>},       {"durable_vote", Make<StaleDisk>},
+    {"epochs_monotonic", Make<FallingEpoch>},  {"replication_tree", Make<Circle>},
+    {"one_owner", Make<SecondOwner>},          {"minority_stops", Make<HugeCluster>},
+    {"saved_state", Make<UnreadableFile>},     {"bounded_tables", Make<Ghosts>},
+    {"quorum_fail", Make<UnfoundedFail>},      {"failover_ends", Make<EndlessFailover>},
+    {"fit_replica", Make<HeldBack>},           {"lost_writes", Make<MoreLost>},
+    {"forgotten_stay", Make<BriefOblivion>},   {"shard_settles", Make<ManyWins>},
+    {"one_primary", Make<SharedShard>},        {"convergence", Make<LateDisagreement>},
+    {"false_fail", Make<FailOfTheLiving>},     {"one_writer", Make<EarlySuccessor>},
+    {"internal_state", Make<VoteInTheFuture>},
 };
 
 TEST(SabotageTest, ARunAsItIsBreaksNoRule) {
   const Scenario scenario = SmallScenario();
-  Checkers checkers = MakeCheckers();
-  std::vector<Observer*> observers;
-  for (const auto& checker : checkers.all) observers.push_back(checker.get());
-  World(scenario, {}, observers).Run();
-  for (const auto& checker : checkers.all) {
-    EXPECT_EQ(checker->violation_count(), 0u)
-        << checker->name() << ": "
-        << (checker->violations().empty() ? "" : checker->violations().front().text);
+  Checkers checkers;
+  World world(scenario, {}, checkers.observers());
+  world.Run();
+  for (const InvariantVerdict& verdict : checkers.verdicts()) {
+    for (const Violation& one : verdict.violations) ADD_FAILURE() << one.name() << ": " << one.text;
   }
-  EXPECT_TRUE(checkers.convergence->settled_at_end());
+  EXPECT_TRUE(checkers.convergence().settled_at_end());
 }
 
 TEST(SabotageTest, EveryCheckerFindsItsRuleBroken) {
   const Scenario scenario = SmallScenario();
-  Checkers named = MakeCheckers();
-  // The checkers of client histories and the two of synchronous replication are tested in
-  // tests/sim/check/nodes, and those that run only by name in liveness_test.cc. Scenarios with
-  // planted bugs test needed_eviction, owned_keys, sync_rules, disk_waits and durable_claim.
-  // binary_test.py tests no_crash and no_hang, and judge_test.py and group_test.py those of
-  // OutsideChecker.
-  ASSERT_EQ(std::size(kSabotages) + kHistoryRules + 22, named.all.size());
+  // Of the other checkers, sync_progress is tested in tests/sim/check/nodes, the four that run only
+  // by name in liveness_test.cc, durable_claim by a scenario with a planted bug, and no_crash and
+  // no_hang in binary_test.py.
+  ASSERT_EQ(std::size(kSabotages) + 8, Checkers().all().size());
   for (const Sabotage& sabotage : kSabotages) {
     SCOPED_TRACE(sabotage.checker);
-    Checkers checkers = MakeCheckers();
-    for (const auto& checker : checkers.all) {
-      if (checker->name() != sabotage.checker) continue;
+    Checkers checkers;
+    for (const auto& checker : checkers.all()) {
+      if (checker->verdict().name() != sabotage.checker) continue;
       const std::unique_ptr<Observer> saboteur = sabotage.make(checker.get());
-      World(scenario, {}, {saboteur.get()}).Run();
+      std::vector<Observer*> observers = checkers.examination().observers();
+      observers.push_back(saboteur.get());
+      World(scenario, {}, observers).Run();
       EXPECT_GT(checker->violation_count(), 0u);
     }
   }

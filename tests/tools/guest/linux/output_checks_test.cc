@@ -24,11 +24,11 @@ class OutputChecksTest : public ::testing::Test {
  protected:
   // Returns the violation in these commands and replies of a new connection, if any.
   std::string Converse(const std::vector<std::pair<std::string_view, std::string_view>>& calls) {
-    report_.valid_replies = {};
+    report_.verdicts[sim::Invariant::kValidReplies] = {sim::Invariant::kValidReplies};
     const std::unique_ptr<sim::ReplyTap> tap = checks_.NewTap();
     for (const auto& [command, reply] : calls) tap->OnCommand(SplitWords(command));
     for (const auto& [command, reply] : calls) tap->OnReply(0, sim::traffic::ParseReply(reply));
-    const auto& violations = report_.valid_replies.violations;
+    const auto& violations = report_.verdicts[sim::Invariant::kValidReplies].violations;
     return violations.empty() ? "" : violations[0].text;
   }
 
@@ -74,37 +74,37 @@ TEST_F(OutputChecksTest, OnlyACommandThatMaySwitchTheProtocolExcusesUnreadableBy
     tap->OnCommand(SplitWords(command));
     tap->OnProtocolError(0, "unknown type of a reply");
   }
-  EXPECT_EQ(report_.valid_replies.excused, 1);
-  EXPECT_EQ(report_.valid_replies.violations.size(), 1);
+  EXPECT_EQ(report_.verdicts[sim::Invariant::kValidReplies].exempt(), 1);
+  EXPECT_EQ(report_.verdicts[sim::Invariant::kValidReplies].violations.size(), 1);
 }
 
 TEST_F(OutputChecksTest, AServerMayRefuseAConnectionBeforeItsFirstCommand) {
   checks_.NewTap()->OnProtocolError(0, "a reply without a command: -ERR max number of clients");
-  EXPECT_THAT(report_.valid_replies.violations, IsEmpty());
+  EXPECT_THAT(report_.verdicts[sim::Invariant::kValidReplies].violations, IsEmpty());
   checks_.NewTap()->OnProtocolError(0, "a reply without a command");
-  EXPECT_EQ(report_.valid_replies.violations.size(), 1);
+  EXPECT_EQ(report_.verdicts[sim::Invariant::kValidReplies].violations.size(), 1);
 }
 
 TEST_F(OutputChecksTest, AnAlarmIsAViolationUnlessItHasAKnownCause) {
   checks_.OnLog(1, /*is_warning=*/true, "Connection with 10.0.0.1:6379 lost after 3 s");
   checks_.OnLog(1, true,
                 "== CRITICAL == This slot-import-target is sending an error: '-NOREPLICAS");
-  EXPECT_THAT(report_.no_alarm.violations, IsEmpty());
+  EXPECT_THAT(report_.verdicts[sim::Invariant::kNoAlarm].violations, IsEmpty());
   EXPECT_THAT(report_.observations, Contains("log: Connection with # lost after # s"));
   checks_.OnLog(1, true, "Bad message length or signature received", "some_bug");
   checks_.NoteDamagedFiles(1);
   checks_.OnLog(1, true, "Wrong RDB checksum");
-  ASSERT_EQ(report_.no_alarm.violations.size(), 1);
-  EXPECT_THAT(report_.no_alarm.violations[0].known_bug, IsEmpty());
+  ASSERT_EQ(report_.verdicts[sim::Invariant::kNoAlarm].violations.size(), 1);
+  EXPECT_THAT(report_.verdicts[sim::Invariant::kNoAlarm].violations[0].known_bug, IsEmpty());
 }
 
 TEST_F(OutputChecksTest, DamagedFilesExplainOnlyWhatTheyCanCause) {
   checks_.NoteDamagedFiles(1);
   checks_.OnLog(2, true, "== CRITICAL == This replica is sending an error to its primary");
-  EXPECT_THAT(report_.no_alarm.violations, IsEmpty());
+  EXPECT_THAT(report_.verdicts[sim::Invariant::kNoAlarm].violations, IsEmpty());
   checks_.OnLog(2, true, "Wrong RDB checksum");
   checks_.OnLog(1, true, "Bad message length or signature received");
-  EXPECT_EQ(report_.no_alarm.violations.size(), 2);
+  EXPECT_EQ(report_.verdicts[sim::Invariant::kNoAlarm].violations.size(), 2);
 }
 
 TEST(MigrationBugsTest, AStreamErrorIsKnownOnlyWhileTheReplicaLacksTheImport) {

@@ -201,7 +201,7 @@ std::optional<std::string> FailoverLog::FindDissenter() const {
   return std::nullopt;
 }
 
-void FailoverLog::JudgeSettling(Instant now, sim::HistoryVerdict* verdict) const {
+void FailoverLog::JudgeSettling(Instant now, sim::InvariantVerdict* verdict) const {
   const Duration calm = now - disturbed_at_;
   if (has_other_faults_ || calm < sim::SettlingBound(members_.spec())) return;
   const Obstacle obstacle = members_.HasPrimary() ? Obstacle() : FindObstacle(members_);
@@ -228,8 +228,8 @@ void FailoverLog::Finish(Instant now, sim::ProgramReport* report) {
   } else if (named.refuses_writes) {
     group.cause = absl::StrCat("the primary, node ", named_, ", refuses writes");
   }
-  report->one_leader = one_leader_;
-  JudgeSettling(now, &report->group_settles);
+  report->verdicts[sim::Invariant::kOneLeader] = one_leader_;
+  JudgeSettling(now, &report->verdicts[sim::Invariant::kGroupSettles]);
 }
 
 }  // namespace gossamer::guest

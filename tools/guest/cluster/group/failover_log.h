@@ -9,6 +9,7 @@
 #include <string>
 #include <vector>
 
+#include "sim/check/common/verdict.h"
 #include "sim/check/evidence/program_report.h"
 #include "tools/guest/cluster/group/members.h"
 #include "tools/guest/cluster/group/obstacle.h"
@@ -42,12 +43,12 @@ class FailoverLog {
   void TrackCalm(Instant now);
   // Returns a member that does not follow the primary, although it should.
   std::optional<std::string> FindDissenter() const;
-  void JudgeSettling(Instant now, sim::HistoryVerdict* verdict) const;
+  void JudgeSettling(Instant now, sim::InvariantVerdict* verdict) const;
 
   const Members& members_;
   bool has_other_faults_ = false;  // than those that TrackCalm sees
   sim::GroupReport report_;
-  sim::HistoryVerdict one_leader_;
+  sim::InvariantVerdict one_leader_{sim::Invariant::kOneLeader};
   bool is_open_ = false;  // the last of the failovers
   bool awaits_answer_ = false;
   uint32_t named_ = 0;

@@ -1,42 +1,11 @@
-#include "sim/check/protocol/safety/node_state.h"
+#include "sim/check/protocol/safety/internal_state.h"
 
 #include <string>
 
 #include "absl/strings/str_cat.h"
 #include "core/cluster/state/consistency.h"
-#include "sim/model/world.h"
 
 namespace gossamer::sim {
-
-void DataRuleChecker::OnSecond(Instant /*at*/) { ReportNewViolations(); }
-
-void DataRuleChecker::OnEnd(Instant at) {
-  ReportNewViolations();
-  const DataVerdict* const verdict = probe().data_verdict(rule_);
-  if (verdict == nullptr) return;
-  for (uint64_t i = 0; i < verdict->overruled; ++i)
-    Exempt(at, {}, "ACCEPT-LOSS, SYNC ENABLE or DISABLE");
-  for (uint64_t i = reported_ + verdict->overruled; i < verdict->judged; ++i) Pass();
-}
-
-void DataRuleChecker::ReportNewViolations() {
-  const DataVerdict* const verdict = probe().data_verdict(rule_);
-  for (; verdict != nullptr && reported_ < verdict->violations.size(); ++reported_) {
-    const DataVerdict::Violation& violation = verdict->violations[reported_];
-    const NodeIndex node{violation.node};
-    Report(violation.at, node, absl::StrCat(NodeText(node), ": ", violation.text));
-  }
-}
-
-NeededEviction::NeededEviction() : DataRuleChecker(DataRule::kNeededEviction) {}
-
-OwnedKeys::OwnedKeys() : DataRuleChecker(DataRule::kOwnedKeys) {}
-
-SyncRules::SyncRules() : DataRuleChecker(DataRule::kSyncRules) {}
-
-DiskWaits::DiskWaits() : DataRuleChecker(DataRule::kDiskWaits) {}
-
-InternalState::InternalState() : DataRuleChecker(DataRule::kInternalState) {}
 
 void InternalState::Begin() { statuses_.assign(probe().node_count(), Status::kUnchanged); }
 
@@ -58,7 +27,6 @@ void InternalState::OnEvent(Instant /*at*/, NodeIndex node, const Event& event) 
 }
 
 void InternalState::OnSecond(Instant at) {
-  DataRuleChecker::OnSecond(at);
   if (statuses_.empty()) return;
   for (uint32_t node = 0; IsSmallCluster() && node < statuses_.size(); ++node) {
     if (statuses_[node] == Status::kChanged) CheckMember(at, node);
@@ -70,7 +38,6 @@ void InternalState::OnSecond(Instant at) {
 }
 
 void InternalState::OnEnd(Instant at) {
-  DataRuleChecker::OnEnd(at);
   const size_t nodes = IsSmallCluster() ? statuses_.size() : 1;
   for (uint32_t node = 0; node < nodes; ++node) CheckMember(at, node);
 }

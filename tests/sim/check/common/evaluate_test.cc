@@ -5,6 +5,8 @@
 #include <string>
 #include <vector>
 
+#include "sim/check/common/evaluate.h"
+
 namespace gossamer::sim {
 namespace {
 
@@ -197,11 +199,12 @@ TEST(ExpectationsTest, MetricsAreComparedInTheirUnit) {
 TEST(ExpectationsTest, AllLeavesOutWhatTheProtocolDoesNotPromise) {
   RunFacts facts = Complete();
   EXPECT_EQ(Judge(Other(ExpectKind::kInvariant, "all"), facts).verdict, Verdict::kPass);
-  facts.violations = {{"false_fail", Seconds(5), "slow"}};
+  facts.violations = {{Invariant::kFalseFail, Instant{} + Seconds(5), 0, "slow"}};
   EXPECT_EQ(Judge(Other(ExpectKind::kInvariant, "all"), facts).verdict, Verdict::kPass);
   EXPECT_EQ(Judge(Other(ExpectKind::kInvariant, "false_fail"), facts).verdict, Verdict::kFail);
-  facts.violations.push_back({"vote_once", Seconds(70), "later"});
-  facts.violations.push_back({"vote_once", Seconds(63), "node 4 voted twice"});
+  facts.violations.push_back({Invariant::kVoteOnce, Instant{} + Seconds(70), 0, "later"});
+  facts.violations.push_back(
+      {Invariant::kVoteOnce, Instant{} + Seconds(63), 0, "node 4 voted twice"});
   EXPECT_EQ(Judge(Other(ExpectKind::kInvariant, "all"), facts).reason,
             "2 violations, first of vote_once at 63s: node 4 voted twice");
   EXPECT_EQ(Judge(Other(ExpectKind::kInvariant, "quorum_win"), facts).verdict, Verdict::kPass);

@@ -1,6 +1,6 @@
 // A run's log that a test of the judge writes entry by entry.
-#ifndef GOSSAMER_TESTS_SIM_CHECK_NODES_STORY_H_
-#define GOSSAMER_TESTS_SIM_CHECK_NODES_STORY_H_
+#ifndef GOSSAMER_TESTS_SIM_CHECK_DATA_STORY_H_
+#define GOSSAMER_TESTS_SIM_CHECK_DATA_STORY_H_
 
 #include <cstdint>
 #include <string>
@@ -81,4 +81,4 @@ struct Story {
 
 }  // namespace gossamer::sim::judge
 
-#endif  // GOSSAMER_TESTS_SIM_CHECK_NODES_STORY_H_
+#endif  // GOSSAMER_TESTS_SIM_CHECK_DATA_STORY_H_

@@ -7,6 +7,7 @@
 #include <string>
 #include <vector>
 
+#include "tests/sim/check/evidence/examined_world.h"
 #include "tests/sim/check/nodes/traffic_fixture.h"
 
 namespace gossamer::sim {
@@ -33,11 +34,14 @@ class ProcedureRun : private Observer {
     if (!scenario) return;
     RunOptions options;
     options.final_read = true;
-    clients = *World(*scenario, options, {this}).Run().clients;
+    ExaminedWorld world(*scenario, options, {this});
+    clients = *world.Run().clients;
+    verdicts = world.examination.verdicts();
   }
 
   std::string errors;
   ClientResult clients;
+  Verdicts verdicts;
   std::map<size_t, int64_t> began_ms;  // by item
   std::vector<std::string> failures;
 
@@ -80,7 +84,8 @@ TEST(ProcedureTest, AReconciliationHasToFinishOnceTheFaultsAreOver) {
     const ProcedureRun run({"at: 2s, fault: pause, target: {node: 4}, for: " + length,
                             "action: reconcile, target: {node: 0-2}, mode: apply, timeout: 18s"},
                            21);
-    EXPECT_EQ(run.clients.outside.operation_progress.violations.size(), length == "1s" ? 1U : 0U)
+    EXPECT_EQ(run.verdicts[Invariant::kOperationProgress].violations.size(),
+              length == "1s" ? 1U : 0U)
         << run.errors;
   }
 }
@@ -91,7 +96,7 @@ TEST(ProcedureTest, AStepThatTimesOutEndsTheProcedureAndIsAViolation) {
                          17);
   EXPECT_THAT(run.failures, ElementsAre("node 0: does not serve synchronously"));
   EXPECT_EQ(run.began_ms.size(), 1U);
-  EXPECT_EQ(run.clients.outside.operation_progress.violations.size(), 1U);
+  EXPECT_EQ(run.verdicts[Invariant::kOperationProgress].violations.size(), 1U);
 }
 
 TEST(ProcedureTest, AnEditedFileTakesEffectAtTheNextStart) {
@@ -141,7 +146,8 @@ TEST(ProcedureTest, WritesToARestoredShardAreProtected) {
   EXPECT_THAT(restored.clients.broken_promises, IsEmpty());
   // Valkey lets the forgotten primary back in, where its higher epoch wins.
   steps.emplace_back("delay: 6s, action: restart, target: {node: 2}");
-  EXPECT_FALSE(ProcedureRun(steps, 14, "", "valkey-9.1").clients.broken_promises.empty());
+  EXPECT_EQ(ProcedureRun(steps, 14, "", "valkey-9.1").verdicts[Invariant::kKeptWrites].result(),
+            Verdict::kFail);
 }
 
 TEST(ProcedureTest, RejectsStepsThatCannotWork) {

@@ -33,8 +33,8 @@ RunReport ReportOfText(const std::string& text) {
   return recorder.Finish(*scenario, options, world.Run(), {});
 }
 
-const CaseCounts& CountsOf(const RunReport& report, const std::string& invariant) {
-  return std::ranges::find(report.invariants, invariant, &InvariantCases::name)->cases;
+const InvariantVerdict& CountsOf(const RunReport& report, const std::string& invariant) {
+  return *std::ranges::find(report.invariants, invariant, &InvariantVerdict::name);
 }
 
 TEST(ExemptionsTest, AnInvariantWithoutACaseIsInconclusiveOnlyByName) {

@@ -8,7 +8,7 @@
 
 #include "sim/check/data/reached_limits.h"
 #include "sim/check/data/settings_log.h"
-#include "tests/sim/check/nodes/story.h"
+#include "tests/sim/check/data/story.h"
 
 namespace gossamer::sim::judge {
 namespace {

@@ -6,36 +6,42 @@
 
 #include "sim/clients/map_replies.h"
 #include "sim/clients/traffic/history.h"
+#include "tests/sim/check/evidence/examined_world.h"
 #include "tests/sim/check/nodes/traffic_fixture.h"
 
 namespace gossamer::sim {
 namespace {
 
-RunResult RunAndRead(const std::string& workload, const std::string& timeline, bool reads = true) {
+struct JudgedRun : RunResult {
+  Verdicts verdicts;
+};
+
+JudgedRun RunAndRead(const std::string& workload, const std::string& timeline, bool reads = true) {
   const Scenario scenario = WithClients("rate: 50, " + workload, 8, timeline);
   RunOptions options;
   options.final_read = reads;
   options.rules = "valkey-9.1";
-  return World(scenario, options, {}).Run();
+  ExaminedWorld world(scenario, options, {});
+  return {world.Run(), world.examination.verdicts()};
 }
 
 TEST(FinalReadTest, HealsEveryKindOfFaultAndChangesNothingThatWasMeasured) {
   for (const std::string fault : {"kill", "host-loss", "pause", "partition", "disk-stall"}) {
     const std::string item = "{at: 3s, target: {shard: 0}, fault: " + fault + "}";
-    const RunResult read = RunAndRead("persistence: aof-always", item);
-    const RunResult unread = RunAndRead("persistence: aof-always", item, /*reads=*/false);
+    const JudgedRun read = RunAndRead("persistence: aof-always", item);
+    const JudgedRun unread = RunAndRead("persistence: aof-always", item, /*reads=*/false);
     EXPECT_EQ(read.digest, unread.digest) << fault;
     EXPECT_EQ(read.ended_at, unread.ended_at) << fault;
     EXPECT_EQ(read.traffic.messages, unread.traffic.messages) << fault;
     EXPECT_EQ(read.clients->lost + read.clients->unknown, 0U) << fault;
     EXPECT_GT(read.clients->out_of_reach, 30U) << fault;
-    EXPECT_EQ(read.clients->outside.replica_progress.judged, 3U) << fault;
+    EXPECT_EQ(read.verdicts[Invariant::kReplicaProgress].judged, 3U) << fault;
   }
 }
 
 TEST(FinalReadTest, WhatOnlyTheHealingErasesIsNotLost) {
   // Without a majority, the replicas keep the data until their primaries return empty.
-  const RunResult run =
+  const JudgedRun run =
       RunAndRead("persistence: none", "{at: 3s, fault: kill, target: {role: primary}}");
   EXPECT_LE(run.clients->lost, 1U);
   EXPECT_GT(run.clients->out_of_reach, 100U);
@@ -43,7 +49,7 @@ TEST(FinalReadTest, WhatOnlyTheHealingErasesIsNotLost) {
 }
 
 TEST(FinalReadTest, WritesThatAnOperatorLocksAwayAreUnknown) {
-  const RunResult run = RunAndRead(
+  const JudgedRun run = RunAndRead(
       "persistence: none",
       "{at: 3s, action: command, target: {all: true}, command: CLIENT PAUSE 9000000 ALL}");
   EXPECT_EQ(run.clients->lost, 0U);

@@ -7,7 +7,7 @@
 #include <tuple>
 
 #include "sim/check/data/replica_checks.h"
-#include "tests/sim/check/nodes/story.h"
+#include "tests/sim/check/data/story.h"
 
 namespace gossamer::sim::judge {
 namespace {
