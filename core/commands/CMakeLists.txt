@@ -105,7 +105,6 @@ gossamer_layer(commands
     server/slot_stats.cc
     server/tracking.cc
     server/transactions.cc
-    # Internal headers, which are not installed.
     dispatch/command_outcome.h
   HEADERS
     util/command_stream.h

@@ -2,15 +2,15 @@ gossamer_layer(sim_measure
   SOURCES
     cluster_history.cc
     downtime.cc
-    downtime.h  # internal, and not installed
+    downtime.h
     event_counter.cc
     failover_timeline.cc
     incident_times.cc
     interruptions.cc
-    interruptions.h  # internal, and not installed
+    interruptions.h
     load_sampler.cc
     missed_failovers.cc
-    missed_failovers.h  # internal, and not installed
+    missed_failovers.h
     needless_failovers.cc
     common/outage_log.cc
     outcome.cc
@@ -24,7 +24,7 @@ gossamer_layer(sim_measure
     run_report.cc
     seeds_summary.cc
     settled.cc
-    settled.h  # internal, and not installed
+    settled.h
     slot_service.cc
     stages.cc
     common/statistics.cc

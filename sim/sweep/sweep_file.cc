@@ -1,6 +1,6 @@
 #include "sim/sweep/sweep_file.h"
 
-#include <fstream>
+#include <istream>
 #include <optional>
 #include <utility>
 
@@ -40,11 +40,10 @@ absl::StatusOr<SweepFile> ReadSweepText(std::string_view text, const std::string
   return file;
 }
 
-bool MayBeSweepFile(const std::string& path) {
-  std::ifstream in(path, std::ios::binary);
+bool MayBeSweepFile(std::istream* in) {
   std::string begin(kBegin.size(), '\0');
-  in.read(begin.data(), static_cast<std::streamsize>(begin.size()));
-  return in.gcount() == 0 || begin == kBegin;
+  in->read(begin.data(), static_cast<std::streamsize>(begin.size()));
+  return in->gcount() == 0 || begin == kBegin;
 }
 
 }  // namespace gossamer::tool

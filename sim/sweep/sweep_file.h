@@ -4,6 +4,7 @@
 
 #include <cstddef>
 #include <cstdint>
+#include <iosfwd>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -24,8 +25,8 @@ struct SweepFile {
 // file of a sweep, InvalidArgument when the file is none.
 absl::StatusOr<SweepFile> ReadSweepText(std::string_view text, const std::string& path);
 
-// Says whether the file at `path` is empty, or begins as a line of a sweep does.
-bool MayBeSweepFile(const std::string& path);
+// Says whether the file is empty, or begins as a line of a sweep does.
+bool MayBeSweepFile(std::istream* in);
 
 }  // namespace gossamer::tool
 

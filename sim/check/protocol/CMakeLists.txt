@@ -36,7 +36,6 @@ gossamer_layer(sim_check
     liveness/viability.cc
     quality/false_fail.cc
     checkers.cc
-    # Internal headers, which are not installed.
     liveness/progress.h
     liveness/promptness.h
     liveness/sync_progress.h

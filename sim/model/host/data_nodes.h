@@ -125,7 +125,6 @@ class DataNodes {
   const std::vector<DataLoss>& losses() const;
   uint32_t GroupOf(uint32_t node) const;
 
-  // For the simulator itself; their headers are not installed.
   Machines& machines();
   WriteAudit& audit();
   Operators& operators();

@@ -1,6 +1,7 @@
 #include <gtest/gtest.h>
 
 #include <cstdint>
+#include <sstream>
 #include <string>
 #include <vector>
 
@@ -73,10 +74,9 @@ TEST(SweepFileTest, ABrokenLineWithinNamesItsPlace) {
 }
 
 TEST(SweepFileTest, OnlyFilesOfSweepsAreStartedAnew) {
-  const std::string path = testing::TempDir() + "/may_be.jsonl";
-  const auto may_be = [&](const std::string& text) {
-    std::ofstream(path) << text;
-    return MayBeSweepFile(path);
+  const auto may_be = [](const std::string& text) {
+    std::istringstream in(text);
+    return MayBeSweepFile(&in);
   };
   EXPECT_TRUE(may_be(""));
   EXPECT_FALSE(may_be("{"));

@@ -2,9 +2,10 @@
 #include <unistd.h>
 
 #include <algorithm>
+#include <cstdint>
 #include <cstdio>
-#include <fstream>
 #include <optional>
+#include <sstream>
 #include <string>
 #include <string_view>
 #include <utility>
@@ -46,7 +47,7 @@ struct RunArguments : RealArguments {
 ExitCode RunSimulated(const RunArguments& arguments, const ScenarioFile& first, SeedRuns* runs) {
   std::optional<Baseline> baseline;
   if (!arguments.baseline.empty()) {
-    std::ifstream in(arguments.baseline);
+    std::istringstream in(ReadWholeFile(arguments.baseline, SIZE_MAX).value_or(""));
     const std::string error = baseline.emplace(arguments.baseline, arguments.limits).Read(&in);
     if (!error.empty()) return Fail(ExitCode::kUsage, error);
     runs->AddSinks([&](const sim::RunReport& run) { baseline->Add(run); },

@@ -233,7 +233,7 @@ class Sweep : public RunListener {
                   "cannot write " + path_ + ", or another sweep does; --out names another file");
     }
     const bool there = stat(path_.c_str(), &status) == 0;
-    if (there && arguments_.fresh && !MayBeSweepFile(path_)) {
+    if (std::ifstream old(path_); there && arguments_.fresh && !MayBeSweepFile(&old)) {
       return Fail(ExitCode::kUsage,
                   path_ + " is no file of a sweep, --fresh lets it be; --out names another file");
     }
