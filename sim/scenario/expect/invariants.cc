@@ -1,8 +1,7 @@
 #include "sim/scenario/expect/invariants.h"
 
-#include <algorithm>
 #include <cstddef>
-#include <ranges>
+#include <iterator>
 #include <utility>
 
 #include "core/base/enum_names.h"
@@ -130,10 +129,13 @@ constexpr InvariantInfo kRows[] = {
      "at the end, whatever else has happened"},
 };
 
-constexpr size_t IndexOfRow(const InvariantInfo& row) { return std::to_underlying(row.id); }
-static_assert(std::ranges::equal(kRows, std::views::iota(size_t{0}, kCount<Invariant>), {},
-                                 IndexOfRow),
-              "each invariant has one row, in the order of the enum");
+consteval bool AreInOrder() {
+  for (size_t i = 0; i < std::size(kRows); ++i) {
+    if (kRows[i].id != static_cast<Invariant>(i)) return false;
+  }
+  return std::size(kRows) == kCount<Invariant>;
+}
+static_assert(AreInOrder(), "each invariant has one row, in the order of the enum");
 
 }  // namespace invariant_table
 
