@@ -53,7 +53,7 @@ DurabilityTable DurabilityTableOf(const Audit& audit) {
       {"Primary's machine lost: acknowledged writes lost", kPrimaryLost, LostWritesCell},
       {"Primary's machine lost: time without writes", kPrimaryLost, WriteGapCell},
       {"Replica's machine lost: time without writes", kReplicaLost, WriteGapCell},
-      {"No failure: median latency of a write", kNone, WriteLatencyCell}};
+      {"No failure: median latency of a write", kNoFailure, WriteLatencyCell}};
   const bool in_use = !audit.facts.sync_directives.empty();
   DurabilityTable table;
   table.title = in_use ? "What sync-replication saves and costs"
