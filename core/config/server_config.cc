@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "absl/strings/str_cat.h"
 #include "core/base/quoted_words.h"
 #include "core/base/strings.h"
 #include "core/base/words.h"
@@ -95,6 +96,12 @@ absl::Status ApplyText(std::string_view text, std::string_view file, Nesting nes
     const size_t end = std::min(text.find('\n'), text.size());
     const std::string_view line = text.substr(0, end);
     text.remove_prefix(std::min(end + 1, text.size()));
+    // Even in a comment, this may be a directive that PowerShell has appended.
+    if (line.contains('\0')) {
+      return absl::InvalidArgumentError(
+          absl::StrCat(std::string(file), ":", number,
+                       ": the line has zero bytes, like UTF-16; save the file as UTF-8"));
+    }
     if (line.find_first_not_of(" \t\r") == std::string_view::npos ||
         line[line.find_first_not_of(" \t\r")] == '#') {
       continue;

@@ -49,7 +49,9 @@ absl::Status ReadAclFile(const std::string& path, const FileReader& files, AclUs
                                "': " + std::string(text.status().message()));
   }
   const std::string error = users->ReadFile(*text, path);
-  return error.empty() ? absl::OkStatus() : absl::InvalidArgumentError(error);
+  if (error.empty()) return absl::OkStatus();
+  return absl::InvalidArgumentError(
+      text->contains('\0') ? path + " has zero bytes, like UTF-16; save it as UTF-8" : error);
 }
 
 }  // namespace

@@ -97,6 +97,24 @@ class Process(DropIn):
         client("SAVE")
         self.assertIn("DB saved on disk", (self.home / "data/log").read_text())
 
+    def test_utf_16_that_was_appended_to_a_comment_is_refused(self):
+        (self.home / "c").write_bytes(b"maxmemory 1gb\n# the end" + "requirepass secret\r\n".encode("utf-16-le"))
+        done = self.run_program(case.programs["server"], "c", "--port", self.port, expected=2, cwd=self.home, timeout=PATIENCE)
+        self.assertIn("c:2: the line has zero bytes, like UTF-16", done)
+
+    def test_a_node_starts_from_an_edited_nodes_conf_and_a_damaged_marker(self):
+        node = self.fleet.ours()
+        name = node.id
+        node.stop()
+        conf = pathlib.Path(node.directory, "nodes.conf")
+        for encoding in ("utf-8-sig", "utf-16"):
+            conf.write_text(conf.read_text(), encoding=encoding)
+            conf.with_suffix(".conf.shutdown").write_bytes(bytes(64))
+            node.start()
+            self.assertEqual(node("CLUSTER", "MYID"), name)
+            node("CLUSTER", "SAVECONFIG")
+            node.stop()
+
     def test_files_in_the_working_directory_are_still_found(self):
         (self.home / "data").mkdir()
         (self.home / "log").touch()
@@ -279,6 +297,21 @@ class Replicas(DropIn):
         self.assertRegex(replica("CLIENT", "LIST", "TYPE", "master"), f"addr=127.0.0.1:{primary.port} .* flags=MH ")
         primary("SET", "k", 1, "EX", 1000)
         self.assertRegex(info(primary)["db0"], r"avg_ttl=(1000000|9\d{5}),")
+
+    def test_a_replica_gets_the_writes_of_a_transaction_that_changes_the_role_twice(self):
+        primary, other = self.fleet.ours(cluster_enabled="no"), self.fleet.ours(cluster_enabled="no")
+        replica = self.fleet.ours(cluster_enabled="no", replicaof=("127.0.0.1", str(primary.port)))
+        follow = ("REPLICAOF", "127.0.0.1", other.port)
+
+        def in_sync():
+            ours, theirs = info(primary), info(replica)
+            return theirs["master_link_status"] == "up" and all(ours[f] == theirs[f] for f in ("master_replid", "master_repl_offset"))
+        for key, steps in (("before", [("SET", "before", 1), follow]), ("after", [follow, ("SET", "after", 1)])):
+            until(in_sync, "the link")
+            for words in (("MULTI",), *steps, ("REPLICAOF", "NO", "ONE"), ("SET", "last", key), ("EXEC",)):
+                primary(*words)
+            until(in_sync, "the last write")
+            self.assertEqual(replica("GET", key), "1")
 
     def test_a_full_sync_is_compressed(self):
         primary = self.fleet.ours(cluster_enabled="no")

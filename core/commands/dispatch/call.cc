@@ -138,8 +138,14 @@ static bool HasAnothersName(const Call& call) {
 
 void LogAs(Call& call, std::span<const std::string_view> words) {
   call.logged = true;
-  // A replica passes on what it gets from its primary, byte for byte.
-  if (call.session.replays() || call.data.replica) return;
+  if (call.session.replays()) return;
+  // A replica passes on what it gets from its primary, byte for byte. A read-only one still writes
+  // in the rest of the transaction that made it a replica.
+  if (call.data.replica) {
+    call.data.unreplicated |=
+        call.data.options.replica_read_only && call.command.Has(CommandFlag::kWrite);
+    return;
+  }
   // A replay prefers original names, since rewritten commands have those.
   std::vector<std::string_view> renamed;
   if (words[0].data() == call.words[0].data() && HasAnothersName(call)) {

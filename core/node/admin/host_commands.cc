@@ -405,12 +405,15 @@ void HostCommands::FollowConfigured(DataState* data) {
     // What the same transaction wrote before is not replicated, so the data is in no stream.
     const bool forgotten = data->log.ForgetTransaction();
     data->data_sets += forgotten ? 1 : 0;
+    data->unreplicated |= forgotten;
     return parts_.primary->Follow(forgotten);
   }
   if (!data->replica) return;
   parts_.primary->Stop();
   parts_.primary->FinishLoading();
   data->replica = false;
+  // A replica that continued the stream would lack what is not in it.
+  if (std::exchange(data->unreplicated, false)) data->complete = false;
   TakeOver(env_.NewId(), data);
 }
 

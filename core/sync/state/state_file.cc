@@ -121,8 +121,6 @@ std::string StateText(const StoredState& state) {
 }
 
 absl::StatusOr<StoredState> ParseState(std::string_view text) {
-  constexpr std::string_view kByteOrderMark = "\xEF\xBB\xBF";
-  if (text.starts_with(kByteOrderMark)) text.remove_prefix(kByteOrderMark.size());
   StoredState state;
   bool ended = false;
   size_t number = 0;

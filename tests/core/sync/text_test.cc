@@ -58,7 +58,7 @@ TEST(SyncTextTest, ReadsAndWritesFormat1) {
 }
 
 TEST(SyncTextTest, ReadsAFileThatAnEditorHasSaved) {
-  const std::string saved = "\xEF\xBB\xBF" + absl::StrReplaceAll(kFile, {{"\n", " \r\n\r\n"}});
+  const std::string saved = absl::StrReplaceAll(kFile, {{"\n", " \r\n\r\n"}});
   EXPECT_EQ(StateText(ParseState(saved).value()), kFile);
 }
 

@@ -8,6 +8,7 @@
 #include "absl/status/status.h"
 #include "tools/gossamer_server/os/crash_report.h"
 #include "tools/os/atomic_file.h"
+#include "tools/os/text_decoding.h"
 
 namespace gossamer::server {
 
@@ -32,7 +33,7 @@ absl::StatusOr<std::optional<NodesConf>> NodesConfFile::Open(const std::string& 
   std::string text;
   if (!ReadWhole(descriptor_, &text)) return absl::ErrnoToStatus(errno, "cannot read " + path);
   if (text.empty()) return std::optional<NodesConf>();
-  auto conf = ParseNodesConf(text, path);
+  auto conf = ParseNodesConf(DecodeText(text).value_or(text), path);
   if (!conf.ok()) return conf.status();
   return *std::move(conf);
 }

@@ -6,7 +6,6 @@
 
 #include <cerrno>
 #include <filesystem>
-#include <utility>
 
 #include "tools/os/atomic_file.h"
 #include "tools/os/text_decoding.h"
@@ -20,7 +19,8 @@ absl::StatusOr<std::string> LocalFiles::Read(const std::string& path) const {
   const int error = ReadWhole(descriptor, &text) ? 0 : errno;
   ::close(descriptor);
   if (error != 0) return FileError(error);
-  return DecodeText(std::move(text));
+  // A file that is no text goes to its parser as it is, which knows what damage to it means.
+  return DecodeText(text).value_or(text);
 }
 
 std::vector<std::string> LocalFiles::Glob(const std::string& pattern) const {
