@@ -120,6 +120,15 @@ TEST_F(NewCliTest, ScenariosThatDoNotLoadAreErrorsInEveryReport) {
   EXPECT_THAT(ReadFile(junit), HasSubstr("unknown key &#39;clustr&#39;"));
 }
 
+// An unset variable in a script must not turn a limit off, or change what is simulated.
+TEST_F(NewCliTest, AnAuditRefusesEmptyValues) {
+  for (const std::string option : {"--max-outage", "--library", "--server-version"}) {
+    const Result result = Run("audit scenarios/example_nodes.txt " + option + " ''");
+    EXPECT_EQ(result.code, 2) << option;
+    EXPECT_THAT(result.err, HasSubstr(option + ": "));
+  }
+}
+
 TEST_F(NewCliTest, ExplainSaysWhichNodesAreWorthALook) {
   const Result result = Run("explain -q scenarios/quickstart.yaml --seed 1");
   EXPECT_EQ(result.code, 2);

@@ -56,7 +56,8 @@ Option& Command::Add(std::string_view spec, std::string description, std::string
 
 Option& Command::Add(std::string_view spec, std::string description,
                      std::optional<std::string>* text) {
-  return Add(spec, std::move(description), [text](const std::string& value) { *text = value; });
+  return Add(spec, std::move(description), [text](const std::string& value) { *text = value; })
+      .TakesEmpty();
 }
 
 Option& Command::Add(std::string_view spec, std::string description,

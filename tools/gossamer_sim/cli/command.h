@@ -61,6 +61,8 @@ struct Option {
   Option& Words(std::vector<std::string_view> all) { return Set(&words, std::move(all)); }
   // Makes the Reader take this if the option is missing, and take an empty value too.
   Option& Default(std::string_view value) { return Set(&default_text, value).Set(&typed, value); }
+  // Makes the Reader take an empty value too, which otherwise counts as a missing option.
+  Option& TakesEmpty() { return Set(&takes_empty, true); }
   Option& Needs(std::string_view other) { return Set(&needs, other); }
   Option& Excludes(std::vector<std::string_view> all) { return Set(&excludes, std::move(all)); }
   Option& Validate(Validator function) { return Set(&validator, function); }
@@ -92,6 +94,7 @@ struct Option {
 
   bool required = false;
   bool greedy = false;
+  bool takes_empty = false;
   int least = 1;
   int most = 1;
   std::vector<std::string_view> words;

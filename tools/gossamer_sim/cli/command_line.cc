@@ -104,14 +104,18 @@ const Command& CheckWords(const Command& program, const std::vector<std::string>
   return *scope;
 }
 
-void ReadValues(const Command& command) {
+void ReadValues(const Command& command, const CLI::App& parsed) {
   for (const Option& option : command.options) {
-    if (option.read && (option.default_text || !option.typed.empty())) option.read(option.typed);
+    if (!option.read) continue;
+    const bool has_value =
+        option.takes_empty ? parsed.count(option.name) > 0 : !option.typed.empty();
+    if (has_value || option.default_text) option.read(option.typed);
   }
 }
 
-ExitCode Execute(const Command& command, const std::vector<std::string>& words) {
-  ReadValues(*command.program);
+ExitCode Execute(const Command& command, const CLI::App& parsed,
+                 const std::vector<std::string>& words) {
+  ReadValues(*command.program, *parsed.get_parent());
   const CommonArguments& global = *command.program->arguments;
   CommonArguments& own = *command.arguments;
   own.quiet = global.quiet;
@@ -119,7 +123,7 @@ ExitCode Execute(const Command& command, const std::vector<std::string>& words) 
   own.color = global.color;
   own.typed = command.program->name;
   for (const std::string& word : WithoutPasswords(words)) own.typed += " " + sim::ShellWord(word);
-  ReadValues(command);
+  ReadValues(command, parsed);
   if (command.complete) command.complete(command);
   CatchInterrupts();
   const ExitCode code = CheckCommandFiles(command);
@@ -149,7 +153,7 @@ ExitCode ParseAndExecute(const Command& program, const std::vector<std::string>&
   for (const Command& command : program.commands) {
     CLI::App* const subcommand = app.add_subcommand(command.name)->fallthrough();
     Declare(command, subcommand);
-    subcommand->callback([&] { code = Execute(command, words); });
+    subcommand->callback([&, subcommand] { code = Execute(command, *subcommand, words); });
   }
   try {
     // CLI11 takes the words from the back.

@@ -253,24 +253,30 @@ void AddFactOptions(Command* command, audit::GivenFacts* given) {
     constexpr audit::Persistence kKinds[] = {kAppendOnly, kSnapshots, kNone, kAppendOnly, kNone};
     given->persistence = kKinds[OneOf("--persistence", text, {"aof", "rdb", "none", "yes", "no"})];
   };
-  command->Add("--persistence aof|rdb|none",
-               "Append-only files, RDB snapshots or neither; default: as read, or rdb",
-               read_persistence);
+  command
+      ->Add("--persistence aof|rdb|none",
+            "Append-only files, RDB snapshots or neither; default: as read, or rdb",
+            read_persistence)
+      .TakesEmpty();
   const auto read_replicas = [given](const std::string& text) {
     given->min_replicas_to_write =
         OneOf("--min-replicas-to-write", text, {"0", "1", "2", "3", "4", "5"});
   };
-  command->Add("--min-replicas-to-write N",
-               "The nodes' min-replicas-to-write; default: as read, or 0", read_replicas);
+  command
+      ->Add("--min-replicas-to-write N", "The nodes' min-replicas-to-write; default: as read, or 0",
+            read_replicas)
+      .TakesEmpty();
   const auto read_service = [given](const std::string& text) {
     std::vector<std::string_view> services = {"none"};
     for (const auto& service : audit::ManagedServices()) services.push_back(service.option);
     given->service = services[OneOf("--service", text, services)];
   };
-  command->Add("--service NAME",
-               "A managed service: elasticache, memorydb, azure, memorystore or none; default: as "
-               "recognized",
-               read_service);
+  command
+      ->Add("--service NAME",
+            "A managed service: elasticache, memorydb, azure, memorystore or none; default: as "
+            "recognized",
+            read_service)
+      .TakesEmpty();
 }
 
 void AddSimulatedOptions(Command* command, AuditArguments* a) {
@@ -281,26 +287,34 @@ void AddSimulatedOptions(Command* command, AuditArguments* a) {
   };
   command->Add("--depth 1|2", "1, or 2 to lose pairs of nodes, hosts and zones too", read_depth)
       .Default("1");
-  command->Add("--library LIBRARY", "Report what this client library sees, such as jedis-5",
-               [options](const std::string& text) { options->library = ReadLibrary(text); });
+  command
+      ->Add("--library LIBRARY", "Report what this client library sees, such as jedis-5",
+            [options](const std::string& text) { options->library = ReadLibrary(text); })
+      .TakesEmpty();
   const auto read_pause = [options](const std::string& text) {
     options->tolerate_pause = ReadAuditTime("--tolerate-pause", text, Millis(200), Seconds(600));
   };
-  command->Add("--tolerate-pause TIME",
-               "Find the lowest node timeout at which pauses of this length cause no failover",
-               read_pause);
+  command
+      ->Add("--tolerate-pause TIME",
+            "Find the lowest node timeout at which pauses of this length cause no failover",
+            read_pause)
+      .TakesEmpty();
   command->Add("--skip TOPIC,...",
                "Leave out nodes, hosts, zones, restarts, settings or durability", &a->skip);
   const auto read_fault = [options](const std::string& text) {
     const bool kill = OneOf("--fault", text, {"kill", "host-loss"}) == 0;
     options->fault = kill ? sim::FaultKind::kKill : sim::FaultKind::kHostLoss;
   };
-  command->Add("--fault kill|host-loss",
-               "How nodes are lost: kill (connections are refused) or host-loss (no reply); "
-               "default: host-loss, but kill for a node on a known host",
-               read_fault);
-  command->Add("--seed-count N", "Runs per loss; default: up to 10, by the cluster's size",
-               [options](const std::string& text) { options->seeds = ReadSeedCount(text); });
+  command
+      ->Add("--fault kill|host-loss",
+            "How nodes are lost: kill (connections are refused) or host-loss (no reply); "
+            "default: host-loss, but kill for a node on a known host",
+            read_fault)
+      .TakesEmpty();
+  command
+      ->Add("--seed-count N", "Runs per loss; default: up to 10, by the cluster's size",
+            [options](const std::string& text) { options->seeds = ReadSeedCount(text); })
+      .TakesEmpty();
   AddJobsForAllCores(command, a);
   command->Add("--no-simulation", "Check only the current health and the placement",
                &a->no_simulation);
@@ -333,10 +347,13 @@ Command AuditCommand() {
       .Add("--fail-on RISK",
            "Lowest risk level that causes exit code 1: critical, warning or never", read_risk)
       .Default("critical");
-  command.Add(
-      "--max-outage TIME", "Treat longer outages as critical", [a](const std::string& text) {
-        a->options.max_outage = ReadAuditTime("--max-outage", text, Millis(1), Seconds(86'400));
-      });
+  command
+      .Add("--max-outage TIME", "Treat longer outages as critical",
+           [a](const std::string& text) {
+             a->options.max_outage =
+                 ReadAuditTime("--max-outage", text, Millis(1), Seconds(86'400));
+           })
+      .TakesEmpty();
   command.Group("Output");
   command.Add("-v,--verbose", "Print every finding, case and step", &a->verbose);
   command.Add("--json", "Print JSON instead of text", &a->json);

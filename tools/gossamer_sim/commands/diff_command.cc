@@ -190,7 +190,9 @@ Command DiffCommand() {
 )");
   ProgramArguments* const a = command.Calls(RunDiff, LoadPrograms);
   command.AddFiles("FILE", "Two recordings or scenario files", 2, 2);
+  command.Group("What runs");
   AddCell(&command, a, "For scenario files with a matrix: victims=100,knob=ping_2s");
+  command.Group("Options");
   AddSeed(&command, a, "Seed for scenario files; default: the scenario's own");
   AddRules(&command, a, "Rule set for scenario files");
   AddBugs(&command, a, "Bugs to inject, for scenario files");

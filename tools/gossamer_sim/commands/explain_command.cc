@@ -151,7 +151,9 @@ Command ExplainCommand() {
   AddRules(&command, a, "Protocol rules instead of the scenario's");
   AddBugs(&command, a, "Bugs to inject in addition to the scenario's");
   AddCpu(&command, a, "CPU preset instead of the scenario's");
+  command.Group("What runs");
   AddCell(&command, a);
+  command.Group("Options");
   AddBinaryOptions(&command, a);
   AddAppOptions(&command, a);
   return command;
