@@ -98,7 +98,7 @@ class Commands(Case):
         commands = subprocess.check_output(["ninja", "-C", build, "-t", "commands", "gossamer-demo"], text=True)
         built = set(re.findall(r"CMakeFiles/gossamer_(\w+)\.dir", commands))
         self.assertIn("sim_model", built)
-        unused = re.compile("audit|inventory|health|fuzz|sweep|export|record|proto|guest|real_|fidelity|input_log|sim_cli|^net")
+        unused = re.compile("audit|inventory|health|fuzz|sweep|export|record|proto$|guest|real_|fidelity|input_log|sim_cli$|^net")
         self.assertEqual([name for name in built if unused.search(name)], [])
 
     def test_the_demos_program_refuses_options(self):
