@@ -162,7 +162,7 @@ TEST(Keyspace, DrawsEveryKey) {
   Keyspace keys({true, 1, 5});
   Rng rng(1);
   EXPECT_EQ(keys.Random(kFirst, &rng), nullptr);
-  EXPECT_EQ(keys.Sample(kFirst, &rng), nullptr);
+  EXPECT_EQ(keys.Random(kFirst, &rng), nullptr);
   for (int i = 0; i < 5; ++i) {
     const std::string name = Name(static_cast<uint64_t>(i));
     keys.Put(kFirst, keys.KeyOf(name), nullptr, "", {});
@@ -171,7 +171,7 @@ TEST(Keyspace, DrawsEveryKey) {
   for (int i = 0; i < 1000; ++i) ++drawn[std::string(keys.Random(kFirst, &rng)->key())];
   EXPECT_EQ(drawn.size(), 5u);
   for (const auto& [key, count] : drawn) EXPECT_GT(count, 130);
-  EXPECT_NE(keys.Sample(kFirst, &rng), nullptr);
+  EXPECT_NE(keys.Random(kFirst, &rng), nullptr);
 }
 
 TEST(Keyspace, ChosenKeysDoNotCollide) {
