@@ -31,8 +31,8 @@ ExitCode RunDemo(const std::vector<std::string>& words) {
   ReportArguments reports;
   reports.brief = true;
   if (words.size() == 2) reports.html = words.back();
-  if (words.size() == 2 && !reports.html.ends_with(".html")) {
-    return Fail(ExitCode::kUsage, "the name of the page must end in .html, not " + reports.html);
+  if (words.size() == 2 && (!reports.html.ends_with(".html") || words.front().ends_with(".html"))) {
+    return Fail(ExitCode::kUsage, "the page's name must end in .html, and the scenario's must not");
   }
   CatchInterrupts();
   const bool color = WantsColor(arguments.color, STDERR_FILENO);

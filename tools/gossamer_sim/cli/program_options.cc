@@ -62,7 +62,7 @@ std::optional<std::string> ReadDiff(const ProgramArguments& arguments) {
 std::string GroupKeyOf(const std::string& path) {
   std::error_code error;
   if (!std::filesystem::is_regular_file(path, error)) return {};
-  const std::string text = ReadWholeFile(path, kMaxScenarioBytes).value_or("");
+  const std::string text = ReadScenarioText(path).value_or("");
   sim::DiagnosticSink sink(text, path);
   const std::optional<sim::TreeNode> tree = sim::ReadTree(text, &sink);
   for (const char* key : {"sentinel", "standalone"}) {

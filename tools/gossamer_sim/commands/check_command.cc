@@ -51,7 +51,7 @@ void WarnOfPlacement(CheckedFile* file) {
 }
 
 std::optional<CheckedFile> ReadChecked(const std::string& path, const Programs& programs) {
-  std::optional<std::string> text = ReadWholeFile(path, kMaxScenarioBytes);
+  std::optional<std::string> text = ReadScenarioText(path);
   if (!text) return std::nullopt;
   CheckedFile file;
   file.path = path;
@@ -126,7 +126,7 @@ void PrintJson(const std::vector<CheckedFile>& files) {
 
 void PrintText(const std::vector<CheckedFile>& files, bool color) {
   for (const CheckedFile& file : files) {
-    // When a file could not be read, ReadWholeFile has said why.
+    // When a file could not be read, ReadScenarioText has said why.
     if (file.was_read) std::fputs(sim::Render(file.diagnostics, color).c_str(), stderr);
     if (!file.scenario) continue;
     const sim::Scenario& scenario = *file.scenario;

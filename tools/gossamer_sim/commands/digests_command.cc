@@ -8,6 +8,7 @@
 #include <fstream>
 #include <map>
 #include <optional>
+#include <sstream>
 #include <string>
 #include <string_view>
 #include <system_error>
@@ -43,11 +44,9 @@ uint64_t SeedsOf(const sim::Scenario& scenario) { return scenario.node_count() >
 using Digests = std::map<std::pair<std::string, uint64_t>, std::string>;
 
 bool ReadDigests(const std::string& path, Digests* out) {
-  std::ifstream in(path);
-  if (!in) {
-    std::fprintf(stderr, "gossamer-sim: cannot read %s\n", path.c_str());
-    return false;
-  }
+  const std::optional<std::string> text = ReadWholeFile(path, kMaxScenarioBytes);
+  if (!text) return false;
+  std::istringstream in(*text);
   std::string line;
   for (int number = 1; std::getline(in, line); ++number) {
     if (line.empty() || line.front() == '#') continue;
@@ -97,7 +96,7 @@ struct Work {
 // Studies are not run, as their cells vary what other scenarios hold already. The digest of a group
 // depends on its servers.
 bool HasNoDigest(const fs::path& path) {
-  const std::optional<std::string> text = ReadWholeFile(path.string(), kMaxScenarioBytes);
+  const std::optional<std::string> text = ReadScenarioText(path.string());
   if (!text) return false;
   std::vector<sim::Diagnostic> diagnostics;
   const std::optional<sim::Study> study = ParseStudy(*text, path.string(), &diagnostics);

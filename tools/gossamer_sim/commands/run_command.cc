@@ -47,7 +47,9 @@ struct RunArguments : RealArguments {
 ExitCode RunSimulated(const RunArguments& arguments, const ScenarioFile& first, SeedRuns* runs) {
   std::optional<Baseline> baseline;
   if (!arguments.baseline.empty()) {
-    std::istringstream in(ReadWholeFile(arguments.baseline, SIZE_MAX).value_or(""));
+    std::optional<std::string> text = ReadWholeFile(arguments.baseline, SIZE_MAX);
+    if (!text) return ExitCode::kUsage;
+    std::istringstream in(*std::move(text));
     const std::string error = baseline.emplace(arguments.baseline, arguments.limits).Read(&in);
     if (!error.empty()) return Fail(ExitCode::kUsage, error);
     runs->AddSinks([&](const sim::RunReport& run) { baseline->Add(run); },

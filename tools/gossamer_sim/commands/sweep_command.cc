@@ -128,7 +128,7 @@ class Sweep : public RunListener {
 
   ExitCode ReadStudy() {
     const std::string& path = arguments_.files.front();
-    const std::optional<std::string> text = ReadWholeFile(path, kMaxScenarioBytes);
+    const std::optional<std::string> text = ReadScenarioText(path);
     if (!text) return ExitCode::kEnvironment;
     std::vector<sim::Diagnostic> diagnostics;
     std::optional<sim::Study> study = ParseStudy(*text, path, &diagnostics, arguments_.programs);
@@ -239,7 +239,8 @@ class Sweep : public RunListener {
     }
     SweepFile file;
     if (there && !arguments_.fresh) {
-      const std::optional<std::string> text = ReadFileBytes(path_, kMaxSweepBytes);
+      const std::optional<std::string> text =
+          (arguments_.report_only ? ReadWholeFile : ReadFileBytes)(path_, kMaxSweepBytes);
       if (!text) return ExitCode::kEnvironment;
       absl::StatusOr<SweepFile> read = ReadSweepText(*text, path_);
       if (!read.ok()) {

@@ -34,10 +34,8 @@ void Witness::Take(std::string line) {
 
 std::optional<sim::Scenario> ScenarioOf(const sim::RecordedRun& run) {
   std::vector<sim::Diagnostic> diagnostics;
-  // Recordings of 0.6.0 and earlier hold the bytes of the scenario's file.
-  const std::string text = DecodeText(run.scenario_text).value_or(run.scenario_text);
   std::optional<sim::Scenario> scenario =
-      ParseScenario(text, run.scenario_path, &diagnostics, run.cell);
+      ParseScenario(run.scenario_text, run.scenario_path, &diagnostics, run.cell);
   if (!scenario) std::fputs(sim::Render(diagnostics, false).c_str(), stderr);
   return scenario;
 }
@@ -62,6 +60,15 @@ std::string DescribeRun(const sim::RecordedRun& run) {
   return text + ", recorded by " + run.version + " (" + run.build + ")";
 }
 
+// Recordings of 0.6.0 and earlier hold the bytes of the scenario's file. Those releases also took
+// UTF-16 without a byte order mark, or with a stray last byte.
+static std::string RecordedText(std::string bytes) {
+  const size_t zero = bytes.find('\0');
+  if (zero < 2) bytes.insert(0, zero == 0 ? "\xfe\xff" : "\xff\xfe");
+  if (zero != std::string::npos) bytes.resize(bytes.size() / 2 * 2);
+  return DecodeText(bytes).value_or(bytes);
+}
+
 std::optional<sim::Recording> ReadRecordingFile(const std::string& path, bool quiet) {
   std::ifstream in(path, std::ios::binary);
   if (!in) {
@@ -76,6 +83,7 @@ std::optional<sim::Recording> ReadRecordingFile(const std::string& path, bool qu
     }
     return std::nullopt;
   }
+  recording->run.scenario_text = RecordedText(std::move(recording->run.scenario_text));
   return *std::move(recording);
 }
 

@@ -75,6 +75,12 @@ std::optional<std::string> ReadWholeFile(const std::string& path, size_t most_by
   return std::nullopt;
 }
 
+std::optional<std::string> ReadScenarioText(const std::string& path) {
+  return ReadFileBytes(path, kMaxScenarioBytes).transform([](const std::string& bytes) {
+    return DecodeText(bytes).value_or(bytes);
+  });
+}
+
 std::optional<sim::Scenario> ParseScenario(const std::string& text, const std::string& path,
                                            std::vector<sim::Diagnostic>* diagnostics,
                                            const std::string& cell, const Programs& programs) {
@@ -95,7 +101,7 @@ std::optional<sim::Study> ParseStudy(const std::string& text, const std::string&
 
 std::optional<ScenarioFile> ReadScenarioFile(const std::string& path, const std::string& cell,
                                              const Programs& programs) {
-  std::optional<std::string> text = ReadAll(path);
+  std::optional<std::string> text = ReadScenarioText(path);
   if (!text) return std::nullopt;
   ScenarioFile file;
   file.path = path;

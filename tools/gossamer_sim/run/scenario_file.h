@@ -28,6 +28,8 @@ struct ScenarioFile {
 std::optional<std::string> ReadFileBytes(const std::string& path, size_t most_bytes);
 // The same for a text, which it returns as UTF-8. A file that is to be continued is read as bytes.
 std::optional<std::string> ReadWholeFile(const std::string& path, size_t most_bytes);
+// The same for a scenario. What cannot be decoded stays as it is, for the loader to report.
+std::optional<std::string> ReadScenarioText(const std::string& path);
 // This is larger than any scenario that the loader takes, and keeps a mistaken path to a huge file
 // from filling the memory.
 inline constexpr size_t kMaxScenarioBytes = size_t{64} << 20;
