@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <charconv>
 #include <optional>
+#include <set>
 #include <utility>
 
 #include "absl/status/status.h"
@@ -169,16 +170,40 @@ void JudgeDamage(std::span<const RunPair> pairs, std::vector<sim::SeedsCompariso
   }
 }
 
+// Returns "client_lost_writes (median 107, was 0; differs in 6 pairs)", or only the name if no pair
+// has two different values.
+std::string IncomparableText(const std::string& name, std::span<const RunPair> stored) {
+  const SweepFigure figure = {std::string(WithoutUnit(name)), name, "", UnitOf(name)};
+  const auto differing =
+      static_cast<size_t>(std::ranges::count_if(stored, [&](const RunPair& pair) {
+        const std::optional<int64_t> a = figure.ValueIn(pair.a);
+        const std::optional<int64_t> b = figure.ValueIn(pair.b);
+        return a && b && *a != *b;
+      }));
+  if (differing == 0) return figure.text;
+  return absl::StrCat(figure.text, " (", MediansText(figure, stored), "differs in ",
+                      sim::Plural(differing, "pair"), ")");
+}
+
 // Lists the figures that cannot be compared. That passes unless a run has changed, and may have
 // lost data that it did not lose before.
 void JudgeIncomparable(std::span<const RunPair> pairs, std::vector<sim::SeedsComparison>* all) {
-  const std::vector<std::string> figures = IncomparableDifferences(pairs);
-  if (figures.empty()) return;
-  const bool may_hide_loss = std::ranges::any_of(pairs, [](const RunPair& pair) {
-    return !pair.same_digest && (HasAny(pair.incomparable, "emptied_shards") ||
-                                 HasAny(pair.incomparable, "excess_loss") ||
-                                 HasAny(pair.incomparable, "client_lost_writes"));
-  });
+  std::set<std::string> names;
+  std::vector<RunPair> stored;
+  bool may_hide_loss = false;
+  for (const RunPair& pair : pairs) {
+    stored.push_back(AsStored(pair));
+    for (const auto& [name, values] : pair.incomparable) {
+      if (values.a || values.b) names.insert(name);
+      const bool is_loss =
+          name == "emptied_shards" || name == "excess_loss" || name == "client_lost_writes";
+      if (is_loss && !pair.same_digest && values.growth() > 0) may_hide_loss = true;
+    }
+  }
+  if (names.empty()) return;
+  std::vector<std::string> figures;
+  figures.reserve(names.size());
+  for (const std::string& name : names) figures.push_back(IncomparableText(name, stored));
   all->push_back(
       {"not comparable", may_hide_loss ? sim::Verdict::kInconclusive : sim::Verdict::kPass,
        absl::StrCat(absl::StrJoin(figures, ", "),

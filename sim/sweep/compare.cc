@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <cmath>
+#include <iterator>
 #include <map>
 #include <numeric>
 #include <optional>
@@ -212,12 +213,29 @@ std::string RegressionText(const FigureComparison& one) {
   return {};
 }
 
+std::optional<int64_t> TakeFigure(const std::string& figure, FigureValues* run) {
+  const auto node = run->extract(figure);
+  return node.empty() ? std::nullopt : std::optional(node.mapped());
+}
+
+std::vector<std::string> IncomparableNames(std::span<const RunPair> pairs,
+                                           bool (*wanted)(const IncomparableValues&)) {
+  std::set<std::string> figures;
+  for (const RunPair& pair : pairs) {
+    for (const auto& [figure, values] : pair.incomparable) {
+      if (wanted(values)) figures.emplace(WithoutUnit(figure));
+    }
+  }
+  return {figures.begin(), figures.end()};
+}
+
 }  // namespace
 
 SweepRun RunOf(const SweepLine& line) {
-  return {
-      line.cell, line.seed,   line.figures,     line.verdict, line.cell_index, line.unserved_shards,
-      line.hash, line.digest, line.definitions, line.build};
+  return {line.cell,    line.seed,        line.figures,
+          line.verdict, line.cell_index,  line.unserved_shards,
+          line.hash,    line.digest,      line.definitions,
+          line.build,   line.null_figures};
 }
 
 RunPair PairOf(const SweepRun& a, const SweepRun& b) {
@@ -229,27 +247,28 @@ RunPair PairOf(const SweepRun& a, const SweepRun& b) {
   // Where definitions are not recorded, two values for the same run also show a change.
   const bool same_run = pair.same_digest && a.hash == b.hash;
   if (same_run && a.build != b.build && (!a.definitions || !b.definitions)) {
-    for (const auto& [figure, value] : a.figures) {
-      const auto other = b.figures.find(figure);
-      if (other == b.figures.end() || other->second != value) figures.insert(figure);
-    }
+    FigureValues changed;
+    std::ranges::set_symmetric_difference(a.figures, b.figures,
+                                          std::inserter(changed, changed.end()));
+    for (const auto& [figure, value] : changed) figures.insert(figure);
   }
-  for (const std::string& figure : figures) {
-    pair.incomparable.try_emplace(figure, pair.b[figure] - pair.a[figure]);
-    pair.a.erase(figure);
-    pair.b.erase(figure);
+  for (const std::string& figure : figures)
+    pair.incomparable[figure] = {TakeFigure(figure, &pair.a), TakeFigure(figure, &pair.b)};
+  return pair;
+}
+
+RunPair AsStored(RunPair pair) {
+  for (const auto& [figure, values] : pair.incomparable) {
+    if (values.a) pair.a[figure] = *values.a;
+    if (values.b) pair.b[figure] = *values.b;
   }
+  pair.incomparable.clear();
   return pair;
 }
 
 std::vector<std::string> IncomparableDifferences(std::span<const RunPair> pairs) {
-  std::set<std::string> figures;
-  for (const RunPair& pair : pairs) {
-    for (const auto& [figure, difference] : pair.incomparable) {
-      if (difference != 0) figures.emplace(WithoutUnit(figure));
-    }
-  }
-  return {figures.begin(), figures.end()};
+  return IncomparableNames(pairs,
+                           [](const IncomparableValues& values) { return values.growth() != 0; });
 }
 
 Regression RegressionIn(std::span<const RunPair> pairs, const SweepFigure& figure, size_t worse,
@@ -304,13 +323,17 @@ Comparison Compare(std::span<const RunPair> pairs, const std::vector<SweepFigure
   Comparison out;
   out.pairs = pairs.size();
   out.damage = CompareDamage(pairs);
-  out.incomparable = IncomparableDifferences(pairs);
+  out.incomparable = IncomparableNames(
+      pairs, [](const IncomparableValues& values) { return values.a || values.b; });
+  out.incomparable_differs = !IncomparableDifferences(pairs).empty();
+  out.same_digests = std::ranges::all_of(pairs, &RunPair::same_digest);
   std::vector<double> p_values;
   for (const RunPair& pair : pairs) {
     Count(pair.verdict_a, &out.not_passed_a);
     Count(pair.verdict_b, &out.not_passed_b);
-    out.outcome_a.Add(pair.a, pair.unserved_shards_a);
-    out.outcome_b.Add(pair.b, pair.unserved_shards_b);
+    const RunPair stored = AsStored(pair);
+    out.outcome_a.Add(stored.a, pair.unserved_shards_a);
+    out.outcome_b.Add(stored.b, pair.unserved_shards_b);
   }
   for (const SweepFigure& figure : figures) {
     FigureComparison one = CompareFigure(pairs, AsMeasured(figure, RunsOf(pairs)));

@@ -13,6 +13,8 @@
 #include <array>
 #include <cstddef>
 #include <cstdint>
+#include <map>
+#include <optional>
 #include <span>
 #include <string>
 #include <utility>
@@ -32,6 +34,14 @@ inline constexpr double kCompareAlpha = 0.05;
 // A seed whose figure grows by up to this share is not worse, unless --max-worse says otherwise.
 inline constexpr double kDefaultWorseShare = 0.1;
 
+// What the runs of a pair have stored for a figure that they measured by different definitions.
+struct IncomparableValues {
+  std::optional<int64_t> a;
+  std::optional<int64_t> b;
+
+  int64_t growth() const { return b.value_or(0) - a.value_or(0); }
+};
+
 struct RunPair {
   FigureValues a;
   FigureValues b;
@@ -42,14 +52,15 @@ struct RunPair {
   std::vector<int64_t> unserved_shards_b = {};
   uint64_t seed = 0;
   bool same_digest = false;
-  // The figures that were measured by different definitions, and that `a` and `b` therefore lack.
-  // The values are B - A.
-  FigureValues incomparable = {};
+  // `a` and `b` lack these figures.
+  std::map<std::string, IncomparableValues> incomparable = {};
 };
 
 // Returns what a comparison needs of a line.
 SweepRun RunOf(const SweepLine& line);
 RunPair PairOf(const SweepRun& a, const SweepRun& b);
+// Returns the pair with its incomparable figures put back, to describe each side on its own.
+RunPair AsStored(RunPair pair);
 // Returns the figures that differ in some pair, but cannot be compared.
 std::vector<std::string> IncomparableDifferences(std::span<const RunPair> pairs);
 
@@ -120,7 +131,9 @@ struct Comparison {
   OutcomeTally outcome_b;
   std::vector<FigureComparison> figures;  // those that happened anywhere
   std::vector<DamageDifference> damage;   // of the worse side, the most serious first
-  std::vector<std::string> incomparable;  // see IncomparableDifferences
+  std::vector<std::string> incomparable;  // those that a run has, even if they are equal
+  bool incomparable_differs = false;      // see IncomparableDifferences
+  bool same_digests = false;              // in every pair
 };
 
 // Returns the figures of both runs of every pair.

@@ -153,13 +153,17 @@ sim::Document::Rows StatisticsTable(const Comparison& comparison) {
   return table;
 }
 
-void WriteVerdicts(const std::vector<FigureComparison>& figures, sim::Document* out) {
+void WriteVerdicts(const std::vector<FigureComparison>& figures, bool incomparable_differs,
+                   sim::Document* out) {
   out->Heading("Verdicts");
   if (figures.empty()) return out->Paragraph("none of the figures happened in any run");
   const bool identical = std::ranges::all_of(figures, [](const FigureComparison& one) {
     return one.equal == one.pairs && one.only_a + one.only_b + one.unknown == 0;
   });
-  if (identical) return out->Paragraph("every pair is identical in every figure");
+  if (identical) {
+    return out->Paragraph(incomparable_differs ? "only figures that cannot be compared differ"
+                                               : "every pair is identical in every figure");
+  }
   for (const FigureComparison& one : figures) {
     const std::string label = FigureLabel(one.figure);
     out->Paragraph({label + ": " + VerdictText(one), label,
@@ -238,7 +242,7 @@ std::string CompareText(const Comparison& comparison, std::span<const RunPair> p
   if (!protocol.figures.empty()) out.Heading("Protocol");
   out.Table(StatisticsTable(protocol));
   judged.figures.insert(judged.figures.end(), protocol.figures.begin(), protocol.figures.end());
-  WriteVerdicts(judged.figures, &out);
+  WriteVerdicts(judged.figures, comparison.incomparable_differs, &out);
   if (!options.gate.empty()) out.Heading(kGateTitle);
   out.List(GateLines(options));
   return out.str();

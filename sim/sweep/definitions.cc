@@ -19,7 +19,8 @@ void AddIncomparable(const SweepRun& run, const SweepRun& other, std::set<std::s
   }
   if (other.definitions) return;
   for (const auto& [figure, value] : run.figures) {
-    if (!other.figures.contains(figure)) figures->insert(figure);
+    if (!other.figures.contains(figure) && !other.null_figures.contains(figure))
+      figures->insert(figure);
   }
 }
 

@@ -15,7 +15,7 @@ Definitions CurrentDefinitions();
 
 // Returns the figures whose values may mean different things in two runs. Results of releases
 // before 0.6.0 record no definitions. Beside a run of another build, they are trusted only for the
-// figures that they have, and whose definition has never changed.
+// figures that they name, even as null, and whose definition has never changed.
 std::set<std::string> IncomparableFigures(const SweepRun& a, const SweepRun& b);
 
 }  // namespace gossamer::tool

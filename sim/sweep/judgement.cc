@@ -202,7 +202,14 @@ Judgement WithoutWinner(const Comparison& comparison) {
     return one.equal == one.pairs && one.unknown == 0;
   };
   if (comparison.damage.empty() && std::ranges::all_of(comparison.figures, same)) {
-    return {"No difference", sim::Tone::kGood, "A and B have the same outcome in " + count + "."};
+    if (!comparison.incomparable_differs)
+      return {"No difference", sim::Tone::kGood, "A and B have the same outcome in " + count + "."};
+    if (comparison.same_digests) {
+      return {"No difference", sim::Tone::kNote,
+              "A and B have equal digests in " + count + "; only the measuring differs."};
+    }
+    return {"No winner", sim::Tone::kDoubt,
+            "In " + count + ", A and B differ in figures that cannot be compared."};
   }
   const bool few = std::ranges::all_of(comparison.figures, &FigureComparison::too_few);
   const auto small = [](const FigureComparison& one) {

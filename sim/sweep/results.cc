@@ -93,7 +93,10 @@ class LineReader {
       // A later version may write figures that are no numbers.
       if (!value.is_null() && !value.is_number()) continue;
       names->push_back(name);
-      if (value.is_null()) continue;
+      if (value.is_null()) {
+        run_->null_figures.insert(name);
+        continue;
+      }
       const std::optional<int64_t> millionths = FigureValueOf(name, value.get<double>());
       if (!millionths) return "figure '" + name + "' is out of range";
       run_->figures[name] = *millionths;

@@ -13,6 +13,7 @@
 #include <cstdint>
 #include <map>
 #include <optional>
+#include <set>
 #include <string>
 #include <string_view>
 #include <utility>
@@ -41,10 +42,11 @@ struct SweepRun {
   std::string verdict = {};  // "pass", "fail", "inconclusive"; empty: not said
   std::optional<uint64_t> cell_index = std::nullopt;  // in the scenario's order
   std::vector<int64_t> unserved_shards = {};
-  std::string hash = {};  // these four are as in SweepLine
+  std::string hash = {};  // these five are as in SweepLine
   std::string digest = {};
   std::optional<Definitions> definitions = std::nullopt;
   std::string build = {};
+  std::set<std::string> null_figures = {};
 
   // Returns the label of `axis`, or null when the cell has no such axis.
   const std::string* LabelOf(std::string_view axis) const;

@@ -23,14 +23,18 @@ Json NumberJson(const FigureInfo& info, const FigureValues& figures) {
   return static_cast<double>(value) / kMillionthsPerUnit;
 }
 
-bool ReadFigures(const Json& json, FigureValues* out) {
+bool ReadFigures(const Json& json, SweepLine* line) {
   for (const FigureInfo& info : FigureInfos()) {
     const auto found = json.find(info.key);
-    if (found == json.end() || found->is_null()) continue;
+    if (found == json.end()) continue;
+    if (found->is_null()) {
+      line->null_figures.insert(info.key);
+      continue;
+    }
     if (!found->is_number()) return false;
     const auto value = FigureValueOf(info.key, found->get<double>());
     if (!value) return false;
-    (*out)[info.key] = *value;
+    line->figures[info.key] = *value;
   }
   return true;
 }
@@ -58,11 +62,14 @@ std::optional<ShardMark> ReadMark(const Json& json) {
   return mark;
 }
 
-void FigureFields(const FigureValues& figures, sim::JsonFields& out) {
+void FigureFields(const SweepLine& line, sim::JsonFields& out) {
   for (const FigureInfo& info : FigureInfos()) {
     const bool whole = info.unit == FigureUnit::kMicros || info.unit == FigureUnit::kCount;
-    if (info.optional) out.Optional(true);
-    out.Add(info.key, NumberJson(info, figures), info.about,
+    // A line that is written again must not gain a null for a figure that its release lacked.
+    const bool is_known = line.null_figures.empty() || line.null_figures.contains(info.key) ||
+                          line.figures.contains(info.key);
+    if (info.optional && !out.Optional(is_known)) continue;
+    out.Add(info.key, NumberJson(info, line.figures), info.about,
             {{"type", {whole ? "integer" : "number", "null"}}});
   }
 }
@@ -85,8 +92,7 @@ void LineFields(const SweepLine& line, sim::JsonFields& out) {
   out.Add("nodes", line.nodes, "nodes in the cluster", FormSchema(sim::Form::kCount));
   out.Add("virtual_us", line.virtual_us, "simulated time");
   out.Add("wall_us", line.wall_us, "wall-clock time");
-  out.Object("figures", line.figures, "null if a figure does not apply or did not occur",
-             FigureFields);
+  out.Object("figures", line, "null if a figure does not apply or did not occur", FigureFields);
   if (out.Optional(!line.unserved_shards.empty())) {
     out.Add("unserved_shards", line.unserved_shards, "shards that are not served at the end",
             sim::ListOf(FormSchema(sim::Form::kCount)));
@@ -160,7 +166,7 @@ std::optional<SweepLine> ReadLine(std::string_view text) {
   const auto cell = json.find("cell");
   const auto figures = json.find("figures");
   if (!good || cell == json.end() || !cell->is_object() || figures == json.end() ||
-      !figures->is_object() || !ReadFigures(*figures, &line.figures)) {
+      !figures->is_object() || !ReadFigures(*figures, &line)) {
     return std::nullopt;
   }
   for (const auto& [axis, label] : cell->items()) {

@@ -5,6 +5,7 @@
 
 #include <cstdint>
 #include <optional>
+#include <set>
 #include <string>
 #include <string_view>
 #include <utility>
@@ -48,6 +49,8 @@ struct SweepLine {
   std::optional<ShardMark> mark;           // of a run that a shard made
   std::vector<int64_t> unserved_shards;    // see sim::Outcome
   std::optional<Definitions> definitions;  // lines of release 0.5.0 or earlier have none
+  // Of a line that was read: the figures that its release knew, but that did not happen.
+  std::set<std::string> null_figures;
 };
 
 // Returns the hash that lines of a cell carry: of its scenario, and of options that change its
