@@ -8,7 +8,7 @@
 #include <span>
 #include <string>
 
-#include "sim/measure/outcome.h"
+#include "sim/measure/seeds_summary.h"
 
 namespace gossamer::sim {
 

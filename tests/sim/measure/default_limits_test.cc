@@ -65,7 +65,7 @@ TEST(DefaultLimits, SurviveARoundTrip) {
   const std::string text = ScenarioText(scenario);
   EXPECT_THAT(text, Not(HasSubstr("unserved-slots")));
   const Scenario again = Loaded(text);
-  EXPECT_EQ(again.version, 2);
+  EXPECT_TRUE(again.has_default_limits);
   EXPECT_FALSE(again.workload->initial_keys);
   EXPECT_THAT(again.expect.front().except, ElementsAre("quorum_fail"));
   EXPECT_EQ(again.expect.size(), scenario.expect.size());

@@ -74,7 +74,7 @@ if(GOSSAMER_SANITIZE)
 endif()
 gossamer_test(threads_test
   SOURCES threads_test.cc
-  DEPS gossamer_sim_tool gossamer::sim_fuzz nlohmann_json::nlohmann_json
+  DEPS gossamer_sim_tool gossamer::sim_fuzz gossamer::sim_record nlohmann_json::nlohmann_json
   LABELS determinism
   ARGS "--gtest_filter=${cases}"
   DATA)

@@ -86,7 +86,7 @@ Sabotage Replace(std::string_view name, void (*run)(Call&)) {
 }
 
 void Overwrite(DataState* data) {
-  const Key key = data->keys.KeyOf(traffic::KeyName(0));
+  const gossamer::Key key = data->keys.KeyOf(traffic::KeyName(0));
   data->keys.Put({}, key, data->keys.Find({}, key), "stray", {});
 }
 
@@ -168,7 +168,7 @@ TEST(HistoryChecksTest, FindsAFileWithAStrayWrite) {
   const Scenario scenario =
       Using("lists", "persistence: aof-always, ", "{at: 2s, action: restart, target: {node: 0}}");
   const Sabotage only_logged = [](DataState* data) {
-    const Key key = data->keys.KeyOf(traffic::KeyName(0));
+    const gossamer::Key key = data->keys.KeyOf(traffic::KeyName(0));
     const std::array<std::string_view, 3> set = {"SET", key.text, "never"};
     data->log.Append(0, set);
   };

@@ -13,7 +13,7 @@ class KeyOrderTest : public testing::Test {
  protected:
   ValueId ValueOf(const std::string& text) {
     if (text.empty()) return kAbsent;
-    const Key key = keys_.KeyOf(KeyName(0));
+    const gossamer::Key key = keys_.KeyOf(KeyName(0));
     keys_.Put({}, key, keys_.Find({}, key), text, {});
     return values_.Read(keys_, 0);
   }
