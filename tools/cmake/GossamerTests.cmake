@@ -70,11 +70,12 @@ function(gossamer_add_ctest name)
     ENVIRONMENT "UBSAN_OPTIONS=print_stacktrace=1")
 endfunction()
 
-# gossamer_test(<name> SOURCES ... [DEPS ...] [LABELS ...] [TIMEOUT s] [ARGS ...] [DATA] [NO_MAIN])
+# gossamer_test(<name> SOURCES ... [DEPS ...] [LABELS ...] [TIMEOUT s] [SHARDS n] [ARGS ...] [DATA] [NO_MAIN])
 # One GoogleTest program and one ctest entry of the same name, which prints failing cases only. LABELS defaults to unit.
+# SHARDS: for a program that takes minutes, the entries <name>/1 to <name>/n share its cases.
 # DATA: it reads files of the repository and runs from its root ("tests/source_dir.h" defines GOSSAMER_SOURCE_DIR).
 function(gossamer_test name)
-  cmake_parse_arguments(PARSE_ARGV 1 arg "DATA;NO_MAIN" "TIMEOUT" "SOURCES;DEPS;LABELS;ARGS")
+  cmake_parse_arguments(PARSE_ARGV 1 arg "DATA;NO_MAIN" "TIMEOUT;SHARDS" "SOURCES;DEPS;LABELS;ARGS")
   gossamer_check_arguments(gossamer_test "${name}" ${arg_UNPARSED_ARGUMENTS})
   if(NOT arg_LABELS)
     set(arg_LABELS unit)
@@ -93,10 +94,21 @@ function(gossamer_test name)
   if(arg_DATA)
     set(directory DIRECTORY "${PROJECT_SOURCE_DIR}")
   endif()
-  gossamer_add_ctest(${name}
-    COMMAND ${name} --gtest_brief=1 ${arg_ARGS}
-    LABELS ${arg_LABELS} TIMEOUT ${arg_TIMEOUT} ${directory})
-  set_tests_properties(${name} PROPERTIES FAIL_REGULAR_EXPRESSION "] 0 tests from ")
+  if(NOT arg_SHARDS)
+    set(arg_SHARDS 1)
+  endif()
+  set(entry ${name})
+  foreach(shard RANGE 1 ${arg_SHARDS})
+    if(arg_SHARDS GREATER 1)
+      set(entry ${name}/${shard})
+    endif()
+    gossamer_add_ctest(${entry}
+      COMMAND ${name} --gtest_brief=1 ${arg_ARGS}
+      LABELS ${arg_LABELS} TIMEOUT ${arg_TIMEOUT} ${directory})
+    math(EXPR index "${shard} - 1")
+    set_property(TEST ${entry} APPEND PROPERTY ENVIRONMENT GTEST_TOTAL_SHARDS=${arg_SHARDS} GTEST_SHARD_INDEX=${index})
+    set_tests_properties(${entry} PROPERTIES FAIL_REGULAR_EXPRESSION "] 0 tests from ")
+  endforeach()
 endfunction()
 
 # gossamer_bench(<name> SOURCES ... [DEPS ...] [NO_MAIN] [TEST_ARGS ...]): build/<preset>/bin/<name>_bench with Google

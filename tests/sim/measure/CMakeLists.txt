@@ -16,6 +16,7 @@ gossamer_test(sim_outcome_test
     run_values_test.cc
   DEPS gossamer::sim_fuzz gossamer::sim_report nlohmann_json::nlohmann_json)
 gossamer_test(sim_harm_test
+  SHARDS 4
   SOURCES default_limits_test.cc harm_test.cc healthy_scenarios_test.cc run_text.h
   DEPS gossamer::sim_report nlohmann_json::nlohmann_json)
 gossamer_test(sim_operations_test

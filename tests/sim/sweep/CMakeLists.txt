@@ -4,6 +4,7 @@ gossamer_test(sweep_test
   LABELS unit)
 
 gossamer_test(sweep_results_test
+  SHARDS 4
   SOURCES baseline_test.cc compare_test.cc definitions_test.cc gate_test.cc plot_test.cc results_test.cc
   DEPS gossamer::sim_sweep
   LABELS unit

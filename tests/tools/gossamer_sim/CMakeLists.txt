@@ -8,6 +8,7 @@ if(GOSSAMER_SANITIZE)
   set(cases "-FuzzCliTest.TheNumberOfJobsChangesNothing:ShardCliTest.ShardsOfACampaignGiveTheReportOfOneMachine")
 endif()
 gossamer_test(gossamer_sim_cli_test
+  SHARDS 3
   ARGS "--gtest_filter=${cases}"
   SOURCES cli_fixture.h cli_test.cc fuzz_cli_test.cc language_cli_test.cc new_cli_test.cc real_cli_test.cc series_cli_test.cc
     shard_cli_test.cc study_cli_test.cc

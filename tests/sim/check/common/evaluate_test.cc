@@ -1,11 +1,11 @@
-#include "sim/scenario/expect/expectations.h"
+#include "sim/check/common/evaluate.h"
 
 #include <gtest/gtest.h>
 
 #include <string>
 #include <vector>
 
-#include "sim/check/common/evaluate.h"
+#include "sim/scenario/expect/expectations.h"
 
 namespace gossamer::sim {
 namespace {

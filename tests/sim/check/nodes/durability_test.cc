@@ -108,7 +108,8 @@ TEST(DurabilityTest, AnOrderlyFailoverAMigrationAndAFlushLoseNothing) {
       "{at: 5s, action: command, command: FLUSHALL, target: {node: 2}}]\n");
   EXPECT_THAT(run.found, testing::IsEmpty());
   EXPECT_GT(run.strict[Invariant::kNoLostWrite].judged, run.clients.acknowledged + 100);
-  EXPECT_EQ(run.strict[Invariant::kNoLostWrite].exempt(), 0U);
+  EXPECT_THAT(run.strict[Invariant::kNoLostWrite].exemptions,
+              testing::ElementsAre(testing::Key(WriteHistory::kDeleted)));
 }
 
 TEST(DurabilityTest, AShardThatIsDownWithoutFilesHasLostItsWrites) {
