@@ -110,12 +110,13 @@ class Simulator(Case):
 
     def test_architecture_names_every_entry_of_tools(self):
         section = (SOURCE / "core/ARCHITECTURE.md").read_text(encoding="utf-8").split("## The tools directory\n")[1].split("\n## ")[0]
-        named = {name for cell in re.findall(r"^\| (`.*?) \|", section, re.MULTILINE) for name in re.findall(r"`(\w+)/?`", cell)}
+        named = {name for cell in re.findall(r"^\| (`.*?) \|", section, re.MULTILINE) for name in re.findall(r"`(\w+)[\w/]*`", cell)}
         self.assertEqual(named, {entry.name for entry in (SOURCE / "tools").iterdir() if entry.name.isidentifier()} - {"__pycache__"})
 
     def test_the_map_of_sim_follows_the_layers(self):
         section = (SOURCE / "core/ARCHITECTURE.md").read_text(encoding="utf-8").split("## The sim directory\n")[1].split("\n## ")[0]
-        allowed = {(upper, lower) for upper, below in layers.SIM.items() for lower in below if upper != "compat"}
+        pairs = {(upper.split("/")[0], lower.split("/")[0]) for upper, below in layers.SIM.items() for lower in below}
+        allowed = {(upper, lower) for upper, lower in pairs if upper != lower}
         drawn = set(re.findall(r"(\w+) --> (\w+)", section))
         self.assertLessEqual(drawn, allowed)
         for _ in layers.SIM:
