@@ -72,7 +72,7 @@ struct Name {
 };
 
 template <auto kValue, char kSeparator>
-inline constexpr Name<kValue, kSeparator> kName;
+inline constexpr Name<kValue, kSeparator> kName;  // NOLINT(modernize-avoid-c-style-cast): implicit
 
 template <class Enum, char kSeparator, size_t... kIndex>
 consteval std::array<std::string_view, sizeof...(kIndex)> Names(std::index_sequence<kIndex...>) {

@@ -218,7 +218,7 @@ absl::StatusOr<WorseLimit> ParseWorseLimit(std::string_view text) {
   const std::string_view share = equals == text.npos ? "" : text.substr(equals + 1);
   double percent = 0;
   const char* const end = share.data() + share.size();
-  const auto [rest, code] = std::from_chars(share.data(), end, percent);
+  const auto [rest, code] = std::from_chars(share.data(), share.data() + share.size(), percent);
   const bool good = !share.empty() && code == std::errc() && rest + 1 == end && *rest == '%' &&
                     percent >= 0 && percent <= kMaxPercent;
   if (!good) {

@@ -43,6 +43,7 @@ bool Overlaps(const HazardLog::Entry& entry, std::span<const Hazard> kinds, Inst
 Exemption ExemptionOf(const HazardLog::Entry& entry) {
   static_assert(HazardLog::kAnyNode == ExemptionCause::kAllNodes);
   const std::string_view reason = ReasonOf(entry.kind);
+  // NOLINTNEXTLINE(bugprone-suspicious-stringview-data-usage): the reasons are literals
   return {reason.data(),
           {entry.node, entry.from, entry.until,
            entry.event.empty() ? std::string(reason) : entry.event}};

@@ -26,6 +26,7 @@ TEST(EnumNamesTest, SeparatesWordsAtCapitals) {
               ElementsAre("ok", "no-answer", "iso8601", "lz4-frame", "kicked-a-key"));
   EXPECT_EQ(NameOf(Ending::kNoAnswer), "no-answer");
   EXPECT_EQ(NameOf<'_'>(Ending::kNoAnswer), "no_answer");
+  // NOLINTNEXTLINE(bugprone-suspicious-stringview-data-usage): names end in a zero byte
   EXPECT_STREQ(kNamesOf<HoldsEnum::Single>[0].data(), "only");
 }
 

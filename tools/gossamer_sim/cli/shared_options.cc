@@ -16,7 +16,7 @@ namespace gossamer::tool {
 namespace {
 
 uint64_t SeedNumber(const std::string& option, const std::string& text) {
-  if (text.rfind("0x", 0) != 0 && text.rfind("0X", 0) != 0) return ReadNumber(option, text);
+  if (!text.starts_with("0x") && !text.starts_with("0X")) return ReadNumber(option, text);
   const std::string digits = text.substr(2);
   const bool hex = !digits.empty() && digits.size() <= 16 &&
                    digits.find_first_not_of("0123456789abcdefABCDEF") == std::string::npos;
