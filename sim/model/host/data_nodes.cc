@@ -30,7 +30,7 @@ struct DataNodes::Impl {
         machines(options, cluster, queue),
         audit(&machines, history),
         requests(workload, &machines.streams(),
-                 [answered](auto... answer) { (*answered)(answer...); }),
+                 [answered](const auto&... answer) { (*answered)(answer...); }),
         operators(&machines.streams(), {.on_migration = std::bind_front(&Impl::JoinGroups, this)}),
         maps(cluster->size()),
         writes(*history),
