@@ -11,8 +11,8 @@ using testing::ElementsAre;
 using testing::HasSubstr;
 using testing::IsEmpty;
 
-const std::string kDataPlanes[] = {"", "replication: {write_rate: 1MB/s}\n",
-                                   "data: {size_per_shard: 10MB}\n", "workload: {rate: 20}\n"};
+constexpr const char* kDataPlanes[] = {"", "replication: {write_rate: 1MB/s}\n",
+                                       "data: {size_per_shard: 10MB}\n", "workload: {rate: 20}\n"};
 constexpr char kPrimaryIsAway[] = "{at: 10s, for: 15s, fault: kill, target: {node: 0}}";
 constexpr char kAnyAge[] = ", config: {cluster-replica-validity-factor: 0}";
 
@@ -24,7 +24,7 @@ std::string BrokenLink(const std::string& keys, const std::string& timeline,
 }
 
 TEST(BrokenLinksTest, FinalStatesShowThatTheLinkStaysDownAfterARestart) {
-  for (const std::string& data : kDataPlanes) {
+  for (const std::string data : kDataPlanes) {
     SCOPED_TRACE(data);
     const FinishedRun run(data + BrokenLink("link_down_for: 1s",
                                             "{at: 10s, action: restart, target: {node: [3, 4]}},"
@@ -41,7 +41,7 @@ TEST(BrokenLinksTest, FinalStatesShowThatTheLinkStaysDownAfterARestart) {
 }
 
 TEST(BrokenLinksTest, TheAgeOfTheDataDecidesAnElection) {
-  for (const std::string& data : kDataPlanes) {
+  for (const std::string data : kDataPlanes) {
     SCOPED_TRACE(data);
     const FinishedRun young(data + BrokenLink("link_down_for: 5s", kPrimaryIsAway));
     EXPECT_THAT(NodesOf(young.promotions), ElementsAre(3));
@@ -60,7 +60,7 @@ TEST(BrokenLinksTest, TheAgeOfTheDataDecidesAnElection) {
 // The data is too old when the partition heals. Its age restarts when the link goes down: at the
 // timeout if the host is lost, and otherwise when a reset gets through.
 TEST(BrokenLinksTest, ALinkStaysUpUntilTheReplicaLearnsThatItsPrimaryIsGone) {
-  for (const std::string& data : kDataPlanes) {
+  for (const std::string data : kDataPlanes) {
     for (const auto& [fault, earliest_s] : {std::pair("host-loss", 55), std::pair("kill", 40)}) {
       SCOPED_TRACE(data + fault);
       const FinishedRun run(data + R"(rules: valkey-9.1
@@ -79,7 +79,7 @@ timeline:
 TEST(BrokenLinksTest, AReplicaThatNeverSyncedEmptiesItsShardWithFactorZero) {
   const std::string and_back =
       std::string(kPrimaryIsAway) + ", {at: 45s, action: failover, target: {node: 0}}";
-  for (const std::string& data : kDataPlanes) {
+  for (const std::string data : kDataPlanes) {
     for (const char* rules : {"redis-7", "valkey-9.1", "gossamer"}) {
       SCOPED_TRACE(data + rules);
       const FinishedRun run(
@@ -105,20 +105,20 @@ timeline:
 }
 
 TEST(BrokenLinksTest, AStaleReplicaLosesWhatItMissedBeforeTheRun) {
-  const FinishedRun run(kDataPlanes[1] +
+  const FinishedRun run(std::string(kDataPlanes[1]) +
                         BrokenLink(std::string("link_down_for: 5m") + kAnyAge, kPrimaryIsAway));
   EXPECT_NEAR(static_cast<double>(run.report.lost_writes.at(0).writes.ms()), 310'000, 200);
 }
 
 TEST(BrokenLinksTest, AnEmptySuccessorLosesTheWritesOfTheRun) {
-  const FinishedRun run(kDataPlanes[1] +
+  const FinishedRun run(std::string(kDataPlanes[1]) +
                         BrokenLink(std::string("never_synced: true") + kAnyAge, kPrimaryIsAway));
   EXPECT_NEAR(static_cast<double>(run.report.lost_writes.at(0).writes.ms()), 10'000, 200);
 }
 
 TEST(BrokenLinksTest, DataLostInARestartDoesNotCountAsReplicationLag) {
   const FinishedRun run(
-      kDataPlanes[1] + "data: {size_per_shard: 1GB}\n" +
+      std::string(kDataPlanes[1]) + "data: {size_per_shard: 1GB}\n" +
       BrokenLink("config: {cluster-replica-validity-factor: 0}",
                  "{at: 20s, for: 1s, fault: kill, target: {node: 3}, with_data: false},"
                  "{at: 22s, fault: kill, target: {node: 0}}"));
@@ -145,7 +145,7 @@ TEST(BrokenLinksTest, ALayoutCanStartWithABrokenLink) {
     layout += "      " + std::string(40, digit) + " 10.0.0." + digit + ":6379@16379 " + rest + "\n";
     ++digit;
   }
-  for (const std::string& data : kDataPlanes) {
+  for (const std::string data : kDataPlanes) {
     const FinishedRun run(data + BrokenLink(std::string("never_synced: true") + kAnyAge,
                                             kPrimaryIsAway, "valkey-9.1", layout));
     EXPECT_THAT(run.report.result.emptied_shards, ElementsAre(0)) << data;
