@@ -20,6 +20,9 @@ bool SplitQuotedWords(std::string_view line, std::vector<std::string>* words);
 // Returns `text` as one word in double quotes, which SplitQuotedWords reads back.
 std::string QuoteWord(std::string_view text);
 
+// Makes one word of a POSIX shell's command line, quoted only where it must be.
+std::string ShellWord(std::string_view text);
+
 }  // namespace gossamer
 
 #endif  // GOSSAMER_CORE_BASE_QUOTED_WORDS_H_

@@ -9,7 +9,7 @@
 #include <string>
 #include <string_view>
 
-#include "core/persistence/crc64.h"
+#include "core/base/crc64.h"
 
 namespace gossamer {
 

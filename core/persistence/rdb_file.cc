@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <utility>
 
-#include "core/persistence/crc64.h"
+#include "core/base/crc64.h"
 #include "core/persistence/rdb_writer.h"
 
 namespace gossamer {

@@ -8,8 +8,8 @@
 
 #include "absl/strings/str_cat.h"
 #include "core/base/check.h"
+#include "core/base/crc64.h"
 #include "core/base/ids.h"
-#include "core/persistence/crc64.h"
 #include "core/persistence/packed_values.h"
 #include "core/persistence/rdb_command.h"
 #include "core/persistence/rdb_cursor.h"

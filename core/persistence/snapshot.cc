@@ -3,8 +3,8 @@
 #include <algorithm>
 
 #include "core/base/check.h"
+#include "core/base/crc64.h"
 #include "core/persistence/aof_checksum.h"
-#include "core/persistence/crc64.h"
 #include "core/persistence/value_encoder.h"
 
 namespace gossamer {

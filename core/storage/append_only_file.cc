@@ -5,8 +5,8 @@
 
 #include "absl/cleanup/cleanup.h"
 #include "core/base/check.h"
+#include "core/base/crc64.h"
 #include "core/commands/transfer/aof_replay.h"
-#include "core/persistence/crc64.h"
 #include "core/storage/outdated_aof.h"
 
 namespace gossamer {

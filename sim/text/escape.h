@@ -33,9 +33,6 @@ std::string PrometheusLabel(std::string_view text);
 std::string GithubMessage(std::string_view text);
 std::string GithubProperty(std::string_view text);
 
-// Makes one word of a POSIX shell's command line, quoted only where it must be.
-std::string ShellWord(std::string_view text);
-
 }  // namespace gossamer::sim
 
 #endif  // GOSSAMER_SIM_TEXT_ESCAPE_H_

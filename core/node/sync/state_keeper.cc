@@ -3,7 +3,7 @@
 #include <utility>
 
 #include "core/base/check.h"
-#include "core/persistence/crc64.h"
+#include "core/base/crc64.h"
 
 namespace gossamer::server {
 

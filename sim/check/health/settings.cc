@@ -7,11 +7,11 @@
 #include <vector>
 
 #include "absl/strings/str_cat.h"
+#include "core/base/quoted_words.h"
 #include "sim/check/health/common/enumeration.h"
 #include "sim/check/health/diagnosis.h"
 #include "sim/check/health/observe/node_files.h"
 #include "sim/check/health/observe/read_traits.h"
-#include "sim/text/escape.h"
 
 namespace gossamer::sim::audit {
 namespace {

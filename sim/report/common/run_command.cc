@@ -1,11 +1,11 @@
 #include "sim/report/common/run_command.h"
 
+#include "core/base/quoted_words.h"
 #include "core/base/words.h"
 #include "core/cluster/settings/bugs.h"
 #include "sim/measure/run_report.h"
 #include "sim/model/common/application.h"
 #include "sim/model/common/guest_programs.h"
-#include "sim/text/escape.h"
 
 namespace gossamer::sim {
 

@@ -2,8 +2,8 @@
 
 #include <gtest/gtest.h>
 
+#include "core/base/crc64.h"
 #include "core/base/rng.h"
-#include "core/persistence/crc64.h"
 
 namespace gossamer {
 namespace {

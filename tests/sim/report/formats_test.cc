@@ -9,6 +9,7 @@
 #include <string_view>
 #include <vector>
 
+#include "core/base/quoted_words.h"
 #include "core/base/strings.h"
 #include "sim/report/formats/csv_report.h"
 #include "sim/report/formats/github_annotations.h"

@@ -10,9 +10,9 @@
 #include "CLI/Config.hpp"
 #include "CLI/Formatter.hpp"
 #include "absl/strings/str_replace.h"
+#include "core/base/quoted_words.h"
 #include "core/base/strings.h"
 #include "core/base/words.h"
-#include "sim/text/escape.h"
 #include "tools/gossamer_sim/cli/cluster_arguments.h"
 #include "tools/gossamer_sim/cli/command_files.h"
 #include "tools/gossamer_sim/cli/help.h"
@@ -122,7 +122,7 @@ ExitCode Execute(const Command& command, const CLI::App& parsed,
   own.progress = global.progress;
   own.color = global.color;
   own.typed = command.program->name;
-  for (const std::string& word : WithoutPasswords(words)) own.typed += " " + sim::ShellWord(word);
+  for (const std::string& word : WithoutPasswords(words)) own.typed += " " + ShellWord(word);
   ReadValues(command, parsed);
   if (command.complete) command.complete(command);
   CatchInterrupts();

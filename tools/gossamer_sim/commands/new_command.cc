@@ -9,11 +9,11 @@
 #include <utility>
 #include <vector>
 
+#include "core/base/quoted_words.h"
 #include "core/base/words.h"
 #include "sim/inventory/describe/new_scenario.h"
 #include "sim/scenario/schema/schema_table.h"
 #include "sim/scenario/types/units.h"
-#include "sim/text/escape.h"
 #include "tools/gossamer_sim/cli/cluster_arguments.h"
 #include "tools/gossamer_sim/commands/commands.h"
 #include "tools/gossamer_sim/input/cluster_sources.h"
@@ -108,7 +108,7 @@ sim::NewScenario FromOptionsAlone(const NewArguments& arguments) {
 void SayWhatIsNext(const NewArguments& arguments) {
   const std::string& path = arguments.out;
   if (!path.empty()) {
-    std::fprintf(stderr, "next: gossamer-sim run %s --seeds 1..20\n", sim::ShellWord(path).c_str());
+    std::fprintf(stderr, "next: gossamer-sim run %s --seeds 1..20\n", ShellWord(path).c_str());
     return;
   }
   std::fputs(

@@ -14,13 +14,13 @@
 #include <utility>
 #include <vector>
 
+#include "core/base/quoted_words.h"
 #include "core/base/strings.h"
 #include "sim/fuzz/shrink.h"
 #include "sim/fuzz/symptom.h"
 #include "sim/report/common/run_command.h"
 #include "sim/report/text/explain.h"
 #include "sim/scenario/generate/scenario_text.h"
-#include "sim/text/escape.h"
 #include "sim/text/text_format.h"
 #include "tools/gossamer_sim/cli/program_options.h"
 #include "tools/gossamer_sim/cli/shared_options.h"
@@ -266,10 +266,10 @@ ExitCode WriteResult(const ShrinkArguments& arguments, const sim::Scenario& scen
     std::fprintf(stderr, "gossamer-sim: cannot write %s\n", path.c_str());
     return ExitCode::kEnvironment;
   }
-  std::string command = sim::ShellWord(path);
-  if (programs != nullptr) command += " --binary " + sim::ShellWord(programs->Argument());
+  std::string command = ShellWord(path);
+  if (programs != nullptr) command += " --binary " + ShellWord(programs->Argument());
   if (!arguments.config_path.empty())
-    command += " --config-file " + sim::ShellWord(arguments.config_path);
+    command += " --config-file " + ShellWord(arguments.config_path);
   if (const auto& application = arguments.programs.application)
     command += sim::ApplicationOptionsText(*application);
   std::printf("%s\n%s\nFrom %s and %s to %s and %s, in %s.\n  gossamer-sim run %s\n", text.c_str(),

@@ -10,9 +10,9 @@
 
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_format.h"
+#include "core/base/quoted_words.h"
 #include "sim/measure/outcome_text.h"
 #include "sim/scenario/expect/invariants.h"
-#include "sim/text/escape.h"
 #include "sim/text/text_format.h"
 #include "tools/gossamer_sim/cli/command_files.h"
 #include "tools/gossamer_sim/fuzz/gate_report.h"
@@ -146,13 +146,12 @@ std::string WriteFinding(const std::string& directory, const Finding& finding) {
 std::string ShrinkCommandFor(const FuzzPlan& plan, const std::string& path) {
   const std::string& against = plan.base.empty() ? plan.wishes.against : plan.base_binary;
   if (against == kAgainstModel) {
-    return "gossamer-sim compare " + sim::ShellWord(path) + " --binary model " +
-           sim::ShellWord(plan.binary);
+    return "gossamer-sim compare " + ShellWord(path) + " --binary model " + ShellWord(plan.binary);
   }
-  return "gossamer-sim shrink " + sim::ShellWord(path) +
-         (against.empty() ? "" : " --against " + sim::ShellWord(against)) +
-         (plan.binary.empty() ? "" : " --binary " + sim::ShellWord(plan.binary)) +
-         (plan.config_path.empty() ? "" : " --config-file " + sim::ShellWord(plan.config_path)) +
+  return "gossamer-sim shrink " + ShellWord(path) +
+         (against.empty() ? "" : " --against " + ShellWord(against)) +
+         (plan.binary.empty() ? "" : " --binary " + ShellWord(plan.binary)) +
+         (plan.config_path.empty() ? "" : " --config-file " + ShellWord(plan.config_path)) +
          plan.application;
 }
 

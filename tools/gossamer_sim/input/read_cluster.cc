@@ -4,10 +4,10 @@
 #include <utility>
 #include <vector>
 
+#include "core/base/quoted_words.h"
 #include "core/base/words.h"
 #include "sim/scenario/types/diagnostics.h"
 #include "sim/scenario/types/releases.h"
-#include "sim/text/escape.h"
 #include "tools/gossamer_sim/input/cluster_sources.h"
 
 namespace gossamer::tool {
@@ -24,7 +24,7 @@ std::string ValkeyCliOptions(const ConnectionArguments& connection) {
       {"--key", &connection.key_file},
       {"--sni", &connection.server_name}};
   for (const auto& [name, value] : options) {
-    if (!value->empty()) words.push_back(name + " " + sim::ShellWord(sim::Printable(*value)));
+    if (!value->empty()) words.push_back(name + " " + ShellWord(sim::Printable(*value)));
   }
   return Joined(words, " ");
 }
@@ -34,7 +34,7 @@ std::string PlacementOptions(const ClusterArguments& arguments) {
   for (const auto& [name, values] : {std::pair(" --zones ", &arguments.typed.zones),
                                      {" --hosts ", &arguments.typed.hosts},
                                      {" --kubernetes ", &arguments.kubernetes_files}}) {
-    for (const std::string& value : *values) text += name + sim::ShellWord(sim::Printable(value));
+    for (const std::string& value : *values) text += name + ShellWord(sim::Printable(value));
   }
   return text;
 }

@@ -4,6 +4,7 @@
 #include <cstdio>
 #include <utility>
 
+#include "core/base/quoted_words.h"
 #include "sim/report/formats/junit_report.h"
 #include "sim/text/escape.h"
 #include "tools/gossamer_sim/output/report_files.h"
@@ -14,7 +15,7 @@ namespace {
 sim::FailedRun FailureOf(const std::string& path, const std::vector<ScenarioFile>& read) {
   sim::FailedRun run;
   run.file = run.scenario = path;
-  run.command = "gossamer-sim check " + sim::ShellWord(path);
+  run.command = "gossamer-sim check " + ShellWord(path);
   const auto file =
       std::find_if(read.begin(), read.end(), [&](const ScenarioFile& f) { return f.path == path; });
   if (file == read.end()) {

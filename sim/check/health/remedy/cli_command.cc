@@ -5,11 +5,11 @@
 #include <utility>
 
 #include "absl/strings/str_cat.h"
+#include "core/base/quoted_words.h"
 #include "core/bus/types.h"
 #include "sim/check/health/common/enumeration.h"
 #include "sim/check/health/observe/read_traits.h"
 #include "sim/inventory/describe/cluster_address.h"
-#include "sim/text/escape.h"
 
 namespace gossamer::sim::audit {
 namespace {

@@ -6,10 +6,10 @@
 #include <utility>
 
 #include "absl/strings/str_cat.h"
+#include "core/base/quoted_words.h"
 #include "core/bus/types.h"
 #include "sim/check/health/observe/copies.h"
 #include "sim/check/health/remedy/slot_drain.h"
-#include "sim/text/escape.h"
 
 namespace gossamer::sim::audit {
 namespace {

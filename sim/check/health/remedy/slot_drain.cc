@@ -8,7 +8,7 @@
 
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_join.h"
-#include "sim/text/escape.h"
+#include "core/base/quoted_words.h"
 
 namespace gossamer::sim::audit {
 namespace {

@@ -3,8 +3,8 @@
 //
 // Of "123456789" it is e9c6d914c4b8d9ca. SOURCE: Valkey 9.1, crc64.c crc64(). Thread safety: a pure
 // function.
-#ifndef GOSSAMER_CORE_PERSISTENCE_CRC64_H_
-#define GOSSAMER_CORE_PERSISTENCE_CRC64_H_
+#ifndef GOSSAMER_CORE_BASE_CRC64_H_
+#define GOSSAMER_CORE_BASE_CRC64_H_
 
 #include <cstdint>
 #include <string_view>
@@ -16,4 +16,4 @@ uint64_t Crc64(uint64_t crc, std::string_view bytes);
 
 }  // namespace gossamer
 
-#endif  // GOSSAMER_CORE_PERSISTENCE_CRC64_H_
+#endif  // GOSSAMER_CORE_BASE_CRC64_H_

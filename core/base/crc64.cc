@@ -1,4 +1,4 @@
-#include "core/persistence/crc64.h"
+#include "core/base/crc64.h"
 
 #include <array>
 #include <cstddef>
