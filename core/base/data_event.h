@@ -142,6 +142,7 @@ enum class DataEventType : uint8_t {
   kSyncPeerRefused,
   kOldBackupRemoved,
   kAofOutdated,
+  kDamagedFilesSetAside,
 };
 
 struct DataEvent {

@@ -385,7 +385,8 @@ std::string ClusterNode::SerializeState(Now now) const {
   format.client_ports = state_.rules.extension_client_ports;
   format.availability_zone = state_.rules.extension_zone;
   format.replica_priority = state_.rules.extension_priority;
-  return WriteNodesConf(Serialize(now), format);
+  const std::string text = WriteNodesConf(Serialize(now), format);
+  return NodesConfChecksumLine(text) + text;
 }
 
 size_t ClusterNode::memory_bytes() const {

@@ -157,7 +157,7 @@ void DescribeData(Archive& a, Self& d) {
   if (a.format() >= 7) a(d.has_functions, d.loaded, d.copying);
   if (a.format() >= 8) a(d.sync_term);
   Limit(a, d.sync_term, SyncTerm::kNone, SyncTerm::kAwaited);
-  Limit(a, d.loaded, LoadedData::kLatest, LoadedData::kShutDown);
+  Limit(a, d.loaded, LoadedData::kLatest, LoadedData::kDamaged);
 }
 
 template <class Archive, class Self>

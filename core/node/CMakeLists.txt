@@ -61,5 +61,5 @@ gossamer_layer(node
     sync/sync_link.cc sync/sync_link.h
     sync/sync_requests.cc
     sync/sync_text.cc sync/sync_text.h
-    data_node.cc data_node.h
+    data_node.cc data_node_start.cc data_node.h
   DEPS gossamer::config)

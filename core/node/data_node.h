@@ -53,8 +53,9 @@ class DataNode {
   // Reads the users, and begins to load the data of the last process. Poll continues that, and
   // calls Process::OnLoaded at the end.
   absl::Status Start();
-  // Serves keys from now on. Until then clients get a LOADING error.
-  void Open();
+  // Serves keys from now on. Until then clients get a LOADING error. Returns false if its files are
+  // damaged and no other node can repair them; it has then called Process::OnLoaded with the error.
+  bool Open();
   // Begins an orderly shutdown, which ends in Process::Exit. If the data cannot be saved, the node
   // goes on and calls `refused`, which may be null.
   void RequestShutdown(const ShutdownMode& mode, std::function<void()> refused);
@@ -108,12 +109,18 @@ class DataNode {
  private:
   // Loads a little of the files. Returns when it wants to go on; nothing once all is loaded.
   std::optional<Instant> LoadSome();
-  // Says whether the loaded files have a wrong checksum or failed writes, or are another shard's.
-  bool HasDamagedFiles() const;
+  // Returns `status` unless it reports damage, which this node then waits to have repaired.
+  absl::Status AwaitRepair(absl::Status status);
+  // Follows that wait. Returns false if it has ended with neither a repair nor an accepted loss.
+  bool StepRepair();
+  // Says whether the loaded files are damaged, have failed or foreign writes, or are another
+  // shard's.
+  bool HasDoubtfulFiles() const;
   // Says whether partial syncs may rely on the loaded append-only file.
   bool HasExactStream(const std::optional<ShutdownMarker>& marker) const;
   // Has the replication log go on where the loaded files end.
   void ContinueLog(const std::optional<ShutdownMarker>& marker);
+  void KeepSnapshotIfAhead();
   absl::Status EndLoading();
   // To be called after the last save.
   void RecordShutdown();
@@ -162,6 +169,8 @@ class DataNode {
   MigrationHost migrations_{&data_, &commands_, &clients_, env_};
   ActiveDefrag defrag_{config_.defrag, &data_.keys, env_};
   const std::unique_ptr<SyncHost> sync_;
+  absl::Status damage_;  // of the files, until the data are complete again
+  Instant next_set_aside_;
   std::string loaded_id_;  // the new replication ID of the loaded data
   ExpiryWalk expiry_;
   Instant work_due_;

@@ -3,19 +3,21 @@
 #include <algorithm>
 #include <charconv>
 
+#include "core/base/checksum_line.h"
 #include "core/base/quoted_words.h"
 
 namespace gossamer {
 namespace {
 
 constexpr size_t kLongestLine = 1024;
+constexpr std::string_view kManifestChecksum = "# checksum ";
 
 std::string LineOf(const AofFile& file, char type) {
   const bool plain = std::all_of(file.name.begin(), file.name.end(), [](char c) {
     return c > ' ' && c < 0x7f && c != '"' && c != '\'' && c != '\\';
   });
   return "file " + (plain ? file.name : QuoteWord(file.name)) + " seq " +
-         std::to_string(file.number) + " type " + type + "\n";
+         std::to_string(file.number) + " type " + type + (file.summed ? " summed yes\n" : "\n");
 }
 
 bool IsInDirectory(std::string_view name) {
@@ -33,6 +35,7 @@ std::string AddFile(const std::vector<std::string>& words, AofManifest* manifest
     const std::string& value = words[i + 1];
     if (words[i] == "file") file.name = value;
     if (words[i] == "type") type = value;
+    if (words[i] == "summed") file.summed = value == "yes";
     if (words[i] != "seq") continue;
     const char* end = value.data() + value.size();
     const auto [at, error] = std::from_chars(value.data(), end, file.number);
@@ -58,16 +61,20 @@ std::string AddFile(const std::vector<std::string>& words, AofManifest* manifest
 
 }  // namespace
 
-std::string AofManifest::Text() const {
+std::string AofManifest::Text(bool with_checksum) const {
   std::string text;
   if (base) text += LineOf(*base, 'b');
   for (const AofFile& file : obsolete) text += LineOf(file, 'h');
   for (const AofFile& file : increments) text += LineOf(file, 'i');
-  return text;
+  return with_checksum ? ChecksumLine(kManifestChecksum, text) + text : text;
 }
 
 absl::Status ParseAofManifest(std::string_view text, AofManifest* manifest) {
   *manifest = {};
+  if (!VerifiedText(kManifestChecksum, text)) {
+    return absl::DataLossError(
+        "line 1: the checksum does not match; if you have edited the file, delete that line");
+  }
   for (size_t number = 1; !text.empty(); ++number) {
     const size_t end = std::min(text.find('\n'), text.size());
     const std::string_view line = text.substr(0, end);
@@ -83,11 +90,11 @@ absl::Status ParseAofManifest(std::string_view text, AofManifest* manifest) {
       error = AddFile(words, manifest);
     }
     if (error.empty()) continue;
-    return absl::InvalidArgumentError("line " + std::to_string(number) + ": " + error +
-                                      ", expected `file NAME seq NUMBER type b|i|h`");
+    return absl::DataLossError("line " + std::to_string(number) + ": " + error +
+                               ", expected `file NAME seq NUMBER type b|i|h`");
   }
   if (manifest->base || !manifest->increments.empty()) return absl::OkStatus();
-  return absl::InvalidArgumentError("no file is listed, expected a base or an incremental file");
+  return absl::DataLossError("no file is listed, expected a base or an incremental file");
 }
 
 }  // namespace gossamer

@@ -11,7 +11,7 @@ namespace gossamer {
 
 Snapshot::Snapshot(Keyspace* keys, const Options& options)
     : keys_(*keys),
-      checksum_(options.as_commands ? !options.first_line.empty() : options.format.checksum),
+      checksum_(options.format.checksum),
       last_line_(options.last_line),
       freezes_(options.drain == nullptr),
       usage_(options.usage),
@@ -136,7 +136,7 @@ void Snapshot::Finish() {
   if (!checksum_) return;
   if (commands_) {
     out_ += last_line_;
-    out_ += AofChecksum{.crc = Crc64(crc_, out_)}.SumText() + "\r\n";
+    out_ += SumText(Crc64(crc_, out_)) + "\r\n";
     return;
   }
   // The writer has left room for it.

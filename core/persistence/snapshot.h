@@ -46,7 +46,7 @@ class Snapshot final : public Keyspace::Barrier {
     // commands.
     RdbWriter::Drain drain = nullptr;
     std::function<KeyUsage(const Entry&)> usage = nullptr;
-    // If set, command output is between these annotations, and a checksum follows: see AofChecksum.
+    // Command output begins with the first, and has the last before its checksum (aof_checksum.h).
     std::string first_line = {};
     std::string last_line = {};
     // Compresses RDB data as a whole, in place of their strings. It does not apply to commands.

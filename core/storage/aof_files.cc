@@ -37,8 +37,7 @@ std::string AofFiles::ManifestPath() const { return PathOf({options_.aof_name + 
 
 absl::Status AofFiles::Read() {
   const std::string path = ManifestPath();
-  // The manifest cannot carry the lock, as it does not exist at first and is replaced later.
-  if (!storage_.Lock(PathOf({"." + options_.aof_name + ".lock", 0}))) {
+  if (!Lock()) {
     return absl::FailedPreconditionError(path +
                                          " is in use by another server: each server needs its own "
                                          "dir, appenddirname or appendfilename");
@@ -49,7 +48,7 @@ absl::Status AofFiles::Read() {
     // A part of a damaged manifest must not be written back.
     AofManifest manifest;
     if (const absl::Status parsed = ParseAofManifest(*text, &manifest); !parsed.ok()) {
-      return absl::InvalidArgumentError(path + ", " + std::string(parsed.message()));
+      return absl::DataLossError(path + ", " + std::string(parsed.message()));
     }
     if (text->starts_with('\n') || text->find("\n\n") != std::string::npos) {
       storage_.Warning({DataEventType::kAofManifestHasEmptyLine},
@@ -57,12 +56,44 @@ absl::Status AofFiles::Read() {
     }
     manifest_ = std::move(manifest);
     NoteNumbers();
+    if (storage_.SizeOf(UnfinishedPath())) storage_.Remove(UnfinishedPath());
   } else if (!absl::IsNotFound(text.status())) {
     return Explained(text.status(), "cannot read " + path);
+  } else if (absl::Status unused = CheckManifestIsNotLost(); !unused.ok()) {
+    return unused;
   }
   absl::Status taken = TakeOverOldFile();
   read_ = taken.ok();
   return taken;
+}
+
+absl::Status AofFiles::CheckManifestIsNotLost() const {
+  if (!options_.protects_files) return absl::OkStatus();
+  for (const std::string& path : ListAll()) {
+    if (storage_.SizeOf(path) == 0) continue;
+    const absl::Status marked = storage_.Stat(UnfinishedPath()).status();
+    if (!absl::IsNotFound(marked)) return Explained(marked, "cannot read " + UnfinishedPath());
+    return absl::DataLossError(ManifestPath() + " is missing, although there is " + path);
+  }
+  return absl::OkStatus();
+}
+
+void AofFiles::Forget() {
+  manifest_ = {};
+  read_ = true;
+}
+
+std::vector<std::string> AofFiles::ListAll() const {
+  const std::string prefix = PathOf({options_.aof_name});
+  std::vector<std::string> paths = storage_.List(prefix);
+  std::erase_if(paths, [&prefix](const std::string& path) {
+    std::string_view rest = std::string_view(path).substr(prefix.size());
+    if (rest.empty() || rest == ".manifest") return false;
+    if (!rest.starts_with('.')) return true;
+    rest.remove_prefix(std::min(rest.find_first_not_of("0123456789", 1), rest.size()));
+    return rest != ".base.rdb" && rest != ".base.aof" && rest != ".incr.aof";
+  });
+  return paths;
 }
 
 absl::Status AofFiles::TakeOverOldFile() {
@@ -74,7 +105,7 @@ absl::Status AofFiles::TakeOverOldFile() {
   if (!empty() && !begun) return absl::OkStatus();
   if (const absl::Status found = storage_.Stat(old).status(); !found.ok())
     return OkIfMissing(found, old);
-  absl::Status taken = MakeDirectory();
+  absl::Status taken = Preparation()();
   if (taken.ok() && !begun) taken = Replace({base, {}, {}});
   if (taken.ok()) taken = storage_.Rename(old, PathOf(base));
   return Explained(taken, "cannot adopt " + old);
@@ -94,7 +125,8 @@ void AofFiles::NoteNumbers() {
 AofFile AofFiles::NextBase(bool as_dump) const {
   const int64_t number = last_base_ + 1;
   const std::string_view kind = as_dump ? ".base.rdb" : ".base.aof";
-  return {options_.aof_name + "." + std::to_string(number) + std::string(kind), number};
+  return {options_.aof_name + "." + std::to_string(number) + std::string(kind), number,
+          /*summed=*/!as_dump && options_.protects_files};
 }
 
 AofFile AofFiles::NextIncrement() const {
@@ -102,9 +134,13 @@ AofFile AofFiles::NextIncrement() const {
   return {options_.aof_name + "." + std::to_string(number) + ".incr.aof", number};
 }
 
-absl::Status AofFiles::MakeDirectory() const {
-  const std::string path = StoredPath(options_, options_.aof_directory);
-  return Explained(storage_.MakeDirectory(path), "cannot make " + path);
+Storage::Job AofFiles::Preparation() const {
+  return [storage = &storage_, path = StoredPath(options_, options_.aof_directory),
+          marker = empty() && options_.protects_files ? UnfinishedPath() : ""] {
+    absl::Status made = storage->MakeDirectory(path);
+    if (made.ok() && !marker.empty()) made = storage->Open(marker, Storage::Mode::kAppend).status();
+    return Explained(made, "cannot make " + path);
+  };
 }
 
 AofFiles::Change AofFiles::Plan(AofManifest next) const {
@@ -117,20 +153,22 @@ AofFiles::Change AofFiles::Plan(AofManifest next) const {
   for (AofFile& file : known) {
     if (!Names(next, file)) next.obsolete.push_back(std::move(file));
   }
-  return {ManifestPath(), PathOf({"", 0}), std::move(next)};
+  return {ManifestPath(), PathOf({"", 0}), std::move(next), options_.protects_files,
+          empty() && options_.protects_files ? UnfinishedPath() : ""};
 }
 
 void AofFiles::Change::Write(Storage* storage) {
   std::erase_if(next.obsolete, [&](const AofFile& file) {
     return absl::IsNotFound(storage->Stat(directory + file.name).status());
   });
-  status = storage->WriteAtomically(path, next.Text());
+  status = storage->WriteAtomically(path, next.Text(with_checksum));
   in_force = true;
+  if (status.ok() && !marker.empty()) storage->Remove(std::exchange(marker, ""));
   if (status.ok()) return;
   // An error may have come when the file had its name already. Then the next process reads it.
   const absl::StatusOr<std::string> text = ReadWhole(storage, path);
   // With Aborted, a storage says that it has not replaced the file.
-  in_force = text.ok() ? *text == next.Text()
+  in_force = text.ok() ? *text == next.Text(with_checksum)
                        : !absl::IsNotFound(text.status()) && !absl::IsAborted(status);
 }
 
@@ -148,7 +186,7 @@ absl::Status AofFiles::Replace(AofManifest next) {
 }
 
 absl::Status AofFiles::AdoptBase(const std::string& path, const AofFile& base) {
-  if (absl::Status made = MakeDirectory(); !made.ok()) return made;
+  if (absl::Status made = Preparation()(); !made.ok()) return made;
   const absl::Status copied = storage_.Copy(path, PathOf(base));
   if (copied.ok()) return Replace({base, {}, {}});
   // The file keeps its name until the manifest has the new one.

@@ -2,7 +2,8 @@
 // them.
 //
 // Each change of the manifest is atomic and synced, so that a crash leaves a set of files that
-// belong together. Thread safety: none.
+// belong together. Until there is a first manifest, a marker says that the files are unfinished.
+// Without it, they have lost their manifest. Thread safety: none.
 #ifndef GOSSAMER_CORE_STORAGE_AOF_FILES_H_
 #define GOSSAMER_CORE_STORAGE_AOF_FILES_H_
 
@@ -27,6 +28,8 @@ class AofFiles {
     std::string path;
     std::string directory;  // of the files, with a final slash
     AofManifest next;
+    bool with_checksum = true;
+    std::string marker = {};  // is removed once the manifest is in force
     absl::Status status = {};
     bool in_force = false;
   };
@@ -35,14 +38,24 @@ class AofFiles {
   AofFiles(const StorageOptions& options, Storage* storage)
       : options_(options), storage_(*storage) {}
 
-  // Locks the files against other servers. Reads the manifest, if there is one and it is not read
-  // yet. The single file that releases before 7.0 kept becomes the base.
+  // Locks the files against other servers. Returns false if one of them has the lock. The manifest
+  // cannot carry it, as it does not exist at first and is replaced later.
+  bool Lock() { return storage_.Lock(PathOf({"." + options_.aof_name + ".lock"})); }
+  // Locks the files, and reads the manifest, if there is one and it is not read
+  // yet. The single file that releases before 7.0 kept becomes the base. The error is DataLoss
+  // if the manifest is damaged or lost.
   absl::Status Read();
+  // From now on there are no files. Those on disk have to be set aside before any is written.
+  void Forget();
+  // Returns the paths of the manifest and of all bases and increments, whether it names them or
+  // not.
+  std::vector<std::string> ListAll() const;
   const AofManifest& manifest() const { return manifest_; }
   bool empty() const { return !manifest_.base && manifest_.increments.empty(); }
   std::string PathOf(const AofFile& file) const;
 
-  absl::Status MakeDirectory() const;
+  // Returns a job that has to precede the first file of a new set. It suits any thread.
+  Storage::Job Preparation() const;
   // Names for new files: never that of one which waits to be removed.
   AofFile NextBase(bool as_dump) const;
   AofFile NextIncrement() const;
@@ -57,6 +70,8 @@ class AofFiles {
 
  private:
   std::string ManifestPath() const;
+  std::string UnfinishedPath() const { return PathOf({"." + options_.aof_name + ".unfinished"}); }
+  absl::Status CheckManifestIsNotLost() const;
   void NoteNumbers();
   absl::Status TakeOverOldFile();
 

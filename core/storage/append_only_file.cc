@@ -7,139 +7,11 @@
 #include "core/base/check.h"
 #include "core/base/crc64.h"
 #include "core/commands/transfer/aof_replay.h"
-#include "core/storage/outdated_aof.h"
 
 namespace gossamer {
-namespace {
-
-std::string ShardLine(const LogTerm& term) {
-  return std::string(kShardAnnotation) + LogTermText(term) + "\r\n";
-}
-
-}  // namespace
 
 AppendOnlyFile::AppendOnlyFile(const StorageOptions& options, DataState* data, Storage* storage)
     : options_(options), data_(*data), storage_(*storage), files_(options, storage) {}
-
-// ---- Start and end ----
-
-absl::StatusOr<std::vector<StartFile>> AppendOnlyFile::FilesToLoad(bool wanted) {
-  std::vector<StartFile> files;
-  if (wanted) {
-    job_.Finish();
-    if (absl::Status read = files_.Read(); !read.ok()) return read;
-    const AofManifest& manifest = files_.manifest();
-    if (manifest.base) files.push_back({files_.PathOf(*manifest.base), StartFile::Kind::kBase});
-    for (const AofFile& file : manifest.increments) {
-      files.push_back({files_.PathOf(file), StartFile::Kind::kIncrement});
-    }
-    if (!files.empty()) files.back().last = true;
-  }
-  if (wanted && !begun_ && !options_.aof_falls_back_to_dump) return files;
-  if (!files.empty() && !begun_) {
-    const absl::StatusOr<OutdatedAof::Verdict> verdict = OutdatedAof(options_, &storage_).Judge();
-    if (!verdict.ok()) return verdict.status();
-    outdated_ = *verdict != OutdatedAof::Verdict::kCurrent;
-    superseded_ = *verdict == OutdatedAof::Verdict::kSnapshotIsNewer;
-    if (superseded_) files.clear();
-  }
-  if (files.empty()) files.push_back({DumpPath(options_), StartFile::Kind::kDump});
-  return files;
-}
-
-Snapshot::Options AppendOnlyFile::BaseOptions(bool as_dump) const {
-  Snapshot::Options options = DumpOptions(options_, data_);
-  options.facts.emplace_back("aof-base", "1");
-  options.as_commands = !as_dump;
-  if (!data_.log_term.shard.empty()) {
-    options.first_line = ShardLine(data_.log_term);
-    options.last_line =
-        std::string(kPositionAnnotation) + PositionText(PositionOf(data_.log)) + "\r\n";
-  }
-  if (options_.aof_timestamps) options.stamp_s = data_.now.wall.ms() / 1000;
-  return options;
-}
-
-absl::Status AppendOnlyFile::WriteEmptyBase(AofManifest* manifest) {
-  Snapshot snapshot(&data_.keys, BaseOptions(options_.aof_begins_with_dump));
-  while (snapshot.Step(1)) {
-  }
-  manifest->base = files_.NextBase(options_.aof_begins_with_dump);
-  const std::string path = files_.PathOf(*manifest->base);
-  return Explained(storage_.WriteAtomically(path, snapshot.Take()), "cannot write " + path);
-}
-
-absl::Status AppendOnlyFile::Begin(const StartLoader* loaded) {
-  GOSSAMER_CHECK(file_ == nullptr && !rewriting());
-  keeps_obsolete_ = options_.aof_keeps_obsolete;
-  on_ = options_.append_only;
-  data_.aof.on = on_;
-  begun_ = true;
-  SeparateDumpFromBase(options_, &storage_);
-  if (!on_) {
-    changes_in_files_ = changes();
-    if (options_.aof_falls_back_to_dump) WatchForMissedWrites();
-    if (!marker_.empty()) {
-      storage_.Warning({DataEventType::kAofOutdated},
-                       "The append-only file in " + options_.aof_directory +
-                           " was not loaded because of appendonly no; it may have newer data"
-                           " (see runbook.md#writes-may-be-missing)");
-    }
-    return absl::OkStatus();
-  }
-  if (absl::Status replaced = ReplaceIfOutdated(); !replaced.ok()) return replaced;
-  // DEVIATION: Valkey begins with no data where there is only an RDB file. A user who turns the
-  // directive on wants to keep what there is.
-  const std::string dump = DumpPath(options_);
-  const absl::StatusOr<uint64_t> snapshot_bytes =
-      files_.empty() && options_.aof_falls_back_to_dump ? storage_.Stat(dump) : 0;
-  if (absl::Status found = OkIfMissing(snapshot_bytes.status(), dump); !found.ok()) return found;
-  if (snapshot_bytes.value_or(0) != 0) {
-    const absl::Status adopted = files_.AdoptBase(dump, files_.NextBase(true));
-    if (!adopted.ok()) return Explained(adopted, "cannot adopt " + dump);
-    storage_.Notice({DataEventType::kAofCreatedFromSnapshot},
-                    "Creating the append-only file from " + dump);
-  }
-  if (absl::Status opened = OpenLastIncrement(); !opened.ok()) return opened;
-  // The last process may have ended during a full sync.
-  for (const std::string& path : {SnapshotPath(), SnapshotPath() + ".tmp"}) {
-    if (storage_.SizeOf(path)) storage_.Remove(path);
-  }
-  if (loaded != nullptr && file_bytes_ != 0) checksum_ = loaded->checksum();
-  has_unchecked_writes_ = loaded != nullptr && loaded->has_unchecked_writes();
-  RemoveObsolete();
-  return absl::OkStatus();
-}
-
-absl::Status AppendOnlyFile::OpenLastIncrement() {
-  AofManifest manifest = files_.manifest();
-  // The last process may have ended before it synced them, and new commands must not follow a gap.
-  for (size_t i = 0; i + 1 < manifest.increments.size(); ++i) {
-    const std::string path = files_.PathOf(manifest.increments[i]);
-    const auto file = storage_.Open(path, Storage::Mode::kAppend);
-    const absl::Status synced = file.ok() ? (*file)->Sync() : file.status();
-    if (!synced.ok()) return Explained(synced, "cannot sync " + path);
-  }
-  const bool first = manifest.increments.empty();
-  if (first) manifest.increments.push_back(files_.NextIncrement());
-  if (absl::Status made = files_.MakeDirectory(); !made.ok()) return made;
-  if (files_.empty() && options_.aof_always_has_base) {
-    if (absl::Status written = WriteEmptyBase(&manifest); !written.ok()) return written;
-  }
-  const std::string path = files_.PathOf(manifest.increments.back());
-  // A file that no manifest names is left of a rewrite that never ended.
-  auto file = storage_.Open(path, first ? Storage::Mode::kAppendToEmpty : Storage::Mode::kAppend);
-  const absl::Status begun = file.ok() && first ? files_.Replace(manifest) : file.status();
-  if (!begun.ok()) return Explained(begun, "cannot create the append-only file");
-  // A failed append truncates the file to this size.
-  const absl::StatusOr<uint64_t> bytes = storage_.Stat(path);
-  if (!bytes.ok()) return Explained(bytes.status(), "cannot read " + path);
-  facts_.bytes = *bytes;
-  GoOnIn(manifest.increments.back(), *std::move(file), facts_.bytes);
-  if (manifest.base) facts_.bytes += storage_.SizeOf(files_.PathOf(*manifest.base)).value_or(0);
-  facts_.bytes_at_rewrite = facts_.bytes;
-  return absl::OkStatus();
-}
 
 void AppendOnlyFile::Configure() {
   if (data_.loading) return;
@@ -174,15 +46,15 @@ void AppendOnlyFile::End() {
 
 // ---- The increment that is written ----
 
-void AppendOnlyFile::GoOnIn(const AofFile& name, std::shared_ptr<Storage::File> file,
-                            uint64_t bytes) {
-  GOSSAMER_CHECK(on_ && file != nullptr);
+void AppendOnlyFile::GoOnIn(const AofFile& name, std::shared_ptr<Storage::File> file) {
+  GOSSAMER_CHECK(on_ && file != nullptr && !data_.has_damaged_files);
   increment_ = name;
   file_ = std::move(file);
-  file_bytes_ = bytes;
-  synced_bytes_ = 0;
-  checksum_ = {};
-  stated_term_ = {};
+  file_bytes_ = synced_bytes_ = 0;
+  crc_ = options_.protects_files ? std::optional<uint64_t>(0) : std::nullopt;
+  batch_.Clear();
+  after_.reset();
+  stated_term_ = LogTerm();
   due_term_ = data_.log_term;
   data_set_ = data_.data_sets;
   data_.log.Activate();
@@ -227,6 +99,7 @@ void AppendOnlyFile::ContinueFrom(const std::string& path) {
   if (data_.Has(Bug::kAofKeepsOldData) && file_ != nullptr) {
     data_set_ = data_.data_sets;
     position_ = batch_end_ = data_.log.end();
+    batch_.Clear();
     return data_.aof.left_out.clear();
   }
   StartAnew();
@@ -254,7 +127,7 @@ void AppendOnlyFile::ContinueFrom(const std::string& path) {
 absl::Status AppendOnlyFile::BeginFilesWith(const std::string& base_path) {
   job_.Finish();
   absl::Status begun = files_.Read();
-  if (begun.ok()) begun = files_.MakeDirectory();
+  if (begun.ok()) begun = files_.Preparation()();
   if (!begun.ok()) return begun;
   new_base_ = files_.NextBase(true);
   const std::string to = files_.PathOf(new_base_);
@@ -264,48 +137,80 @@ absl::Status AppendOnlyFile::BeginFilesWith(const std::string& base_path) {
   const AofFile increment = files_.NextIncrement();
   auto file = storage_.Open(files_.PathOf(increment), Storage::Mode::kAppendToEmpty);
   begun = file.ok() ? files_.Replace({new_base_, {increment}, {}}) : file.status();
-  if (begun.ok()) GoOnIn(increment, *std::move(file), 0);
+  if (begun.ok()) GoOnIn(increment, *std::move(file));
   return begun;
 }
 
-bool AppendOnlyFile::Append(std::string_view bytes) {
-  GOSSAMER_CHECK(file_ != nullptr);
-  if (!EndAppend(file_->Append(bytes), bytes.size())) return false;
-  checksum_.Add(bytes);
-  return true;
+bool AppendOnlyFile::AppendLog() {
+  // A reader looks for this in the first bytes of the file, so it is a batch of its own.
+  if (after_) batch_.AddComment(kAfterAnnotation, std::exchange(after_, std::nullopt)->Text());
+  // A batch that an error has held up is written under its own replication ID. The next one states
+  // the present ID, however often the stream has forked in between.
+  if (!AppendBatch()) return false;
+  AddTerm();
+  AddLog();
+  // A term follows the writes that it stands for, so that no cut leaves it without them.
+  due_term_ = data_.log_term;
+  AddTerm();
+  return AppendBatch();
 }
 
-// The log's blocks end within commands, so they are kept or removed together.
-bool AppendOnlyFile::AppendStream(int64_t end) {
-  GOSSAMER_CHECK(position_ < end && end <= batch_end_ && batch_end_ <= data_.log.end());
-  absl::Status written;
-  const uint64_t crc = checksum_.crc;
-  for (int64_t at = position_; at < end && written.ok();) {
-    const std::string_view piece = data_.log.From(at).substr(0, static_cast<size_t>(end - at));
-    written = file_->Append(piece);
-    checksum_.Add(piece);
-    at += std::ssize(piece);
-  }
-  if (!written.ok()) checksum_.crc = crc;
-  if (!EndAppend(written, static_cast<uint64_t>(end - position_))) return false;
-  position_ = end;
-  // Without a change of the data, the stream has only PINGs.
-  if (!checksum_.on && data_.stats.changes != 0) has_unchecked_writes_ = true;
-  return true;
-}
-
-bool AppendOnlyFile::EndAppend(const absl::Status& written, uint64_t bytes) {
-  if (written.ok()) {
-    file_bytes_ += bytes;
-    facts_.bytes += bytes;
+bool AppendOnlyFile::AppendBatch() {
+  GOSSAMER_CHECK(file_ != nullptr && position_ <= batch_end_);
+  const absl::StatusOr<uint64_t> bytes = batch_.empty() ? 0 : batch_.AppendTo(file_.get(), &crc_);
+  if (bytes.ok()) {
+    file_bytes_ += *bytes;
+    facts_.bytes += *bytes;
+    position_ = batch_end_;
+    batch_.Clear();
     return true;
   }
   data_.Mark(RarePath::kAofWriteFailed);
   // Neither the next try nor the next start may find a part of this write, and Fail may exit.
   const absl::Status truncated = file_->Truncate(file_bytes_);
-  Fail(DataEventType::kAofWriteFailed, "cannot write the append-only file", written);
+  Fail(DataEventType::kAofWriteFailed, "cannot write the append-only file", bytes.status());
   if (!truncated.ok()) GiveUpFiles();
   return false;
+}
+
+void AppendOnlyFile::AddLog() {
+  const ReplicationLog& log = data_.log;
+  auto& left_out = data_.aof.left_out;
+  auto& added = data_.aof.added;
+  Stamp();
+  batch_.Add(std::exchange(preface_, {}));
+  // The first position of a file shows whether the one before it was cut.
+  if (!due_term_.shard.empty() && stated_id_.empty()) AddPosition();
+  if (batch_end_ != log.end() && stated_id_ != log.id_to_follow()) position_due_ = true;
+  bool has_commands = false;
+  while (batch_end_ != log.end()) {
+    if (!added.empty() && added.front().first == batch_end_) {
+      batch_.Add(added.front().second);
+      added.pop_front();
+      position_due_ = true;
+    } else if (!left_out.empty() && left_out.front().first == batch_end_) {
+      const int64_t end = left_out.front().second;
+      GOSSAMER_CHECK(end >= batch_end_ && end <= log.end());
+      // A replay restores this command of the stream, since it is safe to send again.
+      if (data_.keys.shape().by_slot && end - batch_end_ == std::ssize(kGetAck) &&
+          log.Copy(batch_end_, kGetAck.size()) == kGetAck) {
+        AddPosition();
+        batch_.AddComment(kGetAckAnnotation, "");
+      }
+      batch_end_ = end;
+      left_out.pop_front();
+      position_due_ = true;
+    } else {
+      int64_t end = log.end();
+      if (!left_out.empty()) end = std::min(end, left_out.front().first);
+      if (!added.empty()) end = std::min(end, added.front().first);
+      AddPosition();
+      if (!std::exchange(has_commands, true)) AddUncommitted();
+      batch_.AddRange(std::exchange(batch_end_, end), end);
+    }
+  }
+  // Without it the file would seem to lack what it has left out at its end.
+  AddPosition();
 }
 
 void AppendOnlyFile::Stamp() {
@@ -314,47 +219,25 @@ void AppendOnlyFile::Stamp() {
   preface_ += "#TS:" + std::to_string(now_s) + "\r\n";
 }
 
-bool AppendOnlyFile::AppendPosition() {
-  if (!position_due_ || !data_.keys.shape().by_slot) return true;
+void AppendOnlyFile::AddPosition() {
+  if (!data_.keys.shape().by_slot || !std::exchange(position_due_, false)) return;
   StoredPosition position = PositionOf(data_.log);
-  position.offset = position_;
-  const std::string text =
-      position.id == stated_id_ ? std::to_string(position_) : PositionText(position);
-  if (!Append(std::string(kPositionAnnotation) + text + "\r\n")) return false;
+  position.offset = batch_end_;
+  batch_.AddComment(kPositionAnnotation, position.id == stated_id_ ? std::to_string(batch_end_)
+                                                                   : PositionText(position));
   stated_id_ = position.id;
-  position_due_ = false;
-  return true;
 }
 
-bool AppendOnlyFile::AppendUncommitted() {
-  if (!uncommitted_due_) return true;
-  const int64_t bytes = batch_end_ - std::min(data_.commit.kept_from, batch_end_);
-  uncommitted_due_ = std::cmp_greater(bytes, kAofTailBytes) &&
-                     !Append(std::string(kUncommittedAnnotation) + std::to_string(bytes) + "\r\n");
-  return !uncommitted_due_;
+void AppendOnlyFile::AddUncommitted() {
+  const int64_t bytes = data_.log.end() - std::min(data_.commit.kept_from, data_.log.end());
+  if (std::cmp_greater(bytes, kAofTailBytes))
+    batch_.AddComment(kUncommittedAnnotation, std::to_string(bytes));
 }
 
-bool AppendOnlyFile::NoteLeftOut(int64_t end) {
-  const bool get_ack = data_.keys.shape().by_slot && end - position_ == std::ssize(kGetAck) &&
-                       data_.log.Copy(position_, kGetAck.size()) == kGetAck;
-  return !get_ack || (AppendPosition() && Append(std::string(kGetAckAnnotation) + "\r\n"));
-}
-
-bool AppendOnlyFile::AppendTerm() {
-  if (States(due_term_)) return true;
-  const std::string line = ShardLine(due_term_);
-  if (!AppendChecksum() || !Append(line)) return false;
+void AppendOnlyFile::AddTerm() {
+  if (stated_term_ == due_term_) return;
+  batch_.AddComment(kShardAnnotation, LogTermText(due_term_));
   stated_term_ = due_term_;
-  checksum_ = {.on = !due_term_.shard.empty()};
-  checksum_.Add(line);
-  return true;
-}
-
-bool AppendOnlyFile::AppendChecksum() {
-  if (!checksum_.unstated) return true;
-  if (!Append(checksum_.SumText() + "\r\n")) return false;
-  checksum_.unstated = false;
-  return true;
 }
 
 void AppendOnlyFile::Fail(DataEventType type, const std::string& what, const absl::Status& why) {
@@ -384,55 +267,10 @@ void AppendOnlyFile::Write() {
   GOSSAMER_CHECK(!damaged_ || anew_);
   // An error refuses all writes, so it has to be able to end without one.
   const bool retries = !data_.aof.error.empty() && file_ != nullptr && !damaged_;
-  if (!behind() && !retries && (file_ == nullptr || !checksum_.unstated)) return;
-  if (!AppendTerm() || !AppendLog()) return;
-  // A term follows the writes that it stands for, so that no cut leaves it without them.
+  if ((!behind() && !retries) || !AppendLog()) return;
   GOSSAMER_CHECK(position_ == data_.log.end());
-  due_term_ = data_.log_term;
-  if (!AppendTerm() || !AppendChecksum()) return;
   if (!damaged_) data_.aof.error.clear();
   if (options_.append_fsync == AppendFsync::kAlways) SyncNow().IgnoreError();
-}
-
-bool AppendOnlyFile::AppendLog() {
-  // After an error the file may end within a transaction.
-  if (data_.aof.error.empty()) Stamp();
-  if (!preface_.empty() && !Append(preface_)) return false;
-  preface_.clear();
-  // The first position of a file shows whether the one before it was cut.
-  if (checksum_.on && stated_id_.empty() && !AppendPosition()) return false;
-  while (position_ != data_.log.end()) {
-    // A batch that an error has interrupted is finished under its own replication ID. The next one
-    // states the present ID, however often the stream has forked in between.
-    if (position_ >= batch_end_) {
-      batch_end_ = data_.log.end();
-      uncommitted_due_ = true;
-      position_due_ = position_due_ || stated_id_ != data_.log.id_to_follow();
-    }
-    auto& left_out = data_.aof.left_out;
-    auto& added = data_.aof.added;
-    if (!added.empty() && added.front().first == position_) {
-      if (!Append(added.front().second)) return false;
-      added.pop_front();
-      position_due_ = true;
-      continue;
-    }
-    int64_t end = batch_end_;
-    if (!left_out.empty()) end = std::min(end, left_out.front().first);
-    if (!added.empty()) end = std::min(end, added.front().first);
-    if (end == position_) {
-      GOSSAMER_CHECK(left_out.front().second >= position_ &&
-                     left_out.front().second <= data_.log.end());
-      if (!NoteLeftOut(left_out.front().second)) return false;
-      position_ = left_out.front().second;
-      left_out.pop_front();
-      position_due_ = true;
-      continue;
-    }
-    if (!AppendPosition() || !AppendUncommitted() || !AppendStream(end)) return false;
-  }
-  // Without it the file would seem to lack what it has left out at its end.
-  return AppendPosition();
 }
 
 // ---- The disk ----

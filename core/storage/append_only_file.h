@@ -14,6 +14,7 @@
 #include <cstdint>
 #include <functional>
 #include <memory>
+#include <optional>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -21,9 +22,9 @@
 #include "absl/status/status.h"
 #include "absl/status/statusor.h"
 #include "core/commands/state/data_state.h"
-#include "core/persistence/aof_checksum.h"
 #include "core/storage/aof_files.h"
 #include "core/storage/background_job.h"
+#include "core/storage/pending_batch.h"
 #include "core/storage/start_loader.h"
 #include "core/storage/storage.h"
 #include "core/storage/storage_options.h"
@@ -55,20 +56,27 @@ class AppendOnlyFile {
 
   // Returns the files to load at startup: those of the append-only file, or the RDB file if there
   // is no append-only file yet, if it has been superseded (outdated_aof.h) or `wanted` is false.
+  // The error is DataLoss if the manifest is damaged or lost.
   absl::StatusOr<std::vector<StartFile>> FilesToLoad(bool wanted);
+  // For a start with appendonly no. Returns an error if there is an append-only file that may have
+  // writes which the RDB file lacks.
+  absl::Status CheckUnusedFile();
   // If the RDB file is beyond `offset`, where the loaded append-only file ends, this warns and
   // copies it to a file that the next save does not replace.
   void KeepSnapshotIfAhead(int64_t offset);
   // Begins to write, if it is on. To be called once the files are loaded, with their loader if
-  // there is one.
+  // there is one. With DataState::has_damaged_files it writes nothing yet.
   absl::Status Begin(const StartLoader* loaded);
   absl::Status Begin() { return Begin(nullptr); }
+  // Renames the damaged data files, if there are any, so that new ones can be written.
+  absl::Status SetAsideDamagedFiles();
   // Follows a change of the configuration.
   void Configure();
 
   // Says whether the log, or a change of its term, has something for Write.
   bool behind() const {
-    return needed() < data_.log.end() || (file_ != nullptr && !States(data_.log_term));
+    return needed() < data_.log.end() ||
+           (file_ != nullptr && (!batch_.empty() || stated_term_ != data_.log_term));
   }
   // Returns whether a restart now would recover the current data.
   bool current() const { return on_ && !anew_ && data_set_ == data_.data_sets && !behind(); }
@@ -95,6 +103,8 @@ class AppendOnlyFile {
   void ContinueFrom(const std::string& path);
   // Writes and syncs the rest.
   void End();
+  // After End: the RDB file has all data, so a start with appendonly no may load it.
+  void NoteFinalSave();
   // The oldest replication offset not yet written; INT64_MAX if no file is open.
   int64_t needed() const { return file_ == nullptr ? INT64_MAX : position_; }
 
@@ -122,7 +132,9 @@ class AppendOnlyFile {
 
   bool rewriting() const { return phase_ != Phase::kNone; }
   std::string SnapshotPath() const { return files_.PathOf({options_.aof_name + ".sync", 0}); }
-  absl::Status OpenLastIncrement();
+  // `crc`: that of its batches, if they are all that it has. Otherwise a new increment is begun.
+  absl::Status OpenLastIncrement(std::optional<uint64_t> crc);
+  absl::Status OpenIncrement(AofManifest manifest, bool is_new, std::optional<uint64_t> crc);
   // Returns a number that changes with the data.
   uint64_t changes() const { return data_.stats.changes + data_.data_sets; }
   absl::Status ReplaceIfOutdated();
@@ -132,27 +144,22 @@ class AppendOnlyFile {
   Snapshot::Options BaseOptions(bool as_dump) const;
   // Writes a base file for an empty data set and adds it to *manifest.
   absl::Status WriteEmptyBase(AofManifest* manifest);
-  void GoOnIn(const AofFile& name, std::shared_ptr<Storage::File> file, uint64_t bytes);
+  // Goes on in a file that is empty, until the caller says otherwise.
+  void GoOnIn(const AofFile& name, std::shared_ptr<Storage::File> file);
   void StartAnew();
   absl::Status BeginFilesWith(const std::string& base_path);
-  bool Append(std::string_view bytes);
-  bool AppendStream(int64_t end);
-  bool EndAppend(const absl::Status& written, uint64_t bytes);
+  // Writes the log up to its end. Returns false after an error.
+  bool AppendLog();
+  bool AppendBatch();
+  // These add to batch_.
+  void AddLog();
+  void AddTerm();
+  // In a cluster, batch_end_ where it does not follow from the bytes since the last position.
+  void AddPosition();
+  // Before commands, how much is uncommitted if that is more than a replay would keep.
+  void AddUncommitted();
   // Queues a timestamp annotation if they are enabled and the time has changed.
   void Stamp();
-  // In a cluster, writes position_ where it does not follow from the bytes since the last one.
-  bool AppendPosition();
-  // Before a batch, notes how much is uncommitted if that is more than a replay would keep.
-  bool AppendUncommitted();
-  // Lets a replay restore the stream from position_ to `end`, where that is safe to send again.
-  bool NoteLeftOut(int64_t end);
-  // A file that is continued has checksums if it has stated a term, which may no longer hold.
-  bool States(const LogTerm& term) const {
-    return term == stated_term_ && checksum_.on != term.shard.empty();
-  }
-  bool AppendTerm();
-  bool AppendLog();
-  bool AppendChecksum();
   absl::Status SyncNow();
   void SyncInBackground();
   void OnSynced(int64_t position, const absl::Status& synced);
@@ -161,7 +168,7 @@ class AppendOnlyFile {
   void GiveUpFiles();
   void QueueRewrite();
   absl::Status PrepareRewrite();
-  absl::Status BeginIncrement();
+  void BeginIncrement();
   absl::Status BeginSnapshot();
   void CommitRewrite();
   // Runs the change in the background, and then calls `done` if the rewrite is still in `phase`.
@@ -189,17 +196,18 @@ class AppendOnlyFile {
   uint64_t file_bytes_ = 0;                  // size of file_
   uint64_t synced_bytes_ = 0;                // at least so many of them are on disk
   int64_t position_ = 0;                     // replication offset written so far
-  int64_t batch_end_ = 0;                    // where the commands end that are being written
+  int64_t batch_end_ = 0;                    // where the commands of batch_ end
   int64_t sync_asked_ = 0;                   // offset up to which an fsync was requested
   int64_t stamped_s_ = 0;                    // the last timestamp annotation
   std::string preface_;                      // bytes to write before the next command
   std::string stated_id_;                    // the replication ID that the increment gave last
-  LogTerm stated_term_;                      // the term that it gave last
-  LogTerm due_term_;                         // the term that holds at position_
-  AofChecksum checksum_;                     // of file_
-  bool has_unchecked_writes_ = false;        // in any of the files
+  std::optional<LogTerm> stated_term_;  // the term that it gave last; nothing: it has to give one
+  LogTerm due_term_;                    // the term that holds at batch_end_
+  std::optional<IncrementEnd> after_;   // of the increment before, until it is stated
+  PendingBatch batch_{data_.log};       // an error has held it up, unless it is empty
+  std::optional<uint64_t> crc_;         // of the batches in file_; nothing: they get no header
+  bool has_unchecked_writes_ = false;   // in any of the files
   bool position_due_ = false;
-  bool uncommitted_due_ = false;
   bool syncing_ = false;  // in the background
   // The disk may lack what was written. Writes are refused until a rewrite has ended.
   bool damaged_ = false;
@@ -215,6 +223,7 @@ class AppendOnlyFile {
   AofFacts facts_;
 
   bool begun_ = false;
+  bool was_on_ = false;      // at startup
   bool outdated_ = false;    // as found at startup
   bool superseded_ = false;  // the RDB file is loaded instead
   std::string marker_;       // to be written at the first missed write

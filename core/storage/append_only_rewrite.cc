@@ -32,9 +32,7 @@ struct AppendOnlyFile::FileChange {
       if (file != nullptr && synced.ok()) synced = file->Sync();
     }
     if (!synced.ok()) return synced;
-    const absl::Status made =
-        directory.empty() ? absl::OkStatus() : storage->MakeDirectory(directory);
-    if (!made.ok()) return Explained(made, "cannot make " + directory);
+    if (absl::Status made = prepare ? prepare() : absl::OkStatus(); !made.ok()) return made;
     if (!to_create.empty()) {
       auto file = storage->Open(to_create, Storage::Mode::kAppendToEmpty);
       if (!file.ok()) return file.status();
@@ -58,7 +56,7 @@ struct AppendOnlyFile::FileChange {
   }
 
   std::vector<std::shared_ptr<Storage::File>> to_sync;
-  std::string directory;
+  Storage::Job prepare;
   std::string to_create;
   std::optional<AofFiles::Change> manifest;
   bool removes_obsolete = false;
@@ -83,7 +81,7 @@ void AppendOnlyFile::ChangeFiles(Phase phase, const std::shared_ptr<FileChange>&
 bool AppendOnlyFile::IsRewriteDue() const {
   if (!on_ || rewriting()) return false;
   // A synchronous shard could not tell whether such writes were damaged.
-  if (checksum_.on && has_unchecked_writes_) return true;
+  if (!data_.log_term.shard.empty() && has_unchecked_writes_) return true;
   if (options_.aof_rewrite_percentage == 0) return false;
   const uint64_t before = std::max<uint64_t>(facts_.bytes_at_rewrite, 1);
   const uint64_t grown = facts_.bytes - std::min(facts_.bytes, before);
@@ -104,7 +102,7 @@ absl::Status AppendOnlyFile::PrepareRewrite() {
   // What could not be written is missing in the files of now, which nothing may follow.
   if (on_ && behind()) GiveUpFiles();
   auto change = std::make_shared<FileChange>();
-  change->directory = StoredPath(options_, options_.aof_directory);
+  change->prepare = files_.Preparation();
   if (on_) {
     new_increment_ = files_.NextIncrement();
     change->to_create = files_.PathOf(new_increment_);
@@ -132,18 +130,16 @@ absl::Status AppendOnlyFile::PrepareRewrite() {
   return absl::OkStatus();
 }
 
-absl::Status AppendOnlyFile::BeginIncrement() {
+void AppendOnlyFile::BeginIncrement() {
   GOSSAMER_CHECK(new_file_ != nullptr && !behind());
   GOSSAMER_CHECK(synced_bytes_ <= file_bytes_);
-  std::string first_line;
+  const IncrementEnd end{file_bytes_, synced_bytes_};
   if (!anew_ && file_bytes_ != synced_bytes_) {
-    first_line = std::string(kAfterAnnotation) + std::to_string(file_bytes_) + "\r\n";
-    if (absl::Status written = new_file_->Append(first_line); !written.ok()) return written;
     previous_ = file_;
     SyncInBackground();
   }
-  GoOnIn(new_increment_, std::move(new_file_), first_line.size());
-  return absl::OkStatus();
+  GoOnIn(new_increment_, std::move(new_file_));
+  if (!anew_) after_ = end;
 }
 
 absl::Status AppendOnlyFile::BeginSnapshot() {
@@ -152,20 +148,14 @@ absl::Status AppendOnlyFile::BeginSnapshot() {
     GiveUpFiles();
     return absl::UnavailableError("cannot write the incremental file: " + data_.aof.error);
   }
-  if (absl::Status begun = on_ ? BeginIncrement() : absl::OkStatus(); !begun.ok()) return begun;
+  if (on_) BeginIncrement();
   // A base of commands has no position, and files without one count as complete after a restart.
   if (on_ && !rewrites_as_dump_ && data_.keys.shape().by_slot &&
-      !data_.Has(Bug::kRewriteDropsPosition)) {
-    const bool has_preface = AppendTerm() && (preface_.empty() || Append(preface_));
-    if (has_preface) preface_.clear();
-    if (!has_preface || !AppendPosition()) {
-      return absl::UnavailableError("cannot write the new incremental file: " + data_.aof.error);
-    }
+      !data_.Has(Bug::kRewriteDropsPosition) && !AppendLog()) {
+    return absl::UnavailableError("cannot write the new incremental file: " + data_.aof.error);
   }
   if (!on_) changes_in_files_ = changes();
-  const bool base_is_checked =
-      !data_.log_term.shard.empty() || (rewrites_as_dump_ && options_.checksum_dumps);
-  has_unchecked_writes_ = !base_is_checked;
+  has_unchecked_writes_ = false;
   new_base_ = files_.NextBase(rewrites_as_dump_);
   // The new increment has exactly the commands that follow the snapshot.
   GOSSAMER_CHECK(!on_ || position_ == data_.log.end());

@@ -5,6 +5,7 @@
 
 #include "absl/strings/str_cat.h"
 #include "core/base/integer_text.h"
+#include "core/base/quoted_words.h"
 #include "core/base/sha.h"
 #include "core/base/strings.h"
 #include "core/storage/append_only_file.h"
@@ -75,9 +76,10 @@ absl::StatusOr<OutdatedAof::Verdict> OutdatedAof::Judge() const {
   const std::vector<std::string_view> words = SplitWords(*marker, " \n");
   const int64_t stopped_s = words.size() == 3 ? ParseInteger(words[2]).value_or(-1) : -1;
   if (stopped_s < 0) {
-    return absl::DataLossError(MarkerPath() +
-                               " is damaged. Remove it to load the append-only file, or move its "
-                               "directory away to load the snapshot");
+    return absl::FailedPreconditionError(
+        MarkerPath() +
+        " is damaged. Remove it to load the append-only file, or move its "
+        "directory away to load the snapshot");
   }
   const absl::StatusOr<Fingerprints> files = TakeFingerprints();
   if (!files.ok()) return files.status();
@@ -85,6 +87,29 @@ absl::StatusOr<OutdatedAof::Verdict> OutdatedAof::Judge() const {
   // A snapshot that was under way at the time, or that has been restored, is different but older.
   const bool is_newer = files->snapshot != words[1] && files->snapshot_created_s >= stopped_s;
   return is_newer ? Verdict::kSnapshotIsNewer : Verdict::kLacksWrites;
+}
+
+absl::Status OutdatedAof::WriteSavedNote() const {
+  const absl::StatusOr<Fingerprints> files = TakeFingerprints();
+  if (!files.ok()) return files.status();
+  return storage_.WriteAtomically(SavedNotePath(),
+                                  absl::StrCat(files->aof, " ", files->snapshot_created_s, "\n"));
+}
+
+absl::StatusOr<bool> OutdatedAof::MayBeAheadOfSnapshot() const {
+  if (!storage_.SizeOf(PathOf(ManifestName()))) return false;
+  const absl::StatusOr<Verdict> verdict = Judge();
+  const absl::StatusOr<Fingerprints> files = verdict.ok() ? TakeFingerprints() : verdict.status();
+  const absl::StatusOr<AofManifest> manifest = files.ok() ? ReadManifest() : files.status();
+  if (!manifest.ok()) return manifest.status();
+  // Only a rewrite with appendonly no leaves no increment.
+  if (*verdict != Verdict::kCurrent || manifest->increments.empty()) return false;
+  const absl::StatusOr<std::string> note = ReadFileHead(&storage_, SavedNotePath());
+  if (!note.ok()) return note.status();
+  const std::vector<std::string_view> words = SplitWords(*note, " \n");
+  // A snapshot that has been restored is older than that of the shutdown.
+  return words.size() != 2 || words[0] != files->aof ||
+         files->snapshot_created_s < ParseInteger(words[1]).value_or(INT64_MAX);
 }
 
 absl::StatusOr<std::string> OutdatedAof::Preserve(WallTime now) const {
@@ -133,6 +158,26 @@ void SeparateDumpFromBase(const StorageOptions& options, Storage* storage) {
 }
 
 // ---- What the append-only file does about it ----
+
+absl::Status AppendOnlyFile::CheckUnusedFile() {
+  if (!options_.protects_files) return absl::OkStatus();
+  const absl::StatusOr<bool> ahead = OutdatedAof(options_, &storage_).MayBeAheadOfSnapshot();
+  if (absl::IsUnavailable(ahead.status())) return ahead.status();
+  // The file may be that of another server in the same directory.
+  if (!ahead.value_or(true) || !files_.Lock()) return absl::OkStatus();
+  const std::string directory = StoredPath(options_, options_.aof_directory);
+  return absl::FailedPreconditionError(absl::StrCat(
+      "appendonly is no, but the append-only file in ", directory, " may have writes that ",
+      DumpPath(options_), " lacks. To load it, set appendonly yes. To start without it, run: mv ",
+      ShellWord(directory), " ",
+      ShellWord(absl::StrCat(directory, ".outdated-", data_.now.wall.ms()))));
+}
+
+void AppendOnlyFile::NoteFinalSave() {
+  if (!options_.protects_files || (on_ ? anew_ : marker_.empty())) return;
+  // Without the note, such a start is refused.
+  OutdatedAof(options_, &storage_).WriteSavedNote().IgnoreError();
+}
 
 void AppendOnlyFile::WatchForMissedWrites() {
   const auto marker = OutdatedAof(options_, &storage_).PrepareMarker(data_.now.wall);

@@ -3,7 +3,8 @@
 //
 // At the first write that an existing file misses, the server leaves a marker beside it, with
 // fingerprints of that file and of the snapshot. The marker is void once the append-only file
-// changes, so servers that ignore it do no harm. Thread safety: that of the storage. Errors: those
+// changes, so servers that ignore it do no harm. So is the note of a shutdown that the snapshot has
+// all data. Thread safety: that of the storage. Errors: those
 // of the storage, with the path, and a damaged marker or manifest.
 #ifndef GOSSAMER_CORE_STORAGE_OUTDATED_AOF_H_
 #define GOSSAMER_CORE_STORAGE_OUTDATED_AOF_H_
@@ -31,6 +32,9 @@ class OutdatedAof {
   // no file, or if it is marked already.
   absl::StatusOr<std::string> PrepareMarker(WallTime now) const;
   absl::StatusOr<Verdict> Judge() const;
+  absl::Status WriteSavedNote() const;
+  // Says whether the file was in use until the last process ended, and no snapshot has its data.
+  absl::StatusOr<bool> MayBeAheadOfSnapshot() const;
   // Keeps the files, which are about to be obsolete, in a new directory, and returns its path.
   absl::StatusOr<std::string> Preserve(WallTime now) const;
   // For files without a marker: says whether the snapshot is beyond that replication offset.
@@ -46,6 +50,7 @@ class OutdatedAof {
   };
 
   std::string ManifestName() const { return options_.aof_name + ".manifest"; }
+  std::string SavedNotePath() const { return PathOf("." + options_.aof_name + ".saved"); }
   absl::StatusOr<Fingerprints> TakeFingerprints() const;
 
   const StorageOptions& options_;

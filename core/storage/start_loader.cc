@@ -5,8 +5,8 @@
 #include <utility>
 
 #include "core/base/check.h"
-#include "core/base/integer_text.h"
 #include "core/base/quoted_words.h"
+#include "core/storage/damaged_files.h"
 #include "core/storage/snapshot_comparer.h"
 #include "core/storage/snapshot_header.h"
 
@@ -16,14 +16,6 @@ namespace {
 constexpr size_t kLoadBytes = size_t{256} << 10;
 
 using Kind = StartFile::Kind;
-
-// Returns the line with kAfterAnnotation at the start of `head`, or what a crash has left of it.
-std::string_view AfterLine(std::string_view head) {
-  const size_t end = head.find('\n');
-  if (end == std::string_view::npos && kAfterAnnotation.starts_with(head)) return head;
-  if (!head.starts_with(kAfterAnnotation)) return {};
-  return end == std::string_view::npos ? head : head.substr(0, end + 1);
-}
 
 }  // namespace
 
@@ -82,6 +74,8 @@ absl::Status StartLoader::Open(const StartFile& file) {
     file_ = *std::move(opened);
   } else if (absl::IsNotFound(opened.status()) && file.kind == Kind::kDump) {
     ++at_;
+  } else if (absl::IsNotFound(opened.status())) {
+    return absl::DataLossError(opened.status().message());
   } else {
     return absl::UnavailableError(opened.status().message());
   }
@@ -103,10 +97,6 @@ absl::Status StartLoader::ReadSome(const StartFile& file) {
     loader_.emplace(&data_, &data_.keys, keeps_expired);
     loader_->RunCommandsWith(std::bind_front(&StartLoader::RunWrite, this));
     reader_.emplace(&*loader_, file.kind == Kind::kBase);
-  }
-  if (first && file.kind == Kind::kIncrement && AfterLine(bytes).ends_with('\n')) {
-    replay_from_ = AfterLine(bytes).size();
-    return Take(bytes.substr(replay_from_));
   }
   return Take(bytes);
 }
@@ -155,124 +145,39 @@ absl::Status StartLoader::Take(std::string_view bytes) {
   return replay_->Feed(bytes);
 }
 
-absl::Status StartLoader::Truncate(const std::string& path, uint64_t bytes) {
-  const auto opened = storage_.Open(path, Storage::Mode::kAppend);
-  absl::Status cut = opened.ok() ? (*opened)->Truncate(bytes) : opened.status();
-  return cut.ok() ? (*opened)->Sync() : cut;
+absl::Status StartLoader::Failure(const StartFile& file, const absl::Status& cause) {
+  const std::string text = "cannot load " + file.path + ": " + std::string(cause.message());
+  const bool in_dump = reader_ && !reader_->done();
+  const bool damaged = in_dump && !absl::IsUnavailable(cause)
+                           ? IsDamagedDump(&storage_, file.path, cause)
+                           : absl::IsDataLoss(cause);
+  if (!damaged) return absl::FailedPreconditionError(text);
+  const DamagedDataFiles files(options_, &storage_, data_.now.wall);
+  if (file.kind != Kind::kIncrement) {
+    doubtful_from_ = 0;
+    return file.kind == Kind::kDump ? files.LossOfDump(text) : files.LossOfAof(text);
+  }
+  if (!doubtful_from_ && replay_) doubtful_from_ = replay_->doubtful_from();
+  std::vector<std::string> paths;
+  for (const StartFile& one : std::span(files_).subspan(at_)) paths.push_back(one.path);
+  return files.LossOfTail(text, paths,
+                          doubtful_from_.value_or(replay_ ? replay_->whole_bytes() : 0));
 }
 
-absl::StatusOr<bool> StartLoader::EndsLog(const StartFile& file) {
-  constexpr size_t kHeadBytes = 64;
-  if (file.last || file.kind != Kind::kIncrement) return file.last;
-  for (size_t i = at_ + 1; i < files_.size(); ++i) {
-    const absl::StatusOr<std::string> head = ReadFileHead(&storage_, files_[i].path, kHeadBytes);
-    if (!head.ok()) return head.status();
-    std::string_view line = AfterLine(*head);
-    const bool has_commands = line.size() != head->size();
-    if (i == at_ + 1 && line.ends_with("\r\n")) {
-      line = line.substr(kAfterAnnotation.size(), line.size() - kAfterAnnotation.size() - 2);
-      if (std::cmp_greater(ParseInteger(line).value_or(0), file_bytes_)) {
-        absl::Status dropped = DropLaterFiles(
-            "it has " + std::to_string(file_bytes_) + " of its " + std::string(line) +
-            " bytes, as after a power loss, so the later files follow a gap");
-        if (!dropped.ok()) return dropped;
-        return true;
-      }
-    }
-    if (has_commands) return false;
-  }
-  return true;
-}
-
-absl::Status StartLoader::DropLaterFiles(const std::string& cause) {
-  if (!options_.aof_load_truncated)
-    return absl::DataLossError(cause + "; set aof-load-truncated yes to start without them");
-  data_.Mark(RarePath::kAofTruncatedOnLoad);
-  truncated_ = true;
-  storage_.Warning({DataEventType::kAofTruncated, 1},
-                   files_[at_].path + ": " + cause + ". Moving their commands to *.after-gap");
-  // The first one shows the gap, so it is emptied last.
-  for (size_t i = files_.size() - 1; i > at_; --i) {
-    const std::string& path = files_[i].path;
-    if (storage_.SizeOf(path) == 0) continue;
-    absl::Status moved = storage_.Copy(path, path + ".after-gap");
-    if (moved.ok()) moved = Truncate(path, 0);
-    if (!moved.ok()) return Explained(moved, "cannot empty " + path);
-  }
-  return absl::OkStatus();
-}
-
-absl::Status StartLoader::End(const StartFile& file) {
-  const bool whole_dump = reader_ ? reader_->done() : file.kind != Kind::kDump;
-  if (!whole_dump) return absl::DataLossError("the file is truncated");
-  const absl::StatusOr<bool> last = EndsLog(file);
-  if (!last.ok()) return last.status();
-  const uint64_t whole = replay_ ? replay_from_ + replay_->whole_bytes() : file_bytes_;
-  GOSSAMER_CHECK(whole <= file_bytes_);
-  if (whole < file_bytes_) {
-    const std::string text =
-        "Unexpected end of file reading the append only file: it ends in the middle of a command, "
-        "after " +
-        std::to_string(whole) + " of " + std::to_string(file_bytes_) + " bytes";
-    if (!*last) return absl::DataLossError(text);
-    if (!options_.aof_load_truncated) {
-      return absl::DataLossError(text +
-                                 "; set aof-load-truncated yes to truncate it at that point");
-    }
-    data_.Mark(RarePath::kAofTruncatedOnLoad);
-    truncated_ = true;
-    storage_.Warning({DataEventType::kAofTruncated},
-                     file.path + ": " + text + ". Truncating it at that point");
-    const absl::Status cut = Truncate(file.path, whole);
-    if (!cut.ok()) return Explained(cut, "cannot truncate it");
-  }
-  TellOfFailures(file, writes_);
-  TellOfFailures(file, replay_);
-  NoteChecksum(file);
-  if (replay_ && (replay_->commands() != 0 || replay_->stream_position())) {
-    position_ = replay_->stream_position();
-    ExtendLineage(replay_->lineage());
-    tail_in_replay_ = true;
-    if (replay_->commands() != 0) stream_database_ = replay_->database();
-  }
+void StartLoader::KeepIntactPart() {
+  if (at_ < files_.size() && !doubtful_from_) NoteCommands(files_[at_]);
+  at_ = files_.size();
   file_ = nullptr;
-  ++at_;
-  return absl::OkStatus();
-}
-
-void StartLoader::TellOfFailures(const StartFile& file, const std::optional<AofReplay>& replay) {
-  if (!replay || replay->failures() == 0) return;
-  skipped_writes_ = true;
-  storage_.Warning({DataEventType::kAofCommandsSkipped},
-                   file.path + ": " + std::to_string(replay->failures()) +
-                       " writes failed and were skipped. The first was " + replay->first_failure() +
-                       " (see runbook.md#writes-may-be-missing)");
-}
-
-std::string StartLoader::FindDamage(const StartFile& file) const {
-  if (const std::optional<uint64_t> wrong_at = replay_->wrong_checksum_at()) {
-    return "the bytes before offset " + std::to_string(replay_from_ + *wrong_at) +
-           " do not match their checksum";
-  }
-  if (file.kind == Kind::kBase)
-    return replay_->checksum().unstated ? "it ends without a checksum" : "";
-  const std::optional<int64_t> first = replay_->first_offset();
-  if (!first || !preceding_offset_ || first == preceding_offset_) return "";
-  return "it begins at replication offset " + std::to_string(*first) +
-         ", but the files before it end at " + std::to_string(*preceding_offset_);
-}
-
-void StartLoader::NoteChecksum(const StartFile& file) {
-  checksum_ = replay_ && file.kind == Kind::kIncrement ? replay_->checksum() : AofChecksum();
-  if (!replay_) return;
-  has_unchecked_writes_ = has_unchecked_writes_ || replay_->has_unchecked_writes();
-  if (replay_->log_term()) log_term_ = *replay_->log_term();
-  const std::string damage = FindDamage(file);
-  if (damage.empty() || std::exchange(damaged_, true)) return;
-  storage_.Warning({DataEventType::kAofDamaged},
-                   file.path + ": " + damage +
-                       ", so the append-only file was damaged or edited"
-                       " (see runbook.md#writes-may-be-missing)");
+  reader_.reset();
+  loader_.reset();
+  if (!doubtful_from_) return;
+  for (uint32_t i = 0; i < data_.keys.databases(); ++i)
+    data_.keys.Clear({i}, Keyspace::Freeing::kLazy);
+  data_.scripting.libraries.Clear();
+  data_.migrations.OnFlush(SlotSet::All());
+  position_ = StoredPosition{};
+  lineage_.clear();
+  log_term_ = {};
 }
 
 void StartLoader::ExtendLineage(const Lineage& earlier) {
@@ -304,7 +209,7 @@ absl::StatusOr<bool> StartLoader::Step() {
   if (at_ < files_.size()) {
     const StartFile& file = files_[at_];
     const absl::Status done = file_ == nullptr ? Open(file) : ReadSome(file);
-    if (!done.ok()) return Explained(done, "cannot load " + file.path);
+    if (!done.ok()) return Failure(file, done);
     return true;
   }
   if (read_bytes_ == 0) return false;

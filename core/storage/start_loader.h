@@ -2,7 +2,8 @@
 // file, or of the RDB file.
 //
 // It reads a piece at a time, so that clients can be told how far it is. Files are untrusted:
-// an error names the file and the place. SOURCE: Valkey 9.1, aof.c loadAppendOnlyFiles(). Thread
+// an error names the file and the place. It is DataLoss if the file is damaged, and then has the
+// command that accepts the loss. SOURCE: Valkey 9.1, aof.c loadAppendOnlyFiles(). Thread
 // safety: that of DataState.
 #ifndef GOSSAMER_CORE_STORAGE_START_LOADER_H_
 #define GOSSAMER_CORE_STORAGE_START_LOADER_H_
@@ -29,9 +30,16 @@ namespace gossamer {
 
 class SnapshotComparer;
 
-// The first line of an increment that was begun before the previous one was synced. The size of
-// that one in bytes follows.
+// The first line of an increment that follows another one. An IncrementEnd follows.
 inline constexpr std::string_view kAfterAnnotation = "#AFTER:";
+
+// The size of an increment when the next one began.
+struct IncrementEnd {
+  std::string Text() const { return std::to_string(bytes) + ":" + std::to_string(synced_bytes); }
+
+  uint64_t bytes = 0;
+  uint64_t synced_bytes = 0;  // a power loss cannot have cut these; releases up to 0.6.0 omit it
+};
 
 struct StartFile {
   // The RDB file (kDump) may be missing. The base of an append-only file holds RDB data, commands,
@@ -40,7 +48,8 @@ struct StartFile {
 
   std::string path;
   Kind kind = Kind::kDump;
-  bool last = false;  // the last part of an append-only file; a crash may have truncated it
+  bool last = false;    // the last part of an append-only file; a crash may have truncated it
+  bool summed = false;  // as in AofFile
 };
 
 class StartLoader {
@@ -66,6 +75,9 @@ class StartLoader {
   absl::StatusOr<bool> Step();
   // Reads all that is left.
   absl::Status Finish();
+  // After a DataLoss error: ends the loading with the data that precede the damage, or with none if
+  // those cannot be told apart.
+  void KeepIntactPart();
   // Says whether all is loaded, and the last file is an increment that ends with a whole command.
   bool appendable() const {
     return at_ == files_.size() && at_ != 0 && !truncated_ &&
@@ -97,12 +109,12 @@ class StartLoader {
   bool truncated() const { return truncated_; }
   // Some writes of an append-only file have failed.
   bool skipped_writes() const { return skipped_writes_; }
-  // A file does not match its checksums, or does not continue the one before it.
-  bool damaged() const { return damaged_; }
-  // That of the last file, as far as it was kept.
-  const AofChecksum& checksum() const { return checksum_; }
+  // The CRC of the batches in the last increment; nothing if it has other commands too.
+  std::optional<uint64_t> last_crc() const { return last_crc_; }
   // Says whether any file has a write that no checksum covers.
   bool has_unchecked_writes() const { return has_unchecked_writes_; }
+  // Says whether such a write follows a batch, so that another program has appended it.
+  bool has_foreign_writes() const { return has_foreign_writes_; }
   // The last one that any file has stated.
   const LogTerm& log_term() const { return log_term_; }
 
@@ -113,15 +125,22 @@ class StartLoader {
   // Runs a command from among the keys of RDB data.
   absl::Status RunWrite(DatabaseId database, std::span<const std::string_view> words);
   absl::Status RestoreFunctions();
-  void TellOfFailures(const StartFile& file, const std::optional<AofReplay>& replay);
+  // Returns the error for the caller of Step.
+  absl::Status Failure(const StartFile& file, const absl::Status& cause);
+
+  // ---- The end of a file, in start_loader_ends.cc ----
   absl::Status End(const StartFile& file);
   // Returns whether no later file continues that one, after emptying those that follow a gap.
   absl::StatusOr<bool> EndsLog(const StartFile& file);
   absl::Status DropLaterFiles(const std::string& cause);
+  absl::Status CutTornWrite(const StartFile& file, uint64_t whole_bytes, bool ends_log);
+  absl::Status KeepTail(const std::string& path, uint64_t from, const std::string& to);
   absl::Status Truncate(const std::string& path, uint64_t bytes);
-  // Returns what is wrong with the commands of that file, or an empty string.
-  std::string FindDamage(const StartFile& file) const;
-  void NoteChecksum(const StartFile& file);
+  absl::Status CheckCommands(const StartFile& file);
+  void TellOfFailures(const StartFile& file, const std::optional<AofReplay>& replay);
+  // Takes over what the commands of the file have shown.
+  void NoteCommands(const StartFile& file);
+
   void TellOfEmptyKeys();
   void ExtendLineage(const Lineage& earlier);
   // Returns whether there is more to compare.
@@ -137,9 +156,11 @@ class StartLoader {
   uint64_t read_bytes_ = 0;
   bool truncated_ = false;
   bool skipped_writes_ = false;
-  bool damaged_ = false;
+  bool has_batches_ = false;
   bool has_unchecked_writes_ = false;
-  AofChecksum checksum_;
+  bool has_foreign_writes_ = false;
+  std::optional<uint64_t> last_crc_;
+  std::optional<uint64_t> doubtful_from_;  // commands have run that follow damage at that byte
   LogTerm log_term_;
   bool keeps_libraries_ = false;
   bool replaces_libraries_ = false;

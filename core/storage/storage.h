@@ -17,6 +17,7 @@
 #include <string>
 #include <string_view>
 #include <utility>
+#include <vector>
 
 #include "absl/status/status.h"
 #include "absl/status/statusor.h"
@@ -63,6 +64,8 @@ class Storage {
   virtual absl::StatusOr<std::unique_ptr<File>> Open(const std::string& path, Mode mode) = 0;
   // Returns nothing if there is no such file or after an error. Decisions must use Stat.
   virtual std::optional<uint64_t> SizeOf(const std::string& path) const = 0;
+  // Returns the paths that begin like this and have no further slash, sorted.
+  virtual std::vector<std::string> List(const std::string& prefix) const = 0;
   // Succeeds if the directory already exists.
   virtual absl::Status MakeDirectory(const std::string& path) = 0;
   // After an error or a crash the file has the old text or the new one. After an Aborted error it

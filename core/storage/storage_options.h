@@ -37,9 +37,9 @@ struct StorageOptions {
   // An automatic rewrite needs this minimum size, and this growth since the last rewrite.
   uint64_t aof_rewrite_min_bytes = uint64_t{64} << 20;
   int64_t aof_rewrite_percentage = 100;  // 0: no automatic rewrite
-  // An RDB file is loaded in place of a missing or outdated append-only file. No directive clears
-  // it; the simulator does for Valkey's rules.
-  bool aof_falls_back_to_dump = true;
+  // What Valkey lacks: checksums in the append-only file, the repair of damaged files, and the
+  // choice between that file and the RDB file. Only the simulator clears it, for Valkey's rules.
+  bool protects_files = true;
   DumpCompression dump_compression = DumpCompression::kYes;  // with compress_dumps
 };
 

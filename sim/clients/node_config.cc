@@ -35,7 +35,7 @@ server::ServerConfig NodeConfig(const WorkloadSpec& spec, const ClusterOptions& 
   config.claims_inherited_slots = rules.heirs_learn_slots;
   config.replicates_setslot = rules.setslot_on_replicas;
   config.imports_await_replicas = rules.name == "gossamer";
-  config.aof_falls_back_to_dump = rules.name == "gossamer";
+  config.protects_files = rules.name == "gossamer";
   config.dials_lost_address = config.claims_slots_at_start = rules.name != "gossamer";
   if (!rules.data_check) config.discard_backups = 0;
   config.data.bugs = rules.bugs;

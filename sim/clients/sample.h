@@ -31,8 +31,9 @@ struct Sample {
   bool is_primary = false;
   bool link_up = false;
   bool rewrites_aof = false;
-  bool synchronous = false;  // it serves with synchronous replication
-  bool awaits_term = false;  // that mode keeps it from serving
+  bool synchronous = false;    // it serves with synchronous replication
+  bool awaits_term = false;    // that mode keeps it from serving
+  bool awaits_repair = false;  // its files are damaged
   EvictionState eviction = {};
   std::string replication_id = {};
   int64_t offset = 0;

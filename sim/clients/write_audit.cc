@@ -99,7 +99,7 @@ void WriteAudit::AfterCommand(uint32_t node, const Session& session, const Reque
 void WriteAudit::AfterCommands(uint32_t node) { processes_[node]->Resolve(); }
 
 void WriteAudit::OnLoaded(uint32_t node, server::DataNode* data) {
-  damaged_.erase(node);
+  if (!data->data().has_damaged_files) damaged_.erase(node);
   killed_.erase(node);
   processes_[node] = std::make_unique<Process>(this, node, &data->data());
   data->Observe(processes_[node].get());
@@ -112,7 +112,7 @@ void WriteAudit::OnLoadFailed(uint32_t node, std::string_view why) {
       (why.find("Input/output error") != std::string_view::npos || why.starts_with("cannot save "));
   const bool torn =
       killed_.contains(node) && why.find("set aof-load-truncated yes") != std::string_view::npos;
-  if (damaged_.contains(node) || torn) {
+  if (damaged_.contains(node) || torn || why.starts_with("appendonly is no")) {
     refusals_.try_emplace(node, why);
   } else if (!servers.disk_full(node) && !injected) {
     unreadable_.emplace_back(node, why);

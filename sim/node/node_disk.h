@@ -40,6 +40,9 @@ class NodeDisk final : public server::Disk, private server::FileReader {
     return files_.SizeOf(path);
   }
   absl::StatusOr<uint64_t> Stat(const std::string& path) override { return files_.Stat(path); }
+  std::vector<std::string> List(const std::string& prefix) const override {
+    return files_.List(prefix);
+  }
   absl::Status MakeDirectory(const std::string& path) override {
     return files_.MakeDirectory(path);
   }
@@ -71,10 +74,8 @@ class NodeDisk final : public server::Disk, private server::FileReader {
   class Writer;
 
   absl::StatusOr<std::string> Read(const std::string& path) const override;
-  // Supports only a final `*`.
-  std::vector<std::string> Glob(const std::string& pattern) const override {
-    return files_.PathsWith(pattern.substr(0, pattern.find('*')));
-  }
+  // A simulated node has no configuration file that could include others.
+  std::vector<std::string> Glob(const std::string& /*pattern*/) const override { return {}; }
   bool IsDirectory(const std::string& /*path*/) const override { return false; }
 
   // Returns when an fsync ends that begins at `from`.

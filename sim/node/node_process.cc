@@ -78,6 +78,13 @@ void NodeProcess::Start() {
   });
 }
 
+void NodeProcess::OnLoaded(const absl::Status& status) {
+  if (!std::exchange(loaded_, status)) return;
+  for (NodeObserver* observer : context_.observers)
+    observer->OnLoadFailed(node_, std::string(status.message()));
+  Halt();
+}
+
 void NodeProcess::RequestShutdown() {
   PostAt(scheduler_.now(),
          [this] { data_.RequestShutdown(config_.on_sigterm, [this] { Halt(); }); });

@@ -135,7 +135,7 @@ class NodeProcess final : private DataThread,
   const server::ProcessInfo& info() const override { return *this; }
   uint64_t Random() override { return rng_.Next64(); }
   void Free(std::unique_ptr<Keyspace> /*keys*/) override {}
-  void OnLoaded(const absl::Status& status) override { loaded_ = status; }
+  void OnLoaded(const absl::Status& status) override;
   void Exit() override { exiting_ = true; }
   bool exiting() const override { return exiting_ || halted_; }
   void Crash(CrashKind /*kind*/) override { Halt(); }

@@ -241,6 +241,13 @@ std::vector<std::string> SimulatedStorage::PathsWith(std::string_view prefix) co
   return paths;
 }
 
+std::vector<std::string> SimulatedStorage::List(const std::string& prefix) const {
+  std::vector<std::string> paths = PathsWith(prefix);
+  std::erase_if(paths,
+                [&](const std::string& path) { return path.rfind('/') + 1 > prefix.size(); });
+  return paths;
+}
+
 void SimulatedStorage::RunJob() {
   if (jobs_.empty()) return;
   const auto [job, done] = std::move(jobs_.front());

@@ -48,6 +48,7 @@ class SimulatedStorage final : public Storage {
   absl::StatusOr<std::unique_ptr<File>> Open(const std::string& path, Mode mode) override;
   std::optional<uint64_t> SizeOf(const std::string& path) const override;
   absl::StatusOr<uint64_t> Stat(const std::string& path) override;
+  std::vector<std::string> List(const std::string& prefix) const override;
   absl::Status MakeDirectory(const std::string& path) override;
   absl::Status WriteAtomically(const std::string& path, std::string_view text) override;
   absl::Status Link(const std::string& from, const std::string& to) override;

@@ -47,9 +47,10 @@ void DataHost::WarnOfOpenAccess() {
       "set protected-mode yes, or bind to 127.0.0.1.");
 }
 
-void DataHost::Open() {
-  loop_.Post([this]() GOSSAMER_WITH_DATA_LOCK {
-    node_.Open();
+void DataHost::Open(std::function<void()> ready) {
+  loop_.Post([this, ready = std::move(ready)]() GOSSAMER_WITH_DATA_LOCK {
+    if (!node_.Open()) return;
+    ready();
     next_second_ = {};
   });
 }

@@ -50,8 +50,8 @@ class DataHost final : public DataSide, private Process {
   // Opens the client port, and loads the data of the last process on the data thread. `loaded` is
   // called on the bus thread once that is over.
   absl::Status Start(std::function<void(absl::Status)> loaded);
-  // See DataNode::Open.
-  void Open();
+  // See DataNode::Open. If that succeeds, the data thread calls `ready` before it serves a client.
+  void Open(std::function<void()> ready);
   // Begins the shutdown that is configured for the signal. If the data cannot be saved the server
   // goes on, and `refused` is called on the bus thread.
   void AskToEnd(int signal, std::function<void()> refused);

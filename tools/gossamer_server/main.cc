@@ -20,6 +20,7 @@
 #include "absl/status/status.h"
 #include "asio/executor_work_guard.hpp"
 #include "asio/io_context.hpp"
+#include "asio/post.hpp"
 #include "asio/signal_set.hpp"
 #include "core/base/strings.h"
 #include "core/base/words.h"
@@ -197,9 +198,10 @@ int Serve(HostConfig* config, Supervision* supervision, LogFile& log) {
     // The data decide whether the member may be elected, so it begins when they are there.
     if (started.ok() && bus != nullptr) started = bus->Start(&data);
     if (!started.ok()) return io.stop();
-    data.Open();
-    log.Notice("Ready to accept connections " + PortsText(*config));
-    supervision->OnReady();
+    data.Open([&] {
+      log.Notice("Ready to accept connections " + PortsText(*config));
+      asio::post(io, [supervision] { supervision->OnReady(); });
+    });
   };
   absl::Status listening = bus == nullptr ? absl::OkStatus() : bus->Lock();
   if (listening.ok()) listening = data.Start(open);

@@ -45,7 +45,7 @@ std::vector<SlotKeys> KeysOf(const proto::Input& in) {
 }
 
 DataFacts FactsOf(const proto::InputFacts& in) {
-  const auto loaded = std::min(in.loaded(), static_cast<uint32_t>(LoadedData::kShutDown));
+  const auto loaded = std::min(in.loaded(), static_cast<uint32_t>(LoadedData::kDamaged));
   const auto term = std::min(in.sync_term(), static_cast<uint32_t>(SyncTerm::kFollowed));
   return {in.repl_offset(),
           in.link_up(),

@@ -49,6 +49,8 @@ bool HasReported(const State& s, const CheckedReplica& replica) {
 
 bool IsNewer(const State& s, const CheckedReplica& replica) {
   if (!replica.heard || (replica.status & status_bit::kUnsynced) != 0) return false;
+  if (s.data.loaded == LoadedData::kDamaged)
+    return s.peers.repl_offset(replica.node) >= s.data.repl_offset;
   const bool empty = (replica.status & status_bit::kEmpty) != 0;
   if (empty && (IsEmpty(s.data) || s.data.files_replaced)) return false;
   const bool needs_proof = WasShutDown(s) || WasRequested(s, replica, true);

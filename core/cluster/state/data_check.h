@@ -18,6 +18,7 @@ enum class LoadedData : uint8_t {
   kAtOffset,      // they are the replication stream up to DataFacts::repl_offset
   kUnreplicated,  // there are none, or they are older than the first replica
   kShutDown,      // as kAtOffset, after a clean shutdown; the files may have been restored since
+  kDamaged,       // as kAtOffset, but the files went on from there; they are not to be served
 };
 
 // A PSYNC that was refused during the check.

@@ -1,8 +1,11 @@
 #include "core/cluster/text/nodes_conf.h"
 
+#include <algorithm>
 #include <utility>
 
+#include "core/base/checksum_line.h"
 #include "core/base/enum_names.h"
+#include "core/base/strings.h"
 #include "core/cluster/text/node_line.h"
 #include "core/cluster/text/nodes_conf_vars.h"
 
@@ -161,6 +164,18 @@ std::string WriteNodesConf(const NodesConf& conf, const NodesConfFormat& format)
   AppendVars(conf, &out);
   out.push_back('\n');
   return out;
+}
+
+std::string NodesConfChecksumLine(std::string_view text) {
+  std::string covered;
+  covered.reserve(text.size());
+  for (const std::string_view line : SplitWords(text, "\r\n")) {
+    std::vector<std::string_view> words = SplitWords(line, " \t");
+    if (words.size() > 1 && words[0] != "vars")
+      words[1].remove_prefix(std::min(words[1].find(','), words[1].size()));
+    for (const std::string_view word : words) covered.append(word).push_back(' ');
+  }
+  return ChecksumLine(kNodesConfChecksum, covered);
 }
 
 }  // namespace gossamer

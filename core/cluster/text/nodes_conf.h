@@ -59,7 +59,7 @@ struct NodesConf {
 // nearest 'slave'"). It refuses what Valkey refuses: an unknown flag, an id that comes
 // twice, none or several `myself`, fewer than 8 fields, a bad slot, odd `vars` and so on. In the
 // result current_epoch is at least every config epoch. An unknown aux field is skipped on a line
-// that has a shard-id.
+// that has a shard-id. A wrong checksum is a DataLoss error.
 absl::StatusOr<NodesConf> ParseNodesConf(std::string_view text,
                                          std::string_view file = "nodes.conf");
 
@@ -77,6 +77,12 @@ struct NodesConfFormat {
   bool replica_priority = true;   // from 9.2
 };
 std::string WriteNodesConf(const NodesConf& conf, const NodesConfFormat& format);
+
+// Begins the first line of a file that Gossamer has saved. Valkey skips an unknown variable.
+inline constexpr std::string_view kNodesConfChecksum = "vars checksum ";
+// Returns that line for `text`. It covers the words, except for IP addresses and ports: scripts
+// replace those when a machine moves, and the bus corrects a wrong one.
+std::string NodesConfChecksumLine(std::string_view text);
 
 }  // namespace gossamer
 

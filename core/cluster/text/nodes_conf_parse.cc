@@ -540,6 +540,14 @@ absl::StatusOr<NodesConf> ParseText(std::string_view text, NodesGrammar grammar,
 }  // namespace
 
 absl::StatusOr<NodesConf> ParseNodesConf(std::string_view text, std::string_view file) {
+  if (text.starts_with(kNodesConfChecksum)) {
+    const std::string_view stated = text.substr(0, text.find_first_of("\r\n"));
+    if (std::string(stated) + "\n" != NodesConfChecksumLine(text.substr(stated.size()))) {
+      return absl::DataLossError(std::string(file) +
+                                 ": the file does not match its checksum, so it is damaged. If you "
+                                 "have edited it, delete its first line");
+    }
+  }
   return ParseText(text, NodesGrammar::kFile, file);
 }
 

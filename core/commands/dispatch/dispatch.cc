@@ -336,7 +336,7 @@ class Dispatcher {
     const bool loads = data_.loading_sync || (LoadsFirstSync(data_) && !Runs(CommandFlag::kAdmin));
     if (loads && NeedsLoadedData() && !IsForMember(*command_)) return kLoadingError;
     // It can still tell how many keys it holds, but it has nothing to offer to a replica.
-    if (data_.replica && !data_.complete && command_->name != "dbsize" &&
+    if (!data_.complete && command_->name != "dbsize" &&
         (!HasFlag(flags_, CommandFlag::kStale) || command_->name == "psync" ||
          command_->name == "sync")) {
       return "MASTERDOWN This replica does not have the data of its primary";

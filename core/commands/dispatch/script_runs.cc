@@ -105,8 +105,7 @@ std::string ScriptCaller::Refusal(const Command& command) const {
     return "ERR This Valkey command is not allowed from script";
   }
   if (call_.session.from_primary) return "";
-  if (!command.Has(CommandFlag::kStale) &&
-      (data_.withholds_stale_data() || (data_.replica && !data_.complete))) {
+  if (!command.Has(CommandFlag::kStale) && (data_.withholds_stale_data() || !data_.complete)) {
     return "ERR Can not execute the command on a stale replica";
   }
   if (read_only_ && MayLog(data_, command)) {

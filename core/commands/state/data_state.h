@@ -272,7 +272,7 @@ struct DataState {
   // Says whether this node has data with which it may take over from its primary.
   bool electable() const { return complete && primary.error.empty(); }
   // Says whether a snapshot of `keys` would have the data that the log describes.
-  bool savable() const { return complete && !loading && !loading_sync; }
+  bool savable() const { return complete && !loading && !loading_sync && !has_damaged_files; }
   bool withholds_stale_data() const {
     return replica && !options.replica_serves_stale_data && primary.state != "connected";
   }
@@ -302,8 +302,10 @@ struct DataState {
   bool replica = false;
   // The exception: keys with an expiry that the replica's own clients wrote, by database and name.
   std::set<std::pair<uint32_t, std::string>> expiring_on_replica;
-  // The replica has all data of its primary, as of some moment.
+  // The node has all data of its shard, as of some moment.
   bool complete = true;
+  // The data files could not be loaded to their end, and nothing may be written in their place yet.
+  bool has_damaged_files = false;
   // The data have changes that the replication stream lacks, such as a replica's own evictions.
   bool unreplicated = false;
   // The database currently selected in the primary's replication stream.

@@ -2,10 +2,13 @@
 
 #include <utility>
 
+#include "absl/strings/str_cat.h"
+#include "core/base/crc64.h"
 #include "core/base/integer_text.h"
 #include "core/base/strings.h"
 #include "core/commands/dispatch/dispatch.h"
 #include "core/commands/util/redis_commands.h"
+#include "core/persistence/aof_checksum.h"
 
 namespace gossamer {
 namespace {
@@ -46,37 +49,81 @@ AofReplay::AofReplay(DataState* data, CommandHost* host) : data_(*data), host_(*
 }
 
 absl::Status AofReplay::Feed(std::string_view bytes) {
-  absl::Status read =
-      stream_.Feed(bytes, [this](std::span<const std::string_view> words, std::string_view taken) {
-        // Empty lines belong to the command behind them.
-        skipped_ += taken.size();
-        Verify(words.empty() ? std::string_view() : words[0], taken);
-        if (words.empty()) return absl::OkStatus();
-        if (absl::Status ran = Run(words); !ran.ok()) return ran;
-        CountInStream(words[0], taken);
-        position_ += std::exchange(skipped_, 0);
-        if (session_.transaction.open()) return absl::OkStatus();
-        whole_bytes_ = position_;
-        whole_crc_ = checksum_.crc;
-        return absl::OkStatus();
-      });
-  if (read.ok()) return read;
-  return absl::Status(read.code(),
-                      "byte " + std::to_string(position_) + ": " + std::string(read.message()));
+  absl::Status read = batches_.Feed(bytes, [this](std::string_view commands) {
+    if (batches_.unchecked()) return RunCommands(commands);
+    sum_.reset();
+    position_ = batches_.end() - commands.size() - skipped_;
+    if (absl::Status ran = RunCommands(commands); !ran.ok())
+      return absl::InvalidArgumentError(ran.message());
+    if (position_ + skipped_ != batches_.end() || session_.transaction.open())
+      return absl::InvalidArgumentError("a batch ends within a command or a transaction");
+    whole_bytes_ = batches_.end();
+    return absl::OkStatus();
+  });
+  return read.ok()
+             ? read
+             : absl::Status(read.code(), absl::StrCat("byte ", position_, ": ", read.message()));
 }
 
-void AofReplay::Verify(std::string_view word, std::string_view bytes) {
-  const bool states = word.starts_with(kSumAnnotation);
-  bool wrong = states && (!checksum_.on || word != checksum_.SumText());
-  if (word.starts_with(kShardAnnotation)) {
-    log_term_ = ParseLogTerm(word.substr(kShardAnnotation.size()));
-    wrong = !log_term_;
-    checksum_ = {.on = log_term_ && !log_term_->shard.empty()};
-    if (position_ == 0) begins_with_term_ = checksum_.on;
+absl::Status AofReplay::RunCommands(std::string_view bytes) {
+  absl::Status ran;
+  const absl::Status read =
+      stream_.Feed(bytes, [&](std::span<const std::string_view> words, std::string_view taken) {
+        // Empty lines belong to the command behind them.
+        skipped_ += taken.size();
+        if (!words.empty()) ran = OnCommand(words, taken);
+        if (sum_) sum_ = Crc64(*sum_, taken);
+        return ran;
+      });
+  return ran.ok() && !read.ok() ? absl::DataLossError(read.message()) : ran;
+}
+
+absl::Status AofReplay::OnCommand(std::span<const std::string_view> words, std::string_view bytes) {
+  absl::Status ran;
+  if (words[0].starts_with(kShardAnnotation)) {
+    ran = NoteTerm(words[0].substr(kShardAnnotation.size()));
+  } else if (words[0].starts_with('#')) {
+    if (batches_.unchecked()) ran = CheckSum(words[0]);
+  } else {
+    ran = Run(words);
   }
-  if (wrong && !wrong_checksum_at_) wrong_checksum_at_ = position_;
-  checksum_.Add(bytes);
-  if (states) checksum_.unstated = false;
+  // Servers write commands as arrays.
+  if (!ran.ok()) return bytes.starts_with('*') ? ran : absl::DataLossError(ran.message());
+  CountInStream(words[0], bytes);
+  position_ += std::exchange(skipped_, 0);
+  if (batches_.unchecked() && !session_.transaction.open()) whole_bytes_ = position_;
+  return ran;
+}
+
+absl::Status AofReplay::NoteTerm(std::string_view text) {
+  std::optional<LogTerm> term = ParseLogTerm(text);
+  if (!term) return absl::DataLossError("a malformed comment " + std::string(kShardAnnotation));
+  log_term_ = std::move(term);
+  if (commands_ == 0 && !stream_position_) begins_with_term_ = !log_term_->shard.empty();
+  if (!batches_.unchecked()) return absl::OkStatus();
+  has_unchecked_writes_ |= std::exchange(has_unsummed_writes_, false);
+  expects_sum_ = !log_term_->shard.empty();
+  sum_ = 0;
+  summed_bytes_ = position_;
+  return absl::OkStatus();
+}
+
+absl::Status AofReplay::CheckSum(std::string_view word) {
+  if (word.starts_with(kBatchAnnotation))
+    return absl::DataLossError("a batch follows commands that have no checksum");
+  if (!word.starts_with(kSumAnnotation) || !sum_) return absl::OkStatus();
+  if (word != SumText(*sum_)) {
+    expects_sum_ = true;
+    return absl::DataLossError("the commands before it do not match their checksum");
+  }
+  has_unsummed_writes_ = false;
+  summed_bytes_ = position_ + skipped_;
+  return absl::OkStatus();
+}
+
+std::optional<uint64_t> AofReplay::doubtful_from() const {
+  if (!expects_sum_ || summed_bytes_ == position_) return std::nullopt;
+  return summed_bytes_;
 }
 
 void AofReplay::CountInStream(std::string_view word, std::string_view bytes) {
@@ -143,8 +190,8 @@ absl::Status AofReplay::Run(std::span<const std::string_view> words) {
   if (IsWord(words[0], "cluster")) {
     if (absl::Status sound = CheckClusterWords(data_.commands, words); !sound.ok()) return sound;
   }
-  // Files say when a command was written, and a replica's have what its primary told it.
-  if (words[0].starts_with('#') || IsForReplicasAlone(words)) return absl::OkStatus();
+  // A replica's files have what its primary told it.
+  if (IsForReplicasAlone(words)) return absl::OkStatus();
   const Request request = Prepare(data_, session_, words);
   if (!IsServed(data_, request)) {
     const bool known = request.command != nullptr;
@@ -155,7 +202,7 @@ absl::Status AofReplay::Run(std::span<const std::string_view> words) {
   reply_.clear();
   const uint64_t changes = data_.stats.changes;
   gossamer::Run(request, &data_, &host_, &session_, &reply_);
-  if (!checksum_.on && data_.stats.changes != changes) has_unchecked_writes_ = true;
+  if (batches_.unchecked() && data_.stats.changes != changes) has_unsummed_writes_ = true;
   ++commands_;
   const std::string failure = std::exchange(session_.replay_failure, {});
   // The writes that follow would go to the wrong database.

@@ -1,7 +1,8 @@
 // An AofReplay runs the commands of one append-only file on the data of a node that starts.
 //
-// Transactions apply atomically. A file that ends within a command or transaction was truncated by
-// an interrupted write; whole_bytes() is the length of its valid prefix. Comments are skipped.
+// A batch (aof_batch.h) runs only when all of it matches its checksum, and transactions apply
+// atomically. A file that ends within one of them or within a command was truncated by an
+// interrupted write; whole_bytes() is the length of its valid prefix. Comments are skipped.
 // Thread safety: that of DataState.
 #ifndef GOSSAMER_CORE_COMMANDS_TRANSFER_AOF_REPLAY_H_
 #define GOSSAMER_CORE_COMMANDS_TRANSFER_AOF_REPLAY_H_
@@ -17,7 +18,7 @@
 #include "core/commands/state/data_state.h"
 #include "core/commands/state/session.h"
 #include "core/commands/util/command_stream.h"
-#include "core/persistence/aof_checksum.h"
+#include "core/persistence/aof_batch.h"
 
 namespace gossamer {
 
@@ -40,7 +41,8 @@ class AofReplay {
   // Both outlive the replay.
   AofReplay(DataState* data, CommandHost* host);
 
-  // Takes the next bytes of the file. An error is final and names the byte where it was found.
+  // Takes the next bytes of the file. An error is final and names the byte where it was found. It
+  // is DataLoss if the file is damaged, as opposed to unsuitable for this server.
   absl::Status Feed(std::string_view bytes);
   // Runs a command from among the keys of an RDB file, where only writes are allowed.
   absl::Status RunWrite(DatabaseId database, std::span<const std::string_view> words);
@@ -58,12 +60,14 @@ class AofReplay {
   // How many writes or transactions failed and were skipped, and the first one with its error.
   uint64_t failures() const { return failures_; }
   const std::string& first_failure() const { return first_failure_; }
-  // The checksum at whole_bytes(), and the offset of the first line that states a wrong one.
-  AofChecksum checksum() const { return {checksum_.on, whole_crc_, checksum_.unstated}; }
-  std::optional<uint64_t> wrong_checksum_at() const { return wrong_checksum_at_; }
-  // Says whether the file has a write that precedes its checksums.
-  bool has_unchecked_writes() const { return has_unchecked_writes_; }
-  // The replication offset at which the file begins, if it has checksums from its start.
+  const BatchReader& batches() const { return batches_; }
+  // Says whether the last line is a correct checksum (aof_checksum.h).
+  bool ends_with_sum() const { return position_ != 0 && summed_bytes_ == position_; }
+  // Says whether commands have run that a checksum behind them was to cover, and where they begin.
+  std::optional<uint64_t> doubtful_from() const;
+  // Says whether the file has a write that no checksum covers.
+  bool has_unchecked_writes() const { return has_unchecked_writes_ || has_unsummed_writes_; }
+  // The replication offset at which the file begins, if it states a term before any command.
   std::optional<int64_t> first_offset() const { return first_offset_; }
   // The last one that the file states.
   const std::optional<LogTerm>& log_term() const { return log_term_; }
@@ -71,11 +75,16 @@ class AofReplay {
  private:
   absl::Status Run(std::span<const std::string_view> words);
   void CountInStream(std::string_view word, std::string_view bytes);
-  void Verify(std::string_view word, std::string_view bytes);
+  absl::Status RunCommands(std::string_view bytes);
+  absl::Status OnCommand(std::span<const std::string_view> words, std::string_view bytes);
+  absl::Status NoteTerm(std::string_view text);
+  // Checks a comment among the commands that are in no batch.
+  absl::Status CheckSum(std::string_view word);
 
   DataState& data_;
   CommandHost& host_;
   Session session_;
+  BatchReader batches_;
   CommandStream stream_;
   std::string reply_;
   uint64_t position_ = 0;  // file offset after the last command
@@ -92,11 +101,13 @@ class AofReplay {
   std::optional<LogTerm> log_term_;
   bool begins_with_term_ = false;
   std::optional<int64_t> first_offset_;
-  AofChecksum checksum_;
-  uint64_t whole_crc_ = 0;
-  std::optional<uint64_t> wrong_checksum_at_;
   Lineage lineage_;
-  bool has_unchecked_writes_ = false;
+  // These are about commands outside of batches.
+  std::optional<uint64_t> sum_ = 0;  // their CRC-64; nothing if it has begun within a batch
+  uint64_t summed_bytes_ = 0;        // the end of the last checksum, or where the CRC has begun
+  bool expects_sum_ = false;
+  bool has_unsummed_writes_ = false;   // since summed_bytes_
+  bool has_unchecked_writes_ = false;  // before that
 };
 
 }  // namespace gossamer

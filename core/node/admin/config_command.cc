@@ -158,9 +158,10 @@ void HostCommands::ConfigSet(Call& call) {
   }
   // The first rewrite would be retried until the owner of the files stops, and then replace them.
   if (next.append_only && !config_.append_only) {
-    const absl::Status own = AofFiles(next, &env_.disk).Read();
-    if (absl::IsFailedPrecondition(own))
-      return RefuseSet(call, "appendonly", std::string(own.message()));
+    AofFiles files(next, &env_.disk);
+    absl::Status usable = files.Read();
+    if (usable.ok()) usable = files.Preparation()();
+    if (!usable.ok()) return RefuseSet(call, "appendonly", std::string(usable.message()));
   }
   if (const std::optional<ConfigRefusal> refused = env_.process.PrepareConfig(next, seen)) {
     return RefuseSet(call, refused->directive, refused->why);

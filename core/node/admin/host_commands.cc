@@ -19,6 +19,9 @@
 namespace gossamer::server {
 namespace {
 
+constexpr char kKeepsDamagedFiles[] =
+    "ERR The data files are damaged, and stay as they are until this node has synced";
+
 bool MayChangeRouting(const ClusterCommand& command) {
   constexpr std::string_view kNames[] = {"addslots", "addslotsrange", "delslots", "delslotsrange",
                                          "failover", "flushslots",    "forget",   "replicate",
@@ -195,6 +198,7 @@ void HostCommands::RefuseReload(Call& call, const absl::Status& why) {
 
 void HostCommands::Reload(Call& call) {
   if (call.data.loading_sync) return call.reply.Error("LOADING A full sync is being loaded");
+  if (call.data.has_damaged_files) return call.reply.Error(kKeepsDamagedFiles);
   const auto options = call.words.subspan(2);
   const auto count = [&options](std::string_view option) {
     return std::ranges::count_if(options, [&](std::string_view w) { return IsWord(w, option); });
@@ -234,8 +238,7 @@ void HostCommands::Reload(Call& call) {
   const absl::Status loaded = loader.Finish();
   reloads_for_.reset();
   call.data.loading = was_loading;
-  const bool damaged =
-      !loaded.ok() || loader.truncated() || loader.skipped_writes() || loader.damaged();
+  const bool damaged = !loaded.ok() || loader.truncated() || loader.skipped_writes();
   if (outdated || damaged) parts_.sync->OnDataReplaced();
   loaded.ok() ? call.reply.Simple("OK") : RefuseReload(call, loaded);
 }
@@ -377,6 +380,7 @@ void HostCommands::RunSave(Call& call) {
   if (parts_.saver->running()) {
     return call.reply.Error("ERR Background save already in progress");
   }
+  if (call.data.has_damaged_files) return call.reply.Error(kKeepsDamagedFiles);
   const bool busy = call.data.snapshot_under_way || parts_.append_only->preparing();
   // A snapshot must not hold half of a transaction.
   if ((busy && may_wait) || (background && call.session.in_exec)) {

@@ -83,7 +83,8 @@ class Process {
   virtual std::unique_ptr<HeapAdvisor> NewHeapAdvisor() { return nullptr; }
 
   // Reports that the files are loaded, or why they cannot be. After a success the host starts the
-  // cluster member, and then calls DataNode::Open.
+  // cluster member, and then calls DataNode::Open. A second call, with an error, ends a node that
+  // has found no other to repair its damaged files from.
   virtual void OnLoaded(const absl::Status& status) = 0;
   // The final save of a shutdown begins, or has failed. After a failure the server may go on.
   virtual void OnFinalSave() {}

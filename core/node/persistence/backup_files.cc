@@ -12,15 +12,6 @@ namespace {
 constexpr Duration kIncident = Seconds(86'400);
 constexpr Duration kLifetime = kIncident * 7;
 
-std::string GlobLiteral(std::string_view text) {
-  std::string pattern;
-  for (const char c : text) {
-    if (c == '*' || c == '?' || c == '[' || c == '\\') pattern += '\\';
-    pattern += c;
-  }
-  return pattern;
-}
-
 }  // namespace
 
 std::string BackupFiles::Prefix(Kind kind) const {
@@ -40,7 +31,7 @@ uint64_t BackupFiles::RoomBytes() const {
 std::vector<BackupFiles::File> BackupFiles::List(Kind kind, WallTime now) const {
   const std::string prefix = Prefix(kind);
   std::vector<File> files;
-  for (const std::string& path : env_.disk.reader().Glob(GlobLiteral(prefix) + "*")) {
+  for (const std::string& path : env_.disk.List(prefix)) {
     const int64_t saved_ms = ParseInteger(path.substr(path.rfind('-') + 1)).value_or(-1);
     // A smaller number is no time of a save, but a name that an operator has chosen.
     constexpr int64_t kYear2001Ms = 1'000'000'000'000;

@@ -17,7 +17,13 @@ DataCheckHost::DataCheckHost(const ServerConfig& config, DataState* data, Primar
 
 void DataCheckHost::OnLoaded(const std::optional<StoredPosition>& position,
                              const std::optional<ShutdownMarker>& marker) {
-  if (env_.member == nullptr || !position) return;
+  if (env_.member == nullptr) return;
+  if (data_.has_damaged_files) {
+    loaded_ = LoadedData::kDamaged;
+    data_.unchecked_position = position.value_or(StoredPosition{});
+    return;
+  }
+  if (!position) return;
   if (marker && marker->owner && HasAllWrites(*position, marker->position)) {
     loaded_ = LoadedData::kShutDown;
     // The data are the same at both positions, and the replicas are at this one.

@@ -173,6 +173,8 @@ absl::Status ReceivedSnapshot::OnDumpEnd() {
     if (!accepted.ok()) return accepted;
   }
   if (absl::Status accepted = Ask(Contents::kAccepted); !accepted.ok()) return accepted;
+  if (absl::Status moved = append_only_.SetAsideDamagedFiles(); !moved.ok())
+    return OnDiskError(ToStd(moved.message()));
   if (loads_later_) return BeginLoading();
   disk_error_.clear();
   const std::unique_ptr<FileWriter> writer = std::move(writer_);

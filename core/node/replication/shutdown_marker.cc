@@ -4,12 +4,14 @@
 #include <vector>
 
 #include "absl/strings/str_split.h"
+#include "core/base/checksum_line.h"
 #include "core/base/integer_text.h"
 #include "core/base/strings.h"
 
 namespace gossamer::server {
 namespace {
 
+constexpr std::string_view kChecksumKey = "checksum=";
 constexpr std::string_view kAofChecksumKey = "aof=";
 constexpr std::string_view kStaleDumpKey = "stale-dump=";
 
@@ -27,11 +29,12 @@ std::string MarkerText(const ShutdownMarker& marker) {
   if (marker.aof_checksum)
     text.append(kAofChecksumKey).append(std::to_string(*marker.aof_checksum) + "\n");
   if (!marker.stale_dump.empty()) text.append(kStaleDumpKey).append(marker.stale_dump + "\n");
-  return text;
+  return ChecksumLine(kChecksumKey, text) + text;
 }
 
 std::optional<ShutdownMarker> ParseMarker(std::string_view text) {
   constexpr size_t kMaxBytes = 1024;
+  text = VerifiedText(kChecksumKey, text).value_or("");
   if (text.size() > kMaxBytes || !text.ends_with('\n')) return std::nullopt;
   const std::vector<std::string> lines = absl::StrSplit(ToAbsl(text), '\n', absl::SkipEmpty());
   if (lines.size() < 2) return std::nullopt;

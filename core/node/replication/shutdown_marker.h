@@ -24,9 +24,9 @@ struct ShutdownMarker {
   std::string stale_dump = {};                // FileFingerprint, if the data were not saved
 };
 
-// Two lines for the position, then one for each other field that differs from its default.
+// A checksum, two lines for the position, then one for each field that differs from its default.
 std::string MarkerText(const ShutdownMarker& marker);
-// Returns nothing for a text that is incomplete or has an unknown line.
+// Returns nothing for a text that is damaged or has an unknown line.
 std::optional<ShutdownMarker> ParseMarker(std::string_view text);
 
 // A failure is logged.

@@ -4,6 +4,7 @@
 
 #include "core/base/check.h"
 #include "core/base/crc64.h"
+#include "core/storage/damaged_files.h"
 
 namespace gossamer::server {
 
@@ -21,18 +22,26 @@ StateKeeper::StateKeeper(const ServerConfig& config, const DataState& data,
                          const Environment& env)
     : config_(config), data_(data), append_only_(*append_only), store_(*store), env_(env) {}
 
+absl::Status StateKeeper::SetAside(const std::string& path, const absl::Status& why) {
+  absl::Status failure = Explained(why, "cannot load " + path);
+  if (!absl::IsDataLoss(why)) return failure;
+  const std::string kept = path + DamagedSuffix(data_.now.wall);
+  absl::Status moved = env_.disk.Rename(path, kept);
+  if (!moved.ok()) return Explained(moved, std::string(failure.message()) + "; cannot move it");
+  env_.log.Warning({DataEventType::kDamagedFilesSetAside, 1},
+                   std::string(failure.message()) +
+                       ". This node goes on without the file, which "
+                       "is now " +
+                       kept + " (see runbook.md#a-file-is-damaged)");
+  return moved;
+}
+
 absl::Status StateKeeper::LoadMode() {
   const absl::StatusOr<std::string> text = env_.disk.reader().Read(ModePath());
-  if (!text.ok()) return OkIfMissing(text.status(), ModePath());
+  if (!text.ok()) return absl::IsNotFound(text.status()) ? absl::OkStatus() : text.status();
   const absl::StatusOr<sync_replication::SavedMode> saved = sync_replication::ParseSavedMode(*text);
-  if (!saved.ok()) {
-    return absl::InvalidArgumentError(
-        "cannot load " + ModePath() + ": " + std::string(saved.status().message()) +
-        ". Without the file the node starts, and takes the mode from " + Path() +
-        " and the directive sync-replication");
-  }
-  loaded_mode_ = *saved;
-  return absl::OkStatus();
+  if (saved.ok()) loaded_mode_ = *saved;
+  return saved.status();
 }
 
 bool StateKeeper::SaveMode(const sync_replication::SavedMode& saved) {
@@ -45,18 +54,22 @@ bool StateKeeper::SaveMode(const sync_replication::SavedMode& saved) {
 }
 
 absl::Status StateKeeper::Load() {
-  if (absl::Status mode = LoadMode(); !mode.ok()) return mode;
   const absl::StatusOr<std::string> text = env_.disk.reader().Read(Path());
-  if (!text.ok()) return OkIfMissing(text.status(), Path());
-  absl::Status loaded = store_.Load(*text);
-  if (loaded.ok()) {
-    // The last process may have ended before the file's name was on disk.
-    store_.SaveAgain();
-    return loaded;
+  if (absl::Status read = OkIfMissing(text.status(), Path()); !read.ok()) return read;
+  const absl::Status state = text.ok() ? store_.Load(*text) : absl::OkStatus();
+  if (const absl::Status mode = LoadMode(); !mode.ok()) {
+    // Without both files, nothing would show that the shard is synchronous.
+    if (!text.ok() || !state.ok()) {
+      return absl::DataLossError("cannot load " + ModePath() + ": " + std::string(mode.message()) +
+                                 ". Without the file the node starts, and takes the mode from the "
+                                 "directive sync-replication");
+    }
+    if (absl::Status moved = SetAside(ModePath(), mode); !moved.ok()) return moved;
   }
-  return absl::InvalidArgumentError(
-      "cannot load " + Path() + ": " + std::string(loaded.message()) +
-      ". Without the file the node starts, but has no seat in a committee and no in-sync copy");
+  if (!state.ok()) return SetAside(Path(), state);
+  // The last process may have ended before the file's name was on disk.
+  if (text.ok()) store_.SaveAgain();
+  return absl::OkStatus();
 }
 
 const std::string& StateKeeper::boot_id() {

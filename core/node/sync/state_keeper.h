@@ -26,7 +26,7 @@ class StateKeeper {
   StateKeeper(const ServerConfig& config, const DataState& data, AppendOnlyFile* append_only,
               sync_replication::Store* store, const Environment& env);
 
-  // Gives the store the file, if there is one. An error says what an operator can do.
+  // Gives the store the file, if there is one. A damaged file is set aside, and counts as lost.
   absl::Status Load();
   // The mode that Load has found.
   const sync_replication::SavedMode& loaded_mode() const { return loaded_mode_; }
@@ -55,6 +55,8 @@ class StateKeeper {
   void OnShutdown();
 
  private:
+  // Returns an error unless `why` is damage, and the file could be renamed.
+  absl::Status SetAside(const std::string& path, const absl::Status& why);
   absl::Status LoadMode();
   bool UpdateProof();
   std::string ModePath() const { return StoredPath(config_, config_.nodes_conf + ".mode"); }

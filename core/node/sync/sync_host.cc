@@ -317,6 +317,9 @@ sync_replication::DataView SyncHost::ViewOfData() {
 
 void SyncHost::Advance() {
   participant_.Step(ViewOfData(), data_.now.mono);
+  // A node with damaged files has no copy, so an operator has accepted the loss.
+  if (!data_.complete && participant_.leader() != nullptr)
+    gossamer::TakeOver(env_.NewIdAfter(data_.log.id()), &data_);
   UpdateCopy();
   UpdateGate();
   data_.commit.needed = participant_.IsNeeded();

@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "absl/strings/ascii.h"
+#include "core/base/checksum_line.h"
 #include "core/base/strings.h"
 
 namespace gossamer::sync_replication {
@@ -69,6 +70,20 @@ void Fields::Fail(std::string_view key, std::string_view expected) {
 absl::Status Fields::status() const {
   if (!status_.ok() || rest_.empty()) return status_;
   return absl::InvalidArgumentError("expected the end of the line, but more fields follow");
+}
+
+constexpr std::string_view kChecksumLabel = "checksum=";
+
+std::string WithChecksum(const std::string& text) {
+  return ChecksumLine(kChecksumLabel, text) + text;
+}
+
+absl::Status ParseStateFile(std::string_view file,
+                            absl::FunctionRef<absl::Status(std::string_view)> parse) {
+  const std::optional<std::string_view> text = VerifiedText(kChecksumLabel, file);
+  if (!text) return absl::DataLossError("it does not match its checksum");
+  absl::Status parsed = parse(*text);
+  return parsed.ok() || *text != file ? parsed : absl::DataLossError(parsed.message());
 }
 
 }  // namespace gossamer::sync_replication

@@ -11,6 +11,7 @@
 #include <string>
 #include <string_view>
 
+#include "absl/functional/function_ref.h"
 #include "absl/status/status.h"
 #include "core/base/enum_names.h"
 
@@ -48,6 +49,13 @@ class Fields {
   std::string_view rest_;
   absl::Status status_;
 };
+
+// Returns the text of a state file, with its checksum in a first line.
+std::string WithChecksum(const std::string& text);
+// Has `parse` read such a file, or one of a release without checksums. The error is DataLoss,
+// unless a correct checksum shows that the file is as its writer meant it.
+absl::Status ParseStateFile(std::string_view file,
+                            absl::FunctionRef<absl::Status(std::string_view)> parse);
 
 }  // namespace gossamer::sync_replication
 

@@ -43,18 +43,22 @@ Mode NextMode(Mode mode, ModeEvent event) {
 }
 
 std::string SavedModeText(const SavedMode& saved) {
-  return "of=" + saved.shard + " generation=" + std::to_string(saved.generation) +
-         " mode=" + std::string(NameOf(saved.mode)) + "\n";
+  return WithChecksum("of=" + saved.shard + " generation=" + std::to_string(saved.generation) +
+                      " mode=" + std::string(NameOf(saved.mode)) + "\n");
 }
 
-absl::StatusOr<SavedMode> ParseSavedMode(std::string_view text) {
+absl::StatusOr<SavedMode> ParseSavedMode(std::string_view file) {
   constexpr size_t kSavedModes = static_cast<size_t>(Mode::kDisabled) + 1;
-  Fields fields(ToStd(absl::StripAsciiWhitespace(ToAbsl(text))));
-  SavedMode saved{fields.Name("of")};
-  saved.generation = fields.Number("generation", kMaxTerm / kTermsPerGeneration + 1);
-  saved.mode =
-      static_cast<Mode>(fields.Choice("mode", std::span(kNamesOf<Mode>).first(kSavedModes)));
-  if (!fields.status().ok()) return fields.status();
+  SavedMode saved;
+  absl::Status read = ParseStateFile(file, [&saved](std::string_view text) {
+    Fields fields(ToStd(absl::StripAsciiWhitespace(ToAbsl(text))));
+    saved.shard = fields.Name("of");
+    saved.generation = fields.Number("generation", kMaxTerm / kTermsPerGeneration + 1);
+    saved.mode =
+        static_cast<Mode>(fields.Choice("mode", std::span(kNamesOf<Mode>).first(kSavedModes)));
+    return fields.status();
+  });
+  if (!read.ok()) return read;
   return saved;
 }
 

@@ -56,8 +56,8 @@ struct SavedMode {
   friend bool operator==(const SavedMode&, const SavedMode&) = default;
 };
 std::string SavedModeText(const SavedMode& saved);
-// InvalidArgument names the field that is wrong.
-absl::StatusOr<SavedMode> ParseSavedMode(std::string_view text);
+// An error names the field that is wrong. It is DataLoss if the file is damaged.
+absl::StatusOr<SavedMode> ParseSavedMode(std::string_view file);
 
 }  // namespace gossamer::sync_replication
 

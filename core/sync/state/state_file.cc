@@ -62,6 +62,23 @@ absl::Status ReadStateLine(std::string_view line, StoredState* state, bool* ende
   return fields.status();
 }
 
+absl::Status ReadState(std::string_view text, size_t first_line, StoredState* state) {
+  bool ended = false;
+  size_t number = first_line - 1;
+  for (const absl::string_view raw : absl::StrSplit(ToAbsl(text), '\n')) {
+    ++number;
+    const std::string_view line = ToStd(absl::StripAsciiWhitespace(raw));
+    if (line.empty()) continue;
+    const absl::Status read = ended ? absl::InvalidArgumentError("expected the end of the file")
+                                    : ReadStateLine(line, state, &ended);
+    if (read.ok()) continue;
+    return absl::InvalidArgumentError("line " + std::to_string(number) + ": " +
+                                      std::string(read.message()));
+  }
+  if (ended) return absl::OkStatus();
+  return absl::InvalidArgumentError("it is truncated; expected a last line 'records='");
+}
+
 }  // namespace
 
 absl::StatusOr<LogTerm> ParseTermFile(std::string_view text, int64_t log_end) {
@@ -117,24 +134,15 @@ std::string StateText(const StoredState& state) {
     if (entry.seat != 0) text += " own-seat=" + std::to_string(entry.seat);
     text += " " + RecordText(entry.record) + "\n";
   }
-  return text + "records=" + std::to_string(state.entries.size()) + "\n";
+  return WithChecksum(text + "records=" + std::to_string(state.entries.size()) + "\n");
 }
 
-absl::StatusOr<StoredState> ParseState(std::string_view text) {
+absl::StatusOr<StoredState> ParseState(std::string_view file) {
   StoredState state;
-  bool ended = false;
-  size_t number = 0;
-  for (const absl::string_view raw : absl::StrSplit(ToAbsl(text), '\n')) {
-    ++number;
-    const std::string_view line = ToStd(absl::StripAsciiWhitespace(raw));
-    if (line.empty()) continue;
-    const absl::Status read = ended ? absl::InvalidArgumentError("expected the end of the file")
-                                    : ReadStateLine(line, &state, &ended);
-    if (read.ok()) continue;
-    return absl::InvalidArgumentError("line " + std::to_string(number) + ": " +
-                                      std::string(read.message()));
-  }
-  if (!ended) return absl::InvalidArgumentError("it is truncated; expected a last line 'records='");
+  absl::Status read = ParseStateFile(file, [&](std::string_view text) {
+    return ReadState(text, /*first_line=*/text == file ? 1 : 2, &state);
+  });
+  if (!read.ok()) return read;
   return state;
 }
 

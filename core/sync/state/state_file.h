@@ -68,8 +68,8 @@ struct StoredState {
 absl::StatusOr<LogTerm> ParseTermFile(std::string_view text, int64_t log_end);
 
 std::string StateText(const StoredState& state);
-// InvalidArgument names the line and what is wrong with it.
-absl::StatusOr<StoredState> ParseState(std::string_view text);
+// An error names the line and what is wrong with it. It is DataLoss if the file is damaged.
+absl::StatusOr<StoredState> ParseState(std::string_view file);
 
 }  // namespace gossamer::sync_replication
 

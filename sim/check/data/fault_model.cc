@@ -71,12 +71,15 @@ HazardLog ApplyFaultModel(const RunLog& log, const Guarantees& guarantees, Hazar
     if (entry.kind != LogEntry::Kind::kFilesDamaged) continue;
     GOSSAMER_CHECK(entry.damage != nullptr);
     const DamagedFiles& files = *entry.damage;
-    if (files.data && files.is_altered())
+    // Gossamer's checksums turn a flipped bit into a file that is lost from there on.
+    const bool detected = files.kind == FileDamage::Kind::kFlipBit && entry.status.is_gossamer;
+    if (files.data && files.is_altered() && !detected)
       observed.Add(HazardOf(Hazard::kAlteredData, entry, log.SlotsOf(entry.status.shard)));
     // Every server notices that a state file is missing or incomplete.
     if (!guarantees.may_be_synchronous || !(files.data || files.may_mislead())) continue;
     if (const auto hazard = WhyNotCovered(log, copies, entry)) observed.Add(*hazard);
-    if (files.sync_conf && files.may_mislead()) AddForgetfulWitness(log, copies, entry, &observed);
+    if (files.sync_conf && files.may_mislead() && !detected)
+      AddForgetfulWitness(log, copies, entry, &observed);
   }
   return observed;
 }

@@ -4,6 +4,8 @@
 #include <cstddef>
 #include <iterator>
 
+#include "core/base/enum_names.h"
+
 namespace gossamer::sim {
 namespace {
 

@@ -184,7 +184,8 @@ void RunLogger::Sample(Instant at, const std::set<uint32_t>& shards) {
   // A replica's offset is compared with that of its primary.
   std::ranges::stable_sort(samples, std::greater(), &sim::Sample::is_primary);
   for (const sim::Sample& sample : samples) {
-    nodes_[sample.node].has_damaged_files = false;
+    nodes_[sample.node].has_damaged_files = sample.awaits_repair;
+    nodes_[sample.node].leaves_aof_unused = false;
     log_.AddSample(at, sample);
   }
   replicas_.Compare(at, samples);
@@ -414,7 +415,7 @@ void RunLogger::OnProcess(Instant at, NodeIndex node, ProcessChange change) {
       incident != nullptr && incident->refusals.empty())
     OnCommand(at, node, ArgumentsOf(*incident));
   // A server may exit when its disk fails, or because DEBUG asks for it.
-  const bool refuses_files = n.has_damaged_files && !n.stop;
+  const bool refuses_files = (n.has_damaged_files || n.leaves_aof_unused) && !n.stop;
   const bool provoked = refuses_files || hosts_.host(node.value).disk.corrupt() ||
                         log_.Disturbed(node.value, node.value, at - Seconds(2), at,
                                        {LoggedFault::kDisk, LoggedFault::kLocked});
@@ -439,7 +440,11 @@ void RunLogger::OnRestart(Instant at, NodeIndex node, bool /*with_disk*/) {
   log_.settings().EditFile(node.value, ClusterDirectivesOf(hosts_.host(node.value)));
   const uint32_t traits = (s.rules.name == "gossamer" ? judge::kStartsGossamer : 0U) |
                           (hosts_.host(node.value).has_agent ? judge::kStartedByAgent : 0U);
+  const auto uses_aof = [](const NodeSettings& s) { return s.aof != AofMode::kOff; };
   log_.Add(EntryKind::kStart, at, node.value, traits);
+  nodes_[node.value].leaves_aof_unused =
+      !uses_aof(log_.settings().AtNextStart(node.value, at)) &&
+      !log_.settings().Always(node.value, {}, at, std::not_fn(uses_aof));
   ReadPasswords(node.value);
   UpdateLocks(at);
   if (side_.loaded) log_.AddLoaded(side_.loaded(node.value));

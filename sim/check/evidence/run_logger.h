@@ -57,7 +57,8 @@ class RunLogger final : public Observer {
     std::optional<size_t> locked;               // likewise, while passwords do not match
     // A command of the timeline that may have run although no reply has arrived.
     const Incident* unanswered = nullptr;
-    bool has_damaged_files = false;           // and has not answered since
+    bool has_damaged_files = false;  // and has not answered since
+    bool leaves_aof_unused = false;  // it has just started with appendonly no, after using the file
     std::vector<size_t> process_faults = {};  // that end with its process
   };
 

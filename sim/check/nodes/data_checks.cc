@@ -73,6 +73,8 @@ bool MayWaitFor(const std::string& path, const server::ServerConfig& config,
   const DataState& data = node.data();
   // It is written only when synchronous replication is turned on or off.
   if (path.ends_with(".mode")) return true;
+  // An operator has accepted the loss, and the files are set aside.
+  if (data.has_damaged_files) return true;
   if (path == server::SyncConfPath(config)) {
     // A node has state of its own only in a synchronous shard. After an error, a witness has to
     // learn at once whether it can save again.

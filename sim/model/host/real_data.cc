@@ -235,8 +235,11 @@ void RealData::OnRestart(uint32_t node, bool with_data) {
 
 FileSet RealData::FilesOf(uint32_t node) {
   FileSet files = data_.FilesOf(node);
-  if (const std::optional<NodesConf> conf = StoredConf(hosts_[node], run_.queue->now()))
-    files.emplace(kNodesConfName, WriteNodesConf(*conf, {}));
+  if (const std::optional<NodesConf> conf = StoredConf(hosts_[node], run_.queue->now())) {
+    const std::string text = WriteNodesConf(*conf, {});
+    const bool has_checksum = hosts_[node].rules.name == "gossamer";
+    files.emplace(kNodesConfName, has_checksum ? NodesConfChecksumLine(text) + text : text);
+  }
   return files;
 }
 

@@ -14,6 +14,7 @@
 #include <system_error>
 #include <utility>
 
+#include "absl/strings/str_replace.h"
 #include "core/node/persistence/background_dump.h"
 #include "tools/os/atomic_file.h"
 
@@ -93,6 +94,12 @@ absl::StatusOr<uint64_t> FileStorage::Stat(const std::string& path) {
   if (::stat(path.c_str(), &file) != 0) return FileError(errno);
   if (!S_ISREG(file.st_mode)) return absl::NotFoundError("Not a regular file");
   return static_cast<uint64_t>(file.st_size);
+}
+
+std::vector<std::string> FileStorage::List(const std::string& prefix) const {
+  return reader_.Glob(
+      absl::StrReplaceAll(prefix, {{"*", "\\*"}, {"?", "\\?"}, {"[", "\\["}, {"\\", "\\\\"}}) +
+      "*");
 }
 
 absl::Status FileStorage::MakeDirectory(const std::string& path) {

@@ -10,6 +10,7 @@
 #include <optional>
 #include <string>
 #include <string_view>
+#include <vector>
 
 #include "core/config/server_config.h"
 #include "core/node/environment/disk.h"
@@ -32,6 +33,7 @@ class FileStorage final : public Disk {
   absl::StatusOr<std::unique_ptr<File>> Open(const std::string& path, Mode mode) override;
   std::optional<uint64_t> SizeOf(const std::string& path) const override;
   absl::StatusOr<uint64_t> Stat(const std::string& path) override;
+  std::vector<std::string> List(const std::string& prefix) const override;
   absl::Status MakeDirectory(const std::string& path) override;
   absl::Status WriteAtomically(const std::string& path, std::string_view text) override;
   absl::Status Link(const std::string& from, const std::string& to) override;
