@@ -44,6 +44,8 @@ void Participant::OnLoaded(const LoadedFiles& loaded, Instant now) {
   mode_.OnLoaded(loaded);
   if (store_.state().shard.empty()) return;
   facts_.restarted = !facts_.bugs.Has(Bug::kSyncCopyId);
+  const std::optional<ShutdownPosition>& shutdown = store_.state().proof.shutdown;
+  facts_.shut_down = shutdown && loaded.position && HasAllWrites(*loaded.position, *shutdown);
   if (Proves(store_.state().proof, loaded) || facts_.bugs.Has(Bug::kSyncCopyId))
     return facts_.promise.OnRestart(now);
   host_.Mark(RarePath::kSyncCopyUnproven);

@@ -95,13 +95,11 @@ matrix:
         - {at: [16s, 17s], action: restart, target: {node: 3}}
     0_very_late:
       duration: 50s
-      workload: {server: {sync-restart-alone: "no"}}
       add_to_timeline:
         - {at: [9s, 9300ms], action: restart, target: {node: 3}}
         - {at: [33s, 34s], action: restart, target: {node: 0}}
     3_very_late:
       duration: 50s
-      workload: {server: {sync-restart-alone: "no"}}
       add_to_timeline:
         - {at: [9s, 9300ms], action: restart, target: {node: 0}}
         - {at: [33s, 34s], action: restart, target: {node: 3}}

@@ -70,7 +70,7 @@ workload:
   timeout: 500ms
   refresh_every: 2s
   persistence: aof-always
-  server: {sync-replication: "yes", sync-restart-alone: "no"}
+  server: {sync-replication: "yes"}
 duration: 42s
 expect:
   - {invariant: all}

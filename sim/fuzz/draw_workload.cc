@@ -88,7 +88,7 @@ void DrawSyncDirectives(Rng* rng, Scenario* s) {
   w.server["sync-replication"] = "yes";
   if (rng->Chance(1, 2)) w.server["sync-reads"] = "confirmed";
   if (s->replicas_per_shard > 0 && rng->Chance(1, 4)) w.server["min-sync-replicas"] = "1";
-  if (Rng(s->seed, "fuzz-restart-alone").Chance(1, 4)) w.server["sync-restart-alone"] = "no";
+  if (Rng(s->seed, "fuzz-restart-alone").Chance(1, 4)) w.server["sync-restart-alone"] = "yes";
   if (rng->Chance(1, 3)) w.server["sync-witnesses"] = OneOf<std::string>(rng, {"1", "2", "3"});
   // The default is as long as the shortest node timeout, so a failover would precede most drops.
   if (rng->Chance(2, 3)) {

@@ -63,6 +63,7 @@ std::optional<Sample> SampleOf(uint32_t node, uint32_t keys, DataNodes* nodes) {
                 .is_primary = !data.replica,
                 .link_up = data.replica && data.primary.state == "connected",
                 .rewrites_aof = data.aof.on && data.aof.synced == INT64_MIN,
+                .awaits_repair = data.has_damaged_files,
                 .replication_id = data.log.id(),
                 .offset = data.log.end()};
   const server::ServerStats& stats = process->data().clients().stats();

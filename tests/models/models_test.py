@@ -28,6 +28,7 @@ REMOVALS = [
     ("shard restarts=0 terms=2 records=3 disable=1", "write lost in disabling", "disabled-no-copy"),
     ("shard restarts=0 terms=2 records=3 disable=1 lease=1", LATE_READ, "wait-before-disable"),
     ("shard terms=2 records=2 compares=1 damage=1", STALE_READ, "second-answer best-log catch-up"),
+    ("shard terms=2 records=3 compares=1 damage=1", STALE_READ, "ask-dropped"),
     (f"shard terms=2 records=2 compares=1 damage=1 restarts=0 {THREE}", STALE_READ, "final-answer"),
     ("shard terms=3 records=3 compares=1 writes=3", "write lost", "log-term"),
     ("migration", "two owners", "commit-release no-timeout"),

@@ -49,8 +49,9 @@ constexpr auto kShardSafeguardNames = std::to_array<std::string_view>({
     "best-log",
     "log-term",
     "catch-up",
+    "ask-dropped",
 });
-static_assert(kShardSafeguardNames.size() == static_cast<size_t>(kCatchUp));
+static_assert(kShardSafeguardNames.size() == static_cast<size_t>(kAskDropped));
 
 // The steps that are possible in one state. Each function makes its successor `t` from `s_`.
 class ShardSteps {
@@ -186,11 +187,13 @@ class ShardSteps {
     }
   }
 
-  // The fault model allows damage only while each set with that copy has another one.
+  // Damage is survivable while each set with that copy has another one, or while the only other
+  // member has every acknowledged write and the same term.
   bool MayBeDamaged(int node) const {
-    const CopySet own = Bit(CopyOf(s_, node));
-    return bounds_.damage && !s_.damaged && s_.wipes == 0 &&
-           std::ranges::count(s_.records, own, &Record::in_sync) == 0;
+    if (!bounds_.damage || s_.damaged || s_.wipes != 0) return false;
+    if (std::ranges::count(s_.records, Bit(CopyOf(s_, node)), &Record::in_sync) == 0) return true;
+    return bounds_.members == 2 && Includes(s_.member[1 - node].log, s_.told) &&
+           s_.member[1 - node].log_term == s_.member[node].log_term;
   }
 
   void Restore(int node) const {
@@ -255,7 +258,7 @@ class ShardSteps {
     TakeTail(candidate);
     if (m.restarted) Compare(candidate);
     const bool alone = Includes(Byte(3 << 2 * candidate), record.in_sync);
-    if (m.restarted && !m.heard && !alone && Keeps(kSecondAnswer)) return;
+    if (m.restarted && !m.heard && Keeps(alone ? kAskDropped : kSecondAnswer)) return;
     if (HasRoom() && IsMajority(m.answers, record.committee)) Win(candidate);
   }
 
@@ -285,8 +288,9 @@ class ShardSteps {
       const Record& record = RecordOf(s_, candidate);
       const bool is_final = record.primary == node || record.primary == candidate ||
                             s_.term[node] > record.term || !Has(record.in_sync, CopyOf(s_, node));
-      if ((record.in_sync & 3 << 2 * node) != 0 && (is_final || !Keeps(kFinalAnswer)))
-        m.heard = true;
+      const bool counts = (record.in_sync & 3 << 2 * node) != 0 ||
+                          Includes(Byte(3 << 2 * candidate), record.in_sync);
+      if (counts && (is_final || !Keeps(kFinalAnswer))) m.heard = true;
       if (position(other) > position(m) && Keeps(kBestLog)) {
         m.log = other.log;
         m.log_term = other.log_term;

@@ -54,6 +54,7 @@ enum class Safeguard : uint8_t {
   kBestLog,
   kLogTerm,
   kCatchUp,
+  kAskDropped,
 };
 
 // The safeguard with a name such as "in-set", if there is one.

@@ -155,11 +155,9 @@ std::string Candidate::Missing() const {
     return "this primary has restarted, and is rewriting its append-only file";
   if (!facts_.restarted || (election_ && !election_->won())) return ExplainElection(facts_);
   if (facts_.LacksSecondMember() && !facts_.options.restarts_alone && !facts_.LacksReplicas()) {
-    std::vector<Holder> others = facts_.record()->copies;
-    std::erase(others, facts_.copy());
     return "this node has restarted, and waits until another member confirms its data: " +
-           facts_.Named(others) +
-           ". If none can return, CONFIG SET sync-restart-alone yes lets it serve";
+           facts_.Named(facts_.AwaitedMembers()) +
+           ". If none can return, CLUSTER FAILOVER ACCEPT-LOSS lets it serve";
   }
   return facts_.LacksReplicas()
              ? kTooFewReplicas

@@ -16,7 +16,7 @@ struct Options {
   int64_t replica_timeout_ms = 1000;  // sync-replica-timeout
   int64_t witnesses = 5;              // sync-witnesses
   ReadMode reads = ReadMode::kLease;  // sync-reads
-  bool restarts_alone = true;         // sync-restart-alone
+  bool restarts_alone = false;        // sync-restart-alone
 };
 
 }  // namespace gossamer::sync_replication

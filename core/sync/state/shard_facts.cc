@@ -47,21 +47,27 @@ bool ShardFacts::preparing() const {
   return !has_file && data.streaming && data.configured == Durability::kSynced;
 }
 
-bool ShardFacts::LacksSecondMember() const {
-  if (!restarted) return false;
+std::vector<Holder> ShardFacts::AwaitedMembers() const {
   const Record& own = *record();
-  bool awaits = false;
-  for (const Holder& other : own.copies) {
-    const NodeView* const node = view.Find(other.node);
-    if (other.node == view.myself || node == nullptr) continue;
+  std::vector<Holder> awaited;
+  const bool was_alone = own.copies.size() == 1 && own.copies[0].node == view.myself;
+  for (const NodeView& node : view.nodes) {
+    if (node.id == view.myself || node.foreign) continue;
+    const Answer* const answer = peers.AnswerOf(node.id);
+    const auto copy = std::ranges::find(own.copies, node.id, &Holder::node);
+    if (copy == own.copies.end()) {
+      // A member that was dropped still has the writes up to then.
+      if (was_alone && !shut_down && node.shard == view.shard && answer == nullptr)
+        awaited.push_back({node.id});
+      continue;
+    }
     // A sibling that is still in the term may yet commit a write that this node has acknowledged.
-    const Answer* const answer = peers.AnswerOf(other.node);
-    if (answer != nullptr && (answer->term > own.term || answer->copy != other.id ||
-                              own.primary == other.node || own.primary == view.myself))
-      return false;
-    awaits = awaits || !(node->host.empty() || node->foreign);
+    if (answer != nullptr && (answer->term > own.term || answer->copy != copy->id ||
+                              own.primary == node.id || own.primary == view.myself))
+      return {};
+    awaited.push_back(*copy);
   }
-  return awaits;
+  return awaited;
 }
 
 bool ShardFacts::AwaitsSecondMember() const {

@@ -48,10 +48,12 @@ struct ShardFacts {
 
   // ---- Other members ----
 
-  // True if this node has restarted, and the set has other members of which none has reported a log
-  // with every write that can commit. One that is forgotten, or whose address has a new node, is
-  // not awaited. REQUIRES: record().
-  bool LacksSecondMember() const;
+  // Returns the members for whose answer this restarted node waits, since its files may be short:
+  // the others in the set, until one has reported a log with every write that can commit. If it was
+  // alone in the set, they are all members that have not answered. Only FORGET takes one off the
+  // list. REQUIRES for these three: record().
+  std::vector<Holder> AwaitedMembers() const;
+  bool LacksSecondMember() const { return restarted && !AwaitedMembers().empty(); }
   // The same, unless sync-restart-alone has ended the wait.
   bool AwaitsSecondMember() const;
   // True if fewer members answer than min-sync-replicas requires.
@@ -83,6 +85,7 @@ struct ShardFacts {
   LogPosition log = {};  // all 0 for incomplete data
   // The files may be older than they seem: the node has neither led nor caught up since its start.
   bool restarted = false;
+  bool shut_down = false;        // the files reach the last write before an orderly shutdown
   Instant alone_since = kNever;  // since when LacksSecondMember has held
   bool holds_term = false;
   Instant disk_error_since = kNever;

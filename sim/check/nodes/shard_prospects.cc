@@ -38,6 +38,7 @@ ShardProspects::ShardProspects(const Machines& machines, const RecordHistory& hi
     if (routing.myself == Routing::kNobody) continue;
     Running node{i, &routing, &process->config(), process->data().sync_status(), {}};
     node.store = &process->data().sync().participant().store();
+    node.view = &process->data().sync().participant().view();
     node.users = &process->data().data().users;
     const State& s = member->state();
     for (const NodeKey peer : s.peers.order()) {
@@ -189,6 +190,15 @@ std::string ShardProspects::PrimaryObstacle(const Running& primary,
   if (primary.status.restarted && !primary.config->sync.restarts_alone &&
       record.copies.size() > 1 && std::ranges::none_of(running_, confirms))
     return "a restarted copy waits for a second member";
+  const auto is_absent = [&](const sync_replication::NodeView& member) {
+    return member.shard == record.shard && member.id != MyNodeId(*primary.routing) &&
+           std::ranges::none_of(running_, [&](const Running& node) {
+             return MyNodeId(*node.routing) == member.id && CanUse(primary, node);
+           });
+  };
+  if (primary.status.restarted && !primary.config->sync.restarts_alone &&
+      record.copies.size() == 1 && std::ranges::any_of(primary.view->nodes, is_absent))
+    return "a restarted copy waits for a member that it has dropped";
   int64_t copies = 0;  // that are in the in-sync set, or may join it
   int64_t wanted = replicas_for_write_;
   for (const Running* member : MembersOf(record.shard)) {

@@ -46,6 +46,7 @@ class ShardProspects {
     std::map<uint16_t, std::string> owners;  // their shards, by their number in `routing`
     const sync_replication::Store* store = nullptr;
     const AclUsers* users = nullptr;
+    const sync_replication::ClusterView* view = nullptr;
   };
 
   using Test = absl::FunctionRef<bool(const Running&)>;

@@ -142,6 +142,7 @@ TEST_F(RestartTest, AReplicaTakesOverFromAPrimaryWithoutProofAndCopiesItsLog) {
 }
 
 TEST_F(RestartTest, TheWaitForASecondMemberBeginsAgainIfTheSourceStops) {
+  nodes_["a"].options.restarts_alone = true;
   Restart({{"a", 1}, {"b", 2}});
   PassWithPrimary("a", Seconds(20));
   nodes_["b"].up = false;
@@ -152,8 +153,7 @@ TEST_F(RestartTest, TheWaitForASecondMemberBeginsAgainIfTheSourceStops) {
   EXPECT_EQ(a().role(), Role::kServing);
 }
 
-TEST_F(RestartTest, WithoutRestartAloneACandidateKeepsWaitingAndNamesOnlyTheOtherMember) {
-  nodes_["a"].options.restarts_alone = false;
+TEST_F(RestartTest, ACandidateKeepsWaitingAndNamesOnlyTheOtherMember) {
   Restart({{"a", 1}, {"b", 1}});
   nodes_["b"].up = false;
   PassWithPrimary("a", Seconds(60));
@@ -163,7 +163,6 @@ TEST_F(RestartTest, WithoutRestartAloneACandidateKeepsWaitingAndNamesOnlyTheOthe
 TEST_F(RestartTest, ASiblingThatIsStillInTheOldTermIsNoSecondMember) {
   members_.insert("w");
   Elect("a");
-  nodes_["b"].options.restarts_alone = false;
   Restart({{"a", 1}, {"b", 1}, {"w", 1}});
   nodes_["a"].up = false;
   nodes_["w"].disk_works = false;
