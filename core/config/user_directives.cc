@@ -48,10 +48,11 @@ absl::Status ReadAclFile(const std::string& path, const FileReader& files, AclUs
     return absl::NotFoundError("Error loading ACLs, opening file '" + path +
                                "': " + std::string(text.status().message()));
   }
-  const std::string error = users->ReadFile(*text, path);
-  if (error.empty()) return absl::OkStatus();
-  return absl::InvalidArgumentError(
-      text->contains('\0') ? path + " has zero bytes, like UTF-16; save it as UTF-8" : error);
+  // Even in a comment, these may be a user that PowerShell has appended.
+  const std::string error = text->contains('\0')
+                                ? path + " has zero bytes, like UTF-16; save it as UTF-8"
+                                : users->ReadFile(*text, path);
+  return error.empty() ? absl::OkStatus() : absl::InvalidArgumentError(error);
 }
 
 }  // namespace

@@ -15,7 +15,6 @@ struct HeaderSink final : RdbSink {
     if (name == "ctime") header.created_s = ParseInteger(value).value_or(0);
     if (name == "repl-offset") header.offset = ParseInteger(value).value_or(0);
     if (name == kBesideAofField) header.is_beside_aof = true;
-    if (name == kBackupField) header.is_backup = true;
     if (name == kBackupField) header.is_precaution = value == kPrecaution;
   }
   absl::Status OnString(DatabaseId, std::string_view, std::string_view,

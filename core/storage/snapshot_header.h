@@ -16,7 +16,7 @@ namespace gossamer {
 
 // An auxiliary field of the snapshots that a standalone server saves while its AOF is on.
 inline constexpr char kBesideAofField[] = "gossamer-beside-aof";
-// That of the backups that count against cluster-discard-backups.
+// That of the files that a node saves before it discards data.
 inline constexpr char kBackupField[] = "gossamer-backup";
 // Its value if the node could not tell whether anything would be lost.
 inline constexpr char kPrecaution[] = "precaution";
@@ -25,7 +25,6 @@ struct SnapshotHeader {
   int64_t created_s = 0;
   int64_t offset = 0;  // of the replication stream
   bool is_beside_aof = false;
-  bool is_backup = false;
   bool is_precaution = false;
 };
 

@@ -114,6 +114,23 @@ class BackupTest(case.Case):
         (taken[2] / "manifest.json").write_text('{\n"version": }')
         self.assertIn("manifest.json:2: ", self.use("drill", expected=1))
 
+    def test_the_last_snapshot_before_a_shard_lost_its_data_is_kept(self):
+        for writes_again in (False, True):
+            self.store = self.store.with_name(f"store-{writes_again}")
+            server = self.fleet.ours(save="")
+            self.fleet.form([server])
+            server("SET", "a", 1)
+            good = pathlib.Path(self.snapshot(server, "--keep", 1))
+            server.kill()
+            server.start()
+            until_ok([server])
+            if writes_again:
+                server("SET", "b", 1)
+            for _ in range(3):
+                self.snapshot(server, "--keep", 1)
+            kept = sorted(path for path in self.store.iterdir() if path.is_dir())
+            self.assertEqual((len(kept), kept[0]), (2, good))
+
     def check_that_a_foreign_snapshot_is_refused(self, start) -> None:
         relay = self.enterContext(Relay())
         self.addCleanup(relay.shutdown)

@@ -23,6 +23,7 @@ add_library(gossamer_server_tool STATIC
   clients/client_connection.cc clients/client_connection.h
   clients/client_port.cc clients/client_port.h
   clients/client_worker.cc clients/client_worker.h
+  disk/abandoned_files.cc disk/abandoned_files.h
   disk/dump_writer.cc disk/dump_writer.h
   disk/open_file.cc disk/open_file.h
   disk/file_storage.cc disk/file_storage.h

@@ -387,6 +387,7 @@ class RdbStart:
 
     def __init__(self, path: Path, name: object) -> None:
         self.replication_id: str | None = None
+        self.is_gossamer = False
         self.first_key: bytes | None = None
         self.empty = False
         try:
@@ -403,6 +404,7 @@ class RdbStart:
                 field, value = read_string(file), read_string(file)
                 if field == b"repl-id":
                     self.replication_id = value.decode()
+                self.is_gossamer |= field == b"gossamer-position"
             elif code == self.FUNCTION:
                 read_string(file)
             elif code in self.LENGTHS:
@@ -414,6 +416,10 @@ class RdbStart:
                 self.empty = code == self.END
                 return
         self.first_key = read_string(file)
+
+    def history(self) -> str | None:
+        """What Gossamer keeps of the replication ID through failovers and restarts, unless the shard starts empty."""
+        return self.replication_id[-8:] if self.is_gossamer and self.replication_id else None
 
     def has_foreign_key(self, ranges: list[list[int]]) -> bool:
         return self.first_key is not None and slot_of(self.first_key) not in slots_in(ranges)
@@ -505,6 +511,39 @@ def take_snapshot(entry: Node, store: Path) -> Path:
 def snapshots_in(store: Path) -> list[Path]:
     """From the oldest to the newest."""
     return sorted(path.parent for path in store.glob(f"*/{MANIFEST}") if SNAPSHOT_NAME.fullmatch(path.parent.name))
+
+
+def shards_of(snapshot: Path) -> list[tuple[set[int], RdbStart]]:
+    """The slots of each shard and the start of its file; nothing for a damaged snapshot."""
+    try:
+        shards = json.loads((snapshot / MANIFEST).read_bytes())["shards"]
+        return [(set(slots_in(shard["slots"])), RdbStart(snapshot / Path(shard["file"]).name, snapshot)) for shard in shards]
+    except (Failure, OSError, KeyError, TypeError, ValueError):
+        return []
+
+
+def may_lack_data_of(later: Path, earlier: Path) -> bool:
+    """Whether a shard that had keys is empty in the later snapshot, or has begun a new history."""
+    shards = shards_of(later)
+    histories = {start.history() for _, start in shards}
+    for slots, start in shards_of(earlier):
+        heirs = [heir for other, heir in shards if other & slots]
+        if not start.empty and (all(heir.empty for heir in heirs) or start.history() not in {None, *histories}):
+            return True
+    return False
+
+
+def remove_old_snapshots(store: Path, newest: Path, keep: int) -> None:
+    others = [other for other in snapshots_in(store) if other != newest]
+    for earlier, later in itertools.pairwise([*others, newest]):
+        mark = store / f"{earlier.name}.keep"
+        if not mark.exists() and may_lack_data_of(later, earlier):
+            mark.touch()
+            sync(store)
+            print(f"gossamer-backup: keeping {earlier}, because a shard has lost its data since; remove it when you no longer need it",
+                  file=sys.stderr)
+    for old in [other for other in others if not (store / f"{other.name}.keep").exists()][::-1][keep - 1:]:
+        shutil.rmtree(old)
 
 
 class Snapshot:
@@ -664,9 +703,7 @@ def entry_of(options: argparse.Namespace) -> Node:
 def run_snapshot(options: argparse.Namespace) -> None:
     path = take_snapshot(entry_of(options), options.directory)
     if options.keep:
-        others = [other for other in snapshots_in(options.directory) if other != path]
-        for old in others[::-1][options.keep - 1:]:
-            shutil.rmtree(old)
+        remove_old_snapshots(options.directory, path, options.keep)
     print(path)
 
 
@@ -746,7 +783,8 @@ def parse_options() -> argparse.Namespace:
     command = commands.add_parser("snapshot", parents=[login], help="makes a snapshot and prints its path")
     command.add_argument("node", help="HOST:PORT of any node")
     command.add_argument("directory", type=Path, help="where the snapshots of this cluster are kept")
-    command.add_argument("--keep", type=count, help="after a success, keeps only this many of the newest snapshots")
+    command.add_argument("--keep", type=count, help="after a success, keeps only this many of the newest snapshots, and the last one "
+                         "before a shard lost its data")
     command.set_defaults(run=run_snapshot)
     command = commands.add_parser("restore", parents=[reads, login], help="writes a snapshot, or a single RDB file, into a cluster")
     command.add_argument("node", help="HOST:PORT of any node")

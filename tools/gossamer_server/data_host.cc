@@ -8,6 +8,7 @@
 #include "asio/post.hpp"
 #include "tools/gossamer_server/bus/bus_calls.h"
 #include "tools/gossamer_server/clients/client_connection.h"
+#include "tools/gossamer_server/disk/abandoned_files.h"
 #include "tools/gossamer_server/os/crash_report.h"
 #include "tools/gossamer_server/os/random_id.h"
 
@@ -31,6 +32,7 @@ absl::Status DataHost::Start(std::function<void(absl::Status)> loaded) {
   if (absl::Status read = info_.Load(); !read.ok()) return read;
   if (absl::Status started = node_.Start(); !started.ok()) return started;
   if (absl::Status listening = clients_.Start(); !listening.ok()) return listening;
+  RemoveAbandonedFiles(config_, &disk_);
   // As with Valkey, clients of a server with little data wait instead of getting LOADING.
   constexpr Duration kQuickStart = Millis(100);
   clients_.PauseAccepting();

@@ -28,19 +28,16 @@ uint64_t BackupFiles::RoomBytes() const {
   return free_bytes ? *free_bytes / (config_.append_only ? 3 : 2) : UINT64_MAX;
 }
 
-std::vector<BackupFiles::File> BackupFiles::List(Kind kind, WallTime now) const {
-  const std::string prefix = Prefix(kind);
+std::vector<BackupFiles::File> BackupFiles::ListPrecautions(WallTime now) const {
+  const std::string prefix = Prefix(Kind::kDataSet);
   std::vector<File> files;
   for (const std::string& path : env_.disk.List(prefix)) {
     const int64_t saved_ms = ParseInteger(path.substr(path.rfind('-') + 1)).value_or(-1);
     // A smaller number is no time of a save, but a name that an operator has chosen.
     constexpr int64_t kYear2001Ms = 1'000'000'000'000;
     if (saved_ms < kYear2001Ms || path != prefix + std::to_string(saved_ms)) continue;
-    SnapshotHeader header{.is_backup = true};
-    if (kind == Kind::kDataSet)
-      header = ReadSnapshotHeader(ReadSnapshotHead(&env_.disk, path).value_or(""));
-    const Duration age = Millis(now.ms() - std::min(saved_ms, now.ms()));
-    if (header.is_backup) files.push_back({path, age, header.is_precaution});
+    if (ReadSnapshotHeader(ReadSnapshotHead(&env_.disk, path).value_or("")).is_precaution)
+      files.push_back({path, Millis(now.ms() - std::min(saved_ms, now.ms()))});
   }
   return files;
 }
@@ -51,8 +48,8 @@ void BackupFiles::Remove(const File& file, std::string_view why) {
   env_.disk.Remove(file.path);
 }
 
-void BackupFiles::RemoveSurplus(Kind kind, const std::string& newest, WallTime now) {
-  std::vector<File> older = List(kind, now);
+void BackupFiles::RemoveSurplus(const std::string& newest, WallTime now) {
+  std::vector<File> older = ListPrecautions(now);
   std::erase_if(older, [&](const File& file) { return file.path == newest; });
   while (config_.discard_backups > 0 && std::ssize(older) >= config_.discard_backups) {
     // The first file of an incident has the most data.
@@ -63,21 +60,16 @@ void BackupFiles::RemoveSurplus(Kind kind, const std::string& newest, WallTime n
 }
 
 void BackupFiles::RemoveExpired(WallTime now) {
-  for (const Kind kind : {Kind::kDataSet, Kind::kWrites}) {
-    for (const File& file : List(kind, now)) {
-      if (file.age > kLifetime) Remove(file, "it is more than seven days old");
-    }
+  for (const File& file : ListPrecautions(now)) {
+    if (file.age > kLifetime) Remove(file, "it is more than seven days old");
   }
 }
 
 bool BackupFiles::MakeRoom(WallTime now) {
-  for (const File& file : List(Kind::kDataSet, now)) {
-    // An operator gets some time for writes that are known to be lost.
-    if (!file.is_precaution && file.age <= kIncident) continue;
-    Remove(file, "the disk has too little space");
-    return !env_.disk.SizeOf(file.path);
-  }
-  return false;
+  const std::vector<File> files = ListPrecautions(now);
+  if (files.empty()) return false;
+  Remove(files.front(), "the disk has too little space");
+  return !env_.disk.SizeOf(files.front().path);
 }
 
 }  // namespace gossamer::server

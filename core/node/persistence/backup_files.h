@@ -1,8 +1,9 @@
 // BackupFiles names the files that the DiscardGate saves, and decides when they are removed.
 //
-// A file that an operator has renamed stays. So does one of a release that has promised that. Each
-// removal is logged. SOURCE: tools/manual/server/data_safety.md, "Before data are discarded".
-// Thread safety: the data lock is held.
+// Only precautions are: a file with writes that are known to be lost may be their only copy. One
+// that an operator has renamed stays too. Each removal is logged. SOURCE:
+// tools/manual/server/data_safety.md, "Before data are discarded". Thread safety: the data lock is
+// held.
 #ifndef GOSSAMER_CORE_NODE_PERSISTENCE_BACKUP_FILES_H_
 #define GOSSAMER_CORE_NODE_PERSISTENCE_BACKUP_FILES_H_
 
@@ -28,22 +29,21 @@ class BackupFiles {
   // Returns how large a new file may become without taking the space that the node needs.
   uint64_t RoomBytes() const;
 
-  // Removes files of the kind of `newest` until cluster-discard-backups are left.
-  void RemoveSurplus(Kind kind, const std::string& newest, WallTime now);
+  // These remove precautions. The first leaves cluster-discard-backups, including `newest`.
+  void RemoveSurplus(const std::string& newest, WallTime now);
   void RemoveExpired(WallTime now);
-  // Removes the oldest data set that may go for the sake of space. Returns false if there is none.
+  // Removes the oldest one. Returns false if there is none.
   bool MakeRoom(WallTime now);
 
  private:
   struct File {
     std::string path;
     Duration age;
-    bool is_precaution = false;
   };
 
   std::string Prefix(Kind kind) const;
-  // Returns those that may be removed, the oldest first.
-  std::vector<File> List(Kind kind, WallTime now) const;
+  // Returns the oldest first.
+  std::vector<File> ListPrecautions(WallTime now) const;
   void Remove(const File& file, std::string_view why);
 
   const ServerConfig& config_;

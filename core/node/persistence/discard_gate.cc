@@ -213,7 +213,7 @@ bool DiscardGate::Conclude(BackupFiles::Kind kind, const std::string& path, cons
                    std::string(loss.cause) + ". " + outcome);
   if (!error.empty()) return gives_up;
   ++backups_;
-  files_.RemoveSurplus(kind, path, data_.now.wall);
+  if (whole && loss.kind == Loss::Kind::kPossible) files_.RemoveSurplus(path, data_.now.wall);
   return true;
 }
 

@@ -96,7 +96,7 @@ TEST(DiscardGateTest, AFullDiskPostponesThatUnlessPersistenceIsOff) {
   }
 }
 
-TEST(DiscardGateTest, AReplicaSavesItsDataBeforeItCopiesAnEmptyPrimaryAndKeepsTheFirstFile) {
+TEST(DiscardGateTest, AReplicaSavesItsDataBeforeItCopiesAnEmptyPrimaryAndKeepsEveryFile) {
   Shard shard;
   shard.Set("cluster-discard-backups", "2");
   shard.Configure(0, "cluster-data-check-timeout", "0");
@@ -104,7 +104,7 @@ TEST(DiscardGateTest, AReplicaSavesItsDataBeforeItCopiesAnEmptyPrimaryAndKeepsTh
     shard.Write(1);
     shard.Start({0});
     shard.Wait(Seconds(15));
-    ExpectBackups(&shard, 3, round == 1 ? 1 : 2);
+    ExpectBackups(&shard, 3, static_cast<size_t>(round));
   }
   shard.Run();
 }
@@ -274,20 +274,27 @@ TEST(DiscardGateTest, APrecautionNeverTakesTheSpaceOfASync) {
   }
 }
 
-TEST(DiscardGateTest, OldFilesExpireUnlessTheyAreRenamedOrOfAnEarlierRelease) {
+TEST(DiscardGateTest, OnlyPrecautionsExpire) {
   Shard shard;
   shard.Inspect([&shard] {
-    for (const char* name : {".lost-writes-1000000000000", ".lost-writes-20270105",
-                             ".lost-writes-keep-1", ".newer-1000000000000"})
-      ASSERT_TRUE(FilesOf(&shard, 3).WriteAtomically(DumpOf(&shard, 3) + name, "REDIS0010").ok());
+    const auto write = [&](const std::string& name, const std::string& bytes) {
+      ASSERT_TRUE(FilesOf(&shard, 3).WriteAtomically(DumpOf(&shard, 3) + name, bytes).ok());
+    };
+    const std::string field = "REDIS0010\xfa\x0fgossamer-backup";
+    write(".lost-writes-1000000000000", "*1\r\n$8\r\nFLUSHALL\r\n");
+    write(".newer-1000000000000", field +
+                                      "\x01"
+                                      "1");
+    write(".newer-1000000000001", field + "\x0aprecaution");
+    write(".newer-20270105", field + "\x0aprecaution");
   });
   shard.Start({3});
   shard.Wait(Seconds(2));
   shard.Inspect([&shard] {
     const std::string dump = DumpOf(&shard, 3);
     EXPECT_THAT(FilesOf(&shard, 3).PathsWith(dump + "."),
-                testing::ElementsAre(dump + ".lost-writes-20270105", dump + ".lost-writes-keep-1",
-                                     dump + ".newer-1000000000000"));
+                testing::ElementsAre(dump + ".lost-writes-1000000000000",
+                                     dump + ".newer-1000000000000", dump + ".newer-20270105"));
   });
   shard.Run();
 }
