@@ -132,6 +132,11 @@ class StartPlanner {
     if (last_.mode == kNone) SetAsideOldFiles();
     if (last_.next_mode == kAof && last_.mode != kAof && volume_.Has(setup_.snapshot))
       StartAofFromSnapshot();
+    // Gossamer does not start beside an unused append-only file that may be ahead of the snapshot.
+    if (setup_.is_gossamer && last_.next_mode != kAof && last_.mode >= kRdb) {
+      SetAsideOutdated(setup_.aof_directory, Dated(".outdated-"),
+                       last_.mode == kAof ? "" : setup_.snapshot);
+    }
     // Until the mode is recorded, a repeated plan sets the same files aside.
     plan_.changes.push_back(WriteMode(last_.next_mode));
     plan_.changes.push_back({FileChange::Kind::kWrite, kRunningMarker});

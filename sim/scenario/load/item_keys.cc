@@ -210,6 +210,9 @@ constexpr KeyInfo kTimelineItemKeys[] = {
         "as with del-node, the node is forgotten and reset while it runs, and stops 2 s later"),
     Key("file", Member<&TimelineItem::damage, &FileDamage::files>(), "the files that are damaged",
         {.listed_default = kUnlisted, .words = DamagedFileWords}),
+    Key("byte", Member<&TimelineItem::damage, &FileDamage::byte>(),
+        "where to truncate or flip a bit, counted through the files in the order of their paths; "
+        "without it, at random"),
     Key("damage", Member<&TimelineItem::damage, &FileDamage::kind>(), "what happens to them",
         {.listed_default = kUnlisted}),
     Key("torn_write", Member<&TimelineItem::pod, &PodSpec::torn_write>(),
@@ -236,7 +239,8 @@ std::string ItemText(const TimelineItem& item, bool has_sentinels) {
 constexpr SectionInfo kTimelineItemSection = {
     "timeline item", "a fault or an action", kTimelineItemKeys,
     "at procedure during when delay for fault action target between direction shape latency jitter "
-    "probability burst correlation size rate factor offset drift file damage order failover_first "
+    "probability burst correlation size rate factor offset drift file damage byte order "
+    "failover_first "
     "wait_for_sync stop shutdown_on_sigterm down address with_data with_sync_conf torn_write "
     "restore copy_of rules with_disk mode to config slots command replicas to_shard server "
     "reset_first"};

@@ -59,7 +59,12 @@ void CheckDamage(const MapReader& reader, const TimelineItem& item) {
   const FileDamage& damage = item.damage;
   if (!reader.Took("damage")) return;
   const bool swaps = damage.kind == FileDamage::Kind::kSwap;
-  if (swaps && !reader.Has("copy_of")) {
+  const bool has_place =
+      damage.kind == FileDamage::Kind::kTruncate || damage.kind == FileDamage::Kind::kFlipBit;
+  if (damage.byte && !has_place) {
+    ErrorAt(reader.sink(), reader.KeyNode("byte"),
+            "'byte' needs 'damage: truncate' or 'damage: flip-bit'", "remove byte");
+  } else if (swaps && !reader.Has("copy_of")) {
     ErrorAt(reader.sink(), reader.KeyNode("damage"), "a swap needs 'copy_of'",
             "copy_of: 1, the node whose files it takes");
   } else if (!swaps && reader.Has("copy_of")) {

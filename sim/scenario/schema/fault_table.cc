@@ -260,7 +260,7 @@ constexpr FaultInfo kFaults[] = {
           .about = "at its next start, the node finds `file` deleted, truncated, rolled back, with "
                    "a flipped bit, or swapped for that of the node `copy_of`; needs a workload",
           .required = "target file damage",
-          .optional = "copy_of"},
+          .optional = "copy_of byte"},
      .category = FaultCategory::kFiles,
      .traits = kHitsStoppedNodes,
      .words = {"file damage on @", "files of @ damaged"},

@@ -58,8 +58,16 @@ NewContents ChangeOne(const FileDamage& damage, const FileSet& files, Rng* rng, 
     if (Selects(damage, file.first) && !file.second.empty()) candidates.push_back(&file);
   }
   if (candidates.empty()) return {};
-  auto [path, bytes] = *candidates[rng->Below(candidates.size())];
-  const size_t offset = rng->Below(bytes.size());
+  size_t index = rng->Below(candidates.size());
+  size_t offset = rng->Below(candidates[index]->second.size());
+  if (damage.byte) {
+    offset = static_cast<size_t>(*damage.byte);
+    for (index = 0; offset >= candidates[index]->second.size();) {
+      offset -= candidates[index]->second.size();
+      if (++index == candidates.size()) return {};
+    }
+  }
+  auto [path, bytes] = *candidates[index];
   if (damage.kind == Kind::kTruncate) {
     *text = absl::StrCat(path, " is cut from ", bytes.size(), " to ", offset, " bytes");
     bytes.resize(offset);

@@ -198,6 +198,7 @@ struct FileDamage {
 
   Kind kind = Kind::kDelete;
   Files files = Files::kData;
+  std::optional<int64_t> byte = std::nullopt;  // of a cut or a flip, in all the files together
 
   friend bool operator==(const FileDamage&, const FileDamage&) = default;
 };

@@ -1,7 +1,11 @@
 #include "core/commands/transfer/aof_replay.h"
 
+#include <algorithm>
+#include <optional>
 #include <string>
 
+#include "core/base/crc64.h"
+#include "core/persistence/aof_checksum.h"
 #include "gtest/gtest.h"
 #include "tests/core/commands/command_rig.h"
 
@@ -47,32 +51,95 @@ TEST(AofReplay, ReportsTheLengthOfTheValidPrefix) {
   EXPECT_EQ(rig("MGET a b"), R"(["2", "2"])");
 }
 
-TEST(AofReplay, ChecksumsShowEveryFlippedBitOfAValueAndContinueAfterATornWrite) {
-  const std::string set = Encoded({"SET", "a", "balance=1000"});
-  const LogTerm term{std::string(40, 'a'), 7, std::string(40, 'b')};
-  const std::string batch = "#SHARD:" + LogTermText(term) + "\r\n" + set;
-  AofChecksum written{.on = true};
-  written.Add(batch);
-  const std::string file = batch + written.SumText() + "\r\n";
-  written.Add(written.SumText() + "\r\n");
-  for (size_t bit = 0; bit < size_t{8} * 12; ++bit) {
-    std::string flipped = file;
-    char& byte = flipped[file.find("balance") + bit / 8];
-    byte = static_cast<char>(byte ^ (1 << (bit % 8)));
-    CommandRig rig;
-    AofReplay replay(&rig.data, &rig);
-    ASSERT_TRUE(replay.Feed(flipped).ok());
-    EXPECT_EQ(replay.wrong_checksum_at(), file.find("#SUM")) << bit;
+std::string Batches(const std::vector<std::string>& batches) {
+  std::string file;
+  uint64_t crc = 0;
+  for (const std::string& batch : batches) {
+    crc = Crc64(crc, batch);
+    file += BatchHeader(batch.size(), crc) + batch;
   }
-  CommandRig rig;
-  AofReplay replay(&rig.data, &rig);
-  ASSERT_TRUE(replay.Feed(file + Encoded({"MULTI"}) + set.substr(0, 9)).ok());
-  EXPECT_EQ(replay.wrong_checksum_at(), std::nullopt);
-  EXPECT_EQ(replay.log_term(), term);
-  EXPECT_EQ(replay.checksum().crc, written.crc);
-  AofReplay of_other_term(&rig.data, &rig);
-  ASSERT_TRUE(of_other_term.Feed(std::string(file).replace(file.find(":7:"), 3, ":9:")).ok());
-  EXPECT_EQ(of_other_term.wrong_checksum_at(), file.find("#SUM"));
+  return file;
+}
+
+// A file of two batches, which set the key to 1 and then to 3.
+class AofBatchTest : public testing::Test {
+ protected:
+  absl::Status Load(std::string_view file, size_t piece = SIZE_MAX) {
+    rig_("DEL a");
+    replay_.emplace(&rig_.data, &rig_);
+    absl::Status fed;
+    for (; !file.empty() && fed.ok(); file.remove_prefix(std::min(piece, file.size())))
+      fed = replay_->Feed(file.substr(0, piece));
+    return fed;
+  }
+  // The data and whole_bytes are those of the batches that end before that byte.
+  void ExpectDataBefore(size_t byte) {
+    const size_t first_bytes = Batches({first_}).size();
+    EXPECT_EQ(rig_("GET a"), byte < first_bytes ? "nil" : "\"1\"") << byte;
+    EXPECT_EQ(replay_->whole_bytes(), byte < first_bytes ? 0 : first_bytes) << byte;
+  }
+
+  const std::string first_ = Encoded({"SET", "a", "1"});
+  const std::string second_ = Encoded({"INCR", "a"}) + "#TS:1\r\n" + Encoded({"INCR", "a"});
+  const std::string file_ = Batches({first_, second_});
+  CommandRig rig_;
+  std::optional<AofReplay> replay_;
+};
+
+TEST_F(AofBatchTest, LoadsInAnyPieces) {
+  for (size_t piece = 1; piece <= file_.size(); ++piece) {
+    ASSERT_TRUE(Load(file_, piece).ok());
+    EXPECT_EQ(rig_("GET a"), "\"3\"");
+    EXPECT_EQ(replay_->whole_bytes(), file_.size());
+    EXPECT_FALSE(replay_->has_unchecked_writes());
+  }
+}
+
+TEST_F(AofBatchTest, EveryFlippedBitIsDamageAndRunsNoCommandOfItsBatch) {
+  for (size_t bit = 0; bit < 8 * file_.size(); ++bit) {
+    std::string file = file_;
+    file[bit / 8] = static_cast<char>(file[bit / 8] ^ (1 << (bit % 8)));
+    EXPECT_TRUE(absl::IsDataLoss(Load(file, bit % 2 == 0 ? SIZE_MAX : 5))) << bit;
+    ExpectDataBefore(bit / 8);
+  }
+}
+
+TEST_F(AofBatchTest, EveryCutIsATornWriteAlsoIfZerosFollow) {
+  for (size_t bytes = 0; bytes < file_.size(); ++bytes) {
+    for (const size_t zeros : {0U, 3U, 100'000U}) {
+      EXPECT_TRUE(Load(file_.substr(0, bytes) + std::string(zeros, '\0'), 4096).ok()) << bytes;
+      ExpectDataBefore(bytes);
+    }
+  }
+}
+
+TEST_F(AofBatchTest, ZerosBeforeOtherBytesAndAMissingBatchAreDamage) {
+  const size_t first_bytes = Batches({first_}).size();
+  EXPECT_TRUE(
+      absl::IsDataLoss(Load(std::string(file_).replace(0, first_bytes, first_bytes, '\0'))));
+  EXPECT_TRUE(absl::IsDataLoss(Load(file_.substr(first_bytes))));
+  ExpectDataBefore(0);
+}
+
+TEST_F(AofBatchTest, CommandsOfAnotherProgramRunButAreKnownAsUnchecked) {
+  ASSERT_TRUE(Load(file_ + "#TS:2\r\n" + Encoded({"INCR", "a"}), 1).ok());
+  EXPECT_EQ(rig_("GET a"), "\"4\"");
+  EXPECT_TRUE(replay_->has_unchecked_writes());
+}
+
+TEST_F(AofBatchTest, AnIntactBatchWithAnUnknownCommandIsNoDamage) {
+  EXPECT_TRUE(absl::IsInvalidArgument(Load(Batches({Encoded({"NONSENSE"})}))));
+}
+
+TEST_F(AofBatchTest, TheChecksumsOfRelease060AreVerified) {
+  const LogTerm term{std::string(40, 'a'), 7, std::string(40, 'b')};
+  const std::string batch = "#SHARD:" + LogTermText(term) + "\r\n" + first_;
+  const std::string file = batch + SumText(Crc64(0, batch)) + "\r\n";
+  ASSERT_TRUE(Load(file + Encoded({"MULTI"})).ok());
+  EXPECT_EQ(replay_->log_term(), term);
+  EXPECT_FALSE(replay_->has_unchecked_writes());
+  EXPECT_TRUE(absl::IsDataLoss(Load(std::string(file).replace(batch.size() - 3, 1, "9"))));
+  EXPECT_EQ(replay_->doubtful_from(), 0U);
 }
 
 TEST(AofReplay, KeepsTheEndOfTheStreamSinceItsLastGap) {

@@ -4,6 +4,7 @@
 
 #include "gmock/gmock.h"
 #include "gtest/gtest.h"
+#include "tests/core/base/damaged_text.h"
 
 namespace gossamer {
 namespace {
@@ -32,6 +33,15 @@ TEST(AofManifest, ReadsWhatValkeyWrites) {
   AofManifest again;
   ASSERT_TRUE(ParseAofManifest(manifest.Text(), &again).ok());
   EXPECT_EQ(again, manifest);
+}
+
+TEST(AofManifest, NoFlippedBitAndNoCutGivesAnotherManifest) {
+  const AofManifest manifest{
+      AofFile{"a.2.base.aof", 2, true}, {{"a.2.incr.aof", 2}, {"a.3.incr.aof", 3}}, {}};
+  ExpectThatDamageIsFound(manifest.Text(), [&](std::string_view text) {
+    AofManifest read;
+    return ParseAofManifest(text, &read).ok() ? std::optional(read == manifest) : std::nullopt;
+  });
 }
 
 TEST(AofManifest, SaysWhatIsWrongAndWhere) {

@@ -6,6 +6,7 @@
 #include <string>
 
 #include "core/sync/participant.h"
+#include "tests/core/base/damaged_text.h"
 
 namespace gossamer::sync_replication {
 namespace {
@@ -176,6 +177,10 @@ TEST_F(ModeSwitchTest, AnEmptyPrimaryAsksItsReplicaAndReusesNoTerm) {
 
 TEST(SavedModeTest, AcceptsOnlyWholeLinesWithSavedModes) {
   EXPECT_EQ(*ParseSavedMode("of=s generation=2 mode=on\n"), (SavedMode{"s", Mode::kOn, 2}));
+  ExpectThatDamageIsFound(SavedModeText({"s", Mode::kOn, 2}), [](std::string_view text) {
+    const absl::StatusOr<SavedMode> read = ParseSavedMode(text);
+    return read.ok() ? std::optional(*read == SavedMode{"s", Mode::kOn, 2}) : std::nullopt;
+  });
   for (const char* text : {"", "of=s generation=2", "of=s generation=2 mode=new",
                            "of=s generation=99999999999 mode=on"})
     EXPECT_FALSE(ParseSavedMode(text).ok()) << text;

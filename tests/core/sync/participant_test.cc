@@ -526,7 +526,7 @@ TEST_F(ParticipantTest, AWitnessGivesUpTheSeatsOfRemovedShards) {
     store.Prune([](const std::string& shard) { return shard == "s"; });
     ASSERT_TRUE(store.Merge(other));
     EXPECT_LE(store.state().entries.size(), 33U);
-    EXPECT_EQ(StateText(store.state()).starts_with("format=1"), i < 32);
+    EXPECT_EQ(StateText(store.state()).contains("format=1"), i < 32);
   }
   ASSERT_TRUE(store.Load(StateText(store.state())).ok());
   EXPECT_NE(store.SeatIn("removed0"), seat);

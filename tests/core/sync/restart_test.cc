@@ -160,6 +160,30 @@ TEST_F(RestartTest, ACandidateKeepsWaitingAndNamesOnlyTheOtherMember) {
   EXPECT_THAT(a().status().missing, ::testing::HasSubstr("confirms its data: b (host:0). If"));
 }
 
+TEST_F(RestartTest, AMemberWhoseAddressHasAnotherNodeIsStillAwaited) {
+  Restart({{"a", 1}, {"b", 2}});
+  nodes_["b"].up = false;
+  nodes_["b"].host = "";
+  PassWithPrimary("a", Seconds(60));
+  EXPECT_EQ(a().role(), Role::kWaiting);
+}
+
+TEST_F(RestartTest, APrimaryThatWasAloneInTheSetWaitsForTheDroppedMember) {
+  Enable();
+  nodes_["b"].up = false;
+  PassWithPrimary("a", Seconds(5));
+  ASSERT_EQ(a().record()->copies.size(), 1U);
+  Elect("b");
+  ASSERT_TRUE(a().store().SetProof({Durability::kSynced}));
+  a().OnLoaded({.append_only = true}, now_);
+  PassWithPrimary("a", Seconds(60));
+  EXPECT_EQ(a().role(), Role::kWaiting);
+  EXPECT_THAT(a().status().missing, ::testing::HasSubstr("confirms its data: b"));
+  nodes_["b"].up = true;
+  PassWithPrimary("a", Seconds(3));
+  EXPECT_EQ(a().role(), Role::kServing);
+}
+
 TEST_F(RestartTest, ASiblingThatIsStillInTheOldTermIsNoSecondMember) {
   members_.insert("w");
   Elect("a");

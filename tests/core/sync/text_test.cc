@@ -5,9 +5,11 @@
 #include <vector>
 
 #include "absl/strings/str_replace.h"
+#include "core/sync/state/fields.h"
 #include "core/sync/state/message.h"
 #include "core/sync/state/node_ids.h"
 #include "core/sync/state/state_file.h"
+#include "tests/core/base/damaged_text.h"
 
 namespace gossamer::sync_replication {
 namespace {
@@ -54,12 +56,19 @@ TEST(SyncTextTest, ReadsAndWritesFormat1) {
   EXPECT_EQ(entry.record.given.count(), 11U);
   EXPECT_EQ(entry.record.release->target_term, 3U);
   EXPECT_EQ(entry.record.accepted.at("s3"), "m1");
-  EXPECT_EQ(StateText(*state), kFile);
+  EXPECT_EQ(StateText(*state), WithChecksum(kFile));
+  ExpectThatDamageIsFound(StateText(*state), [](std::string_view text) {
+    const absl::StatusOr<StoredState> read = ParseState(text);
+    EXPECT_TRUE(read.ok() || absl::IsDataLoss(read.status()));
+    return read.ok() ? std::optional(StateText(*read) == WithChecksum(kFile)) : std::nullopt;
+  });
+  // The file of a later release must not be set aside.
+  EXPECT_TRUE(absl::IsInvalidArgument(ParseState(WithChecksum("format=9\n")).status()));
 }
 
 TEST(SyncTextTest, ReadsAFileThatAnEditorHasSaved) {
   const std::string saved = absl::StrReplaceAll(kFile, {{"\n", " \r\n\r\n"}});
-  EXPECT_EQ(StateText(ParseState(saved).value()), kFile);
+  EXPECT_EQ(StateText(ParseState(saved).value()), WithChecksum(kFile));
 }
 
 TEST(SyncTextTest, RefusesEveryTruncatedFile) {

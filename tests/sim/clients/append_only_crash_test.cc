@@ -86,9 +86,10 @@ class CrashingMachine {
       p_ = std::make_unique<Process>(options_, &storage_, by_slot_);
       const auto files = p_->aof.FilesToLoad(true);
       ASSERT_TRUE(files.ok()) << files.status();
-      started = StartLoader(options_, *files, &p_->run.data, &p_->run, &storage_).Finish();
+      StartLoader loader(options_, *files, &p_->run.data, &p_->run, &storage_);
+      started = loader.Finish();
       p_->run.data.replica = rng_.Chance(1, 3);
-      if (started.ok()) started = p_->aof.Begin();
+      if (started.ok()) started = p_->aof.Begin(&loader);
     } while (storage_.halted());
     ASSERT_TRUE(started.ok()) << started;
     const auto found =
@@ -200,7 +201,7 @@ TEST(AppendOnlyFullDiskTest, LeavesNoPartOfALongCommand) {
   ASSERT_TRUE(process.aof.Begin().ok());
   const uint64_t bytes = process.aof.Facts().bytes;
   appends_left = 1;
-  process.run("SET a " + std::string(100'000, 'x'));
+  process.run("SET a " + std::string(300'000, 'x'));
   process.aof.Write();
   EXPECT_NE(process.run.data.aof.error, "");
   EXPECT_EQ(process.aof.Facts().bytes, bytes);
@@ -243,7 +244,7 @@ TEST(AppendOnlyReadErrorTest, NoPartOfADamagedManifestIsWrittenBack) {
   const AofFiles files(options, &storage);
   const std::string path = files.PathOf({options.aof_name + ".manifest", 0});
   const std::string text = "file old seq 1 type h\nfile new seq 2 type ?\n";
-  ASSERT_TRUE(files.MakeDirectory().ok() && storage.WriteAtomically(path, text).ok());
+  ASSERT_TRUE(files.Preparation()().ok() && storage.WriteAtomically(path, text).ok());
   Process process(options, &storage, /*by_slot=*/false);
   options.aof_keeps_obsolete = true;
   process.aof.Configure();

@@ -52,6 +52,25 @@ TEST(DataCheckTest, ServesWhenNoReplicaIsAhead) {
   EXPECT_TRUE(x.serves());
 }
 
+TEST(DataCheckTest, AReplicaThatHasTheIntactPartOfDamagedFilesTakesOver) {
+  Restarted x(LoadedData::kDamaged);
+  x.Report(x.r, {kLoadedOffset - 1});
+  x.Report(x.sibling, {kLoadedOffset});
+  x.Wait(Seconds(2));
+  EXPECT_EQ(x.newer(), x.sibling);
+}
+
+TEST(DataCheckTest, HasNoTimeoutWhileAReplicaLoadsItsFiles) {
+  Restarted x;
+  x.Report(x.sibling, {kLoadedOffset});
+  x.c.s().data.copying = true;
+  x.Wait(Seconds(60));
+  EXPECT_FALSE(x.c.node().accepts_replicas());
+  x.c.s().data.copying = false;
+  x.Wait(Seconds(16));
+  EXPECT_TRUE(x.c.node().accepts_replicas());
+}
+
 TEST(DataCheckTest, VotesMeanwhile) {
   Restarted x;
   EXPECT_TRUE(x.AskForVote(x.c.AddReplica("t", x.b), 4));

@@ -11,8 +11,10 @@
 #include <string>
 #include <vector>
 
+#include "absl/strings/str_replace.h"
 #include "core/cluster/text/node_line.h"
 #include "core/cluster/text/nodes_lines.h"
+#include "tests/core/base/damaged_text.h"
 #include "tests/core/cluster/resp_text.h"
 #include "tests/source_dir.h"
 
@@ -51,6 +53,23 @@ NodesConfFormat FormatOf(const std::string& server) {
   NodesConfFormat format;
   format.aux_fields = server != "redis7";
   return format;
+}
+
+TEST(NodesConfChecksumTest, CoversAllButAddressesAndLineEnds) {
+  const std::string text = kA + " 10.0.0.1:7000@17000,,shard-id=" + kShard +
+                           " myself,master - 0 0 6 connected 0-1400\n" + kVars;
+  const std::string file = NodesConfChecksumLine(text) + text;
+  const auto read = [&](std::string_view changed) -> std::optional<bool> {
+    absl::StatusOr<NodesConf> conf = ParseNodesConf(changed);
+    if (!conf.ok()) return std::nullopt;
+    const NodesConf expected = ParseNodesConf(text).value();
+    conf->nodes[0].address.endpoint = expected.nodes[0].address.endpoint;
+    return *conf == expected;
+  };
+  ExpectThatDamageIsFound(file, read);
+  EXPECT_EQ(read(absl::StrReplaceAll(file, {{"10.0.0.1", "10.0.7.77"}, {"\n", "\r\n"}})), true);
+  EXPECT_THAT(ParseNodesConf(absl::StrReplaceAll(file, {{"0-1400", "0-3400"}})).status().message(),
+              testing::HasSubstr("delete its first line"));
 }
 
 TEST(NodesConfGoldenTest, FilesRoundTripByteForByte) {

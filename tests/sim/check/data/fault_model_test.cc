@@ -109,12 +109,15 @@ TEST(FaultModelTest, AnExemptionNamesItsCauseAndCoversOnlyEarlierWrites) {
   EXPECT_EQ(story.MissingOn(0), kViolation);
 }
 
-TEST(FaultModelTest, AlteredDataAreOutsideOnlyInAnAsynchronousShard) {
-  for (const Damage kind : {Damage::kTruncate, Damage::kFlipBit}) {
-    Story story("persistence: aof-always", /*gossamer=*/true);
-    const DamagedFiles damage = DataDamage(kind);
-    story.Restart(kKill, 20'000, 0, &damage);
-    EXPECT_EQ(IsInside(story), kind == Damage::kTruncate);
+TEST(FaultModelTest, InAnAsynchronousShardASwapIsOutsideAndOnValkeyAFlippedBitToo) {
+  for (const bool gossamer : {false, true}) {
+    for (const Damage kind : {Damage::kTruncate, Damage::kFlipBit, Damage::kSwap}) {
+      Story story("persistence: aof-always", gossamer);
+      const DamagedFiles damage = DataDamage(kind);
+      story.Restart(kKill, 20'000, 0, &damage);
+      EXPECT_EQ(IsInside(story),
+                kind == Damage::kTruncate || (gossamer && kind == Damage::kFlipBit));
+    }
   }
 }
 
