@@ -53,6 +53,7 @@ gossamer_layer(node
     replication/snapshot_channel.cc replication/snapshot_channel.h
     replication/sync_loader.cc replication/sync_loader.h
     sync/gossip_view.cc sync/gossip_view.h
+    sync/loading_replicas.cc sync/loading_replicas.h
     sync/slot_handover.cc sync/slot_handover.h
     sync/state_keeper.cc sync/state_keeper.h
     sync/state_writer.cc sync/state_writer.h

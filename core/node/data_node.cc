@@ -232,6 +232,8 @@ void DataNode::Cron() {
   // A restarted primary would serve the values of its last full sync.
   if (config_.cluster_enabled && config_.is_cache() && !data_.replica) saver_.RemoveReceived();
   primary_.Tick();
+  loading_replicas_.Tick(!data_.loading && data_.unchecked_position && !data_check_.verified() &&
+                         !primary_.following());
   data_.stats.most_memory = std::max(data_.stats.most_memory, data_.keys.memory_bytes());
   if (data_.now.mono < next_second_) return;
   next_second_ = data_.now.mono + Seconds(1);
@@ -254,7 +256,7 @@ DataStatus DataNode::status() const {
   facts.loaded = data_check_.loaded();
   facts.from_old_sync = old_sync_offset_ == offset;
   facts.files_replaced = data_check_.files_replaced();
-  facts.copying = data_check_.copying();
+  facts.copying = data_check_.copying() || loading_replicas_.any();
   facts.link_up = primary_.up();
   facts.data_fresh = primary_.fresh();
   facts.writes_paused = data_.pauses.HoldHistory(data_.now.mono);

@@ -34,6 +34,7 @@
 #include "core/node/replication/primary_link.h"
 #include "core/node/replication/received_snapshot.h"
 #include "core/node/replication/replica_links.h"
+#include "core/node/sync/loading_replicas.h"
 #include "core/storage/append_only_file.h"
 #include "core/storage/start_loader.h"
 #include "core/sync/state/status.h"
@@ -166,6 +167,7 @@ class DataNode {
   ReceivedSnapshot received_{config_, &data_, &saver_, &append_only_, env_};
   PrimaryLink primary_{config_, &data_, &commands_, &received_, &append_only_, &discards_, env_};
   DataCheckHost data_check_{config_, &data_, &primary_, &discards_, env_};
+  LoadingReplicas loading_replicas_{config_, data_, env_};
   MigrationHost migrations_{&data_, &commands_, &clients_, env_};
   ActiveDefrag defrag_{config_.defrag, &data_.keys, env_};
   const std::unique_ptr<SyncHost> sync_;

@@ -210,6 +210,8 @@ void AskReplicas(Turn& t) {
     unanswered = !WasShutDown(s);
     waits = waits || IsWorthWaitingFor(t, replica.node);
   }
+  if (unanswered && s.data.copying)
+    return EnterStage(t, CheckStage::kAsking, s.options.data_check_timeout.ms());
   if (waits && t.ms < check.deadline) return;
   if (newest != nullptr) {
     // In a small cluster the election needs this node's vote.

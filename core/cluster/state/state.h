@@ -78,7 +78,9 @@ struct DataFacts {
   bool writes_paused = false;
   bool has_functions = false;
   LoadedData loaded = LoadedData::kLatest;
-  bool copying = false;  // a primary is receiving the data of ClusterNode::copy_source()
+  // A primary is receiving the data of ClusterNode::copy_source(), or a replica is loading its
+  // files.
+  bool copying = false;
   SyncTerm sync_term = SyncTerm::kNone;
   bool files_replaced = false;  // since a clean shutdown, which only an operator does
   // The node has no persistence, and has only what it has loaded from the file of a full sync.
