@@ -15,7 +15,7 @@ namespace {
 
 absl::Status LossAcceptedBy(const std::string& cause, const std::string& lost,
                             const std::string& command) {
-  return absl::DataLossError(absl::StrCat(cause, ". To start without ", lost, ", run: ", command));
+  return absl::DataLossError(absl::StrCat(cause, ". To start without ", lost, ", run `", command, "`"));
 }
 
 }  // namespace

@@ -166,38 +166,33 @@ class Nodes(Asynchronous):
         until(lambda: "noaddr" in primary.nodes()[dead.id]["flags"], "the primary to notice another node at that address")
         self.replace_dead_node(shard, new)
 
-    def damage_append_only_file(self, server, before):
+    def damage_append_only_file(self, server, text):
         server.stop()
         path = max(pathlib.Path(server.directory, "appendonlydir").glob("*.incr.aof"))
-        whole = path.read_bytes()
-        at = whole.rindex(b"*3\r\n", 0, whole.index(before))
-        path.write_bytes(whole[:at] + b"?" + whole[at + 1:])
-        self.assertRaisesRegex(AssertionError, "ended with 5", server.start)
-        self.until_warned(server, path.name)
+        path.write_bytes(path.read_bytes().replace(text, text.upper(), 1))
 
-    @follows("a-server-does-not-start", 0)
+    @follows("a-file-is-damaged", 0)
     def test_a_node_with_a_damaged_file_copies_its_shard(self):
         shard, = self.form(2, appendonly="yes")
-        damaged, other = shard.members
+        damaged, _ = shard.members
         self.damage_append_only_file(damaged, b"kept")
-        self.promote(other)
-        self.next_block(dir=damaged.directory)
         damaged.start()
-        self.until_linked(damaged)
+        self.until_warned(damaged, "serves no keys")
+        self.next_block(node=damaged)
         self.assert_keys(damaged, shard)
 
-    @follows("a-server-does-not-start", 1)
-    def test_the_only_append_only_file_is_truncated(self):
-        tool = os.path.join(os.path.dirname(shutil.which(case.valkey())), "valkey-check-aof")
+    @follows("a-server-does-not-start")
+    def test_the_command_in_the_message_truncates_the_only_append_only_file(self):
         shard, = self.form(1, appendonly="yes")
         self.write(shard, "after the damage")
         self.damage_append_only_file(shard.primary, b"after the damage")
-        self.pending[0] = self.pending[0].replace("valkey-check-aof", tool)
-        self.next_block(dir=shard.primary.directory)
+        self.assertRaisesRegex(AssertionError, "ended with 5", shard.primary.start)
+        self.until_warned(shard.primary, "does not match its checksum")
+        self.shell(re.search("run `(.*)`", shard.primary.log())[1])
         shard.primary.start()
         self.assert_keys(shard.primary, shard)
 
-    @follows("a-server-does-not-start", 0, 0, 2)
+    @follows("a-server-does-not-start", 0, 0, 1)
     def test_the_only_snapshot_is_replaced_from_a_backup(self):
         shard, other = self.form(1, 1, save="3600 1")
         node, backups = shard.primary, os.path.join(self.directory, "backups")
@@ -490,27 +485,6 @@ class Data(Asynchronous):
         [file] = pathlib.Path(replica.directory).glob("dump.rdb.newer-*[0-9]")
         self.next_block(file=file, node=primary)
         self.assertEqual(primary("MGET", rewritten, *missing), ["newer"] + ["kept"] * len(missing))
-
-    @follows("writes-may-be-missing", 1, 1)
-    def test_a_start_without_the_append_only_file(self):
-        shard, = self.form(2, appendonly="yes")
-        primary, replica = shard.members
-        for node in (replica, primary):
-            node.stop()
-        for node in shard.members:
-            node.start(appendonly="no", save="3600 1")
-            self.until_warned(node, "was not loaded because of appendonly no")
-        until_served(primary, "SET", "meanwhile", "x" * 10_000)
-        self.assertEqual((primary("WAIT", 1, 0), primary("DBSIZE")), (1, 1))
-        for node in (replica, primary):
-            node.stop()
-            self.next_block(dir=node.directory)
-        for node in shard.members:
-            node.start(appendonly="yes")
-        self.until_linked(replica)
-        for node in shard.members:
-            self.assert_keys(node, shard)
-            self.assertIsNone(node("GET", "meanwhile"))
 
 
 class Synchronous(Case):

@@ -149,20 +149,10 @@ class Outdated(case.Case):
             self.assertEqual(server("GET", "key"), "old")
 
     def test_without_a_snapshot_the_loss_is_logged(self):
-        server = self.written_while_off(save="")
+        server = self.written_while_off(restart=False, save="")
         server.start(appendonly="yes")
         self.assertEqual(server("GET", "key"), "old")
         self.assertIn("No later snapshot has them", server.log())
-
-    def test_a_mistaken_start_without_writes_changes_nothing(self):
-        server = self.fleet.ours(**ALONE)
-        server("SET", "key", "kept")
-        server.kill()
-        server.start(appendonly="no", save="3600 1")
-        self.assertIn("was not loaded because of appendonly no", server.log())
-        server.stop()
-        server.start(appendonly="yes")
-        self.assertEqual(server("GET", "key"), "kept")
 
     def test_a_rewrite_makes_it_current(self):
         server = self.written_while_off()

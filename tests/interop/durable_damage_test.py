@@ -5,6 +5,7 @@ usage: durable_damage_test.py <gossamer-server> <gossamer-sim> [unittest argumen
 """
 
 import pathlib
+import re
 import shutil
 
 import case
@@ -107,7 +108,7 @@ class Damage(Case):
         self.assert_damage_of_the_base_is_found(lambda _, earlier: earlier, "the files before it end at", aof_use_rdb_preamble="no")
 
     def test_an_emptied_base(self):
-        self.assert_damage_of_the_base_is_found(lambda *_: b"", "the files before it end at 0")
+        self.assert_damage_of_the_base_is_found(lambda *_: b"", "the file is truncated")
 
     def test_the_files_of_an_asynchronous_shard(self):
         primary, replica = self.pair(appendonly="yes")
@@ -124,13 +125,14 @@ class Damage(Case):
         replica.start()
         self.assert_all_copies_have("key", "own")
 
-    def assert_earlier_writes_get_a_checksum(self, restart):
+    def test_writes_without_a_checksum_get_one(self):
         primary, replica = self.pair(appendonly="yes", sync_replication="no")
         primary("SET", "key", "from before the mode")
-        if restart:
-            primary.stop()
-            primary.start()
-            self.settle()
+        primary.stop()
+        for path in pathlib.Path(primary.directory, "appendonlydir").glob("*.incr.aof"):
+            path.write_bytes(re.sub(rb"#BATCH:.*\n", b"", path.read_bytes()))
+        primary.start()
+        self.settle()
         until_served(primary, "CLUSTER", "SYNC", "ENABLE")
         self.shards[0].sync = True
         self.settle()
@@ -143,11 +145,15 @@ class Damage(Case):
         self.assert_all_copies_have("key", "from before the mode")
         self.assertEqual(info(primary)["aof_rewrites"], "0")
 
-    def test_writes_from_before_the_mode_get_a_checksum(self):
-        self.assert_earlier_writes_get_a_checksum(restart=False)
-
-    def test_loaded_writes_from_before_the_mode_get_a_checksum(self):
-        self.assert_earlier_writes_get_a_checksum(restart=True)
+    def test_a_write_that_another_program_has_appended_ends_the_copy(self):
+        primary, replica = self.pair(appendonly="yes")
+        primary("SET", "key", "own")
+        self.stop_all()
+        with max(pathlib.Path(primary.directory, "appendonlydir").glob("*.incr.aof")).open("ab") as file:
+            file.write(b"*3\r\n$3\r\nSET\r\n$3\r\nkey\r\n$7\r\nforeign\r\n")
+        primary.start()
+        replica.start()
+        self.assert_all_copies_have("key", "own")
 
     def test_the_snapshot_of_a_full_sync_has_a_checksum_despite_rdbchecksum_no(self):
         _, replica = self.pair(appendonly="yes", rdbchecksum="no")

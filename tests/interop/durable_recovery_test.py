@@ -420,7 +420,8 @@ class Restarts(fixture.PatientCase):
         for value, syncs in (("written", 0), ("changed", 1)):
             primary.stop()
             path = max(pathlib.Path(primary.directory, "appendonlydir").glob("*.incr.aof"))
-            path.write_bytes(path.read_bytes().replace(b"written", value.encode()))
+            if value != "written":
+                path.write_bytes(re.sub(rb"#BATCH:.*\n", b"", path.read_bytes()).replace(b"written", value.encode()))
             primary.start()
             until_served(primary, "INCR", "count")
             self.assertEqual(primary("WAIT", 1, 0), 1)
