@@ -168,9 +168,9 @@ absl::Status AppendOnlyFile::CheckUnusedFile() {
   const std::string directory = StoredPath(options_, options_.aof_directory);
   return absl::FailedPreconditionError(absl::StrCat(
       "appendonly is no, but the append-only file in ", directory, " may have writes that ",
-      DumpPath(options_), " lacks. To load it, set appendonly yes. To start without it, run: mv ",
+      DumpPath(options_), " lacks. To load it, set appendonly yes. To start without it, run `mv ",
       ShellWord(directory), " ",
-      ShellWord(absl::StrCat(directory, ".outdated-", data_.now.wall.ms()))));
+      ShellWord(absl::StrCat(directory, ".outdated-", data_.now.wall.ms())), "`"));
 }
 
 void AppendOnlyFile::NoteFinalSave() {

@@ -649,8 +649,8 @@ class Files(Operations):
         self.assertRaisesRegex(Reply, "LOADING", server, "PING")
         server.kill()
         commands.write_bytes(b"")
-        with commands.with_name("appendonly.aof.manifest").open("a") as manifest:
-            manifest.write("\n")
+        manifest = commands.with_name("appendonly.aof.manifest")
+        manifest.write_text(manifest.read_text().partition("\n")[2] + "\n")
         server.start()
         self.assertIn("contains an empty line", server.log())
 
@@ -658,7 +658,7 @@ class Files(Operations):
         server = self.fleet.ours()
         server.stop()
         path = pathlib.Path(server.directory, "nodes.conf")
-        path.write_text(re.sub(r",shard-id=\w+", "", path.read_text()))
+        path.write_text(re.sub(r",shard-id=\w+|vars checksum .*\n", "", path.read_text()))
         server.start()
         self.assertIn(server("CLUSTER", "MYSHARDID"), path.read_text())
 
