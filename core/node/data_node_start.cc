@@ -68,7 +68,8 @@ bool DataNode::StepRepair() {
   if (data_.complete) damage_ = absl::OkStatus();
   if (data_.complete && data_.has_damaged_files && data_.now.mono >= next_set_aside_) {
     next_set_aside_ = data_.now.mono + Seconds(5);
-    append_only_.SetAsideDamagedFiles().IgnoreError();
+    const bool has_snapshots = !config_.save_points.empty() || env_.disk.SizeOf(DumpPath(config_));
+    if (append_only_.SetAsideDamagedFiles().ok() && has_snapshots) saver_.Schedule();
   }
   if (damage_.ok() || data_.replica || data_.commit.enabled() || data_.unchecked_position)
     return true;
@@ -161,7 +162,8 @@ absl::Status DataNode::EndLoading() {
   std::fill(data_.stats_by_command.begin(), data_.stats_by_command.end(), CommandStats());
   absl::Status begun = append_only_.Begin(loader_.get());
   // The next start must not find the same damage in files that have a new proof by then.
-  if (begun.ok() && files.damaged && sync_->has_copy()) append_only_.Rewrite(/*at_once=*/false);
+  if (begun.ok() && files.damaged && data_.aof.on && sync_->has_copy())
+    append_only_.Rewrite(/*at_once=*/false);
   return begun;
 }
 

@@ -44,6 +44,8 @@ class ReplicationLog {
   // The end without the plain commands that follow the last write. The data are the same at every
   // position from here to end().
   int64_t last_write_end() const { return end_ == plain_end_ ? plain_begin_ : end_; }
+  // The end without a transaction that has a MULTI but no EXEC yet.
+  int64_t whole_end() const { return transaction_open_ ? transaction_begin_ : end_; }
   // The oldest position from which a reader can go on.
   int64_t begin() const { return end_ - static_cast<int64_t>(kept_); }
 

@@ -5,6 +5,8 @@
 #include <utility>
 
 #include "core/base/check.h"
+#include "core/base/integer_text.h"
+#include "core/base/strings.h"
 
 namespace gossamer {
 namespace {
@@ -57,6 +59,7 @@ absl::Status AofFiles::Read() {
     manifest_ = std::move(manifest);
     NoteNumbers();
     if (storage_.SizeOf(UnfinishedPath())) storage_.Remove(UnfinishedPath());
+    if (absl::Status kept = KeepUnlistedIncrements(); !kept.ok()) return kept;
   } else if (!absl::IsNotFound(text.status())) {
     return Explained(text.status(), "cannot read " + path);
   } else if (absl::Status unused = CheckManifestIsNotLost(); !unused.ok()) {
@@ -78,22 +81,56 @@ absl::Status AofFiles::CheckManifestIsNotLost() const {
   return absl::OkStatus();
 }
 
-void AofFiles::Forget() {
-  manifest_ = {};
+// They are left of an interrupted rewrite, or the manifest is an old one and they have later
+// writes.
+absl::Status AofFiles::KeepUnlistedIncrements() {
+  if (!options_.protects_files) return absl::OkStatus();
+  for (const AofFile& part : ListParts()) {
+    if (!part.name.ends_with(".incr.aof") || part.number <= last_increment_) continue;
+    const std::string path = PathOf(part);
+    const uint64_t bytes = storage_.SizeOf(path).value_or(0);
+    if (bytes == 0) continue;
+    const std::string kept = path + ".unlisted-" + std::to_string(bytes);
+    if (absl::Status moved = storage_.Rename(path, kept); !moved.ok())
+      return Explained(moved, "cannot rename " + path);
+    storage_.Warning(
+        {DataEventType::kDamagedFilesSetAside, 2},
+        "The manifest does not name " + path + ", so it is not loaded, and is kept as " + kept);
+  }
+  return absl::OkStatus();
+}
+
+void AofFiles::GiveUp() {
+  manifest_ = {std::nullopt, {}, ListParts()};
+  NoteNumbers();
   read_ = true;
 }
 
-std::vector<std::string> AofFiles::ListAll() const {
+std::vector<AofFile> AofFiles::ListParts() const {
   const std::string prefix = PathOf({options_.aof_name});
-  std::vector<std::string> paths = storage_.List(prefix);
-  std::erase_if(paths, [&prefix](const std::string& path) {
-    std::string_view rest = std::string_view(path).substr(prefix.size());
-    if (rest.empty() || rest == ".manifest") return false;
-    if (!rest.starts_with('.')) return true;
-    rest.remove_prefix(std::min(rest.find_first_not_of("0123456789", 1), rest.size()));
-    return rest != ".base.rdb" && rest != ".base.aof" && rest != ".incr.aof";
-  });
+  std::vector<AofFile> parts;
+  for (const std::string& path : storage_.List(prefix)) {
+    const std::string rest = path.substr(prefix.size());
+    const std::vector<std::string_view> words = SplitWords(rest, ".");
+    const bool is_part =
+        rest.starts_with('.') && words.size() == 3 &&
+        (rest.ends_with(".base.rdb") || rest.ends_with(".base.aof") || rest.ends_with(".incr.aof"));
+    // The single file of old releases has no number in its name.
+    const int64_t number = rest.empty() ? 1 : is_part ? ParseInteger(words[0]).value_or(0) : 0;
+    if (number > 0 && number < INT64_MAX / 2) parts.push_back({options_.aof_name + rest, number});
+  }
+  return parts;
+}
+
+std::vector<std::string> AofFiles::ListAll() const {
+  std::vector<std::string> paths;
+  for (const AofFile& part : ListParts()) paths.push_back(PathOf(part));
+  if (storage_.SizeOf(ManifestPath())) paths.push_back(ManifestPath());
   return paths;
+}
+
+std::string AofFiles::MarkerForNewSet() const {
+  return manifest_ == AofManifest() && options_.protects_files ? UnfinishedPath() : "";
 }
 
 absl::Status AofFiles::TakeOverOldFile() {
@@ -136,7 +173,7 @@ AofFile AofFiles::NextIncrement() const {
 
 Storage::Job AofFiles::Preparation() const {
   return [storage = &storage_, path = StoredPath(options_, options_.aof_directory),
-          marker = empty() && options_.protects_files ? UnfinishedPath() : ""] {
+          marker = MarkerForNewSet()] {
     absl::Status made = storage->MakeDirectory(path);
     if (made.ok() && !marker.empty()) made = storage->Open(marker, Storage::Mode::kAppend).status();
     return Explained(made, "cannot make " + path);
@@ -154,7 +191,7 @@ AofFiles::Change AofFiles::Plan(AofManifest next) const {
     if (!Names(next, file)) next.obsolete.push_back(std::move(file));
   }
   return {ManifestPath(), PathOf({"", 0}), std::move(next), options_.protects_files,
-          empty() && options_.protects_files ? UnfinishedPath() : ""};
+          MarkerForNewSet()};
 }
 
 void AofFiles::Change::Write(Storage* storage) {

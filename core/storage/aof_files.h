@@ -45,8 +45,8 @@ class AofFiles {
   // yet. The single file that releases before 7.0 kept becomes the base. The error is DataLoss
   // if the manifest is damaged or lost.
   absl::Status Read();
-  // From now on there are no files. Those on disk have to be set aside before any is written.
-  void Forget();
+  // Makes all files on disk obsolete, so that the next manifest replaces them.
+  void GiveUp();
   // Returns the paths of the manifest and of all bases and increments, whether it names them or
   // not.
   std::vector<std::string> ListAll() const;
@@ -71,7 +71,11 @@ class AofFiles {
  private:
   std::string ManifestPath() const;
   std::string UnfinishedPath() const { return PathOf({"." + options_.aof_name + ".unfinished"}); }
+  // Returns that path if a new set of files would be the first one, or an empty string.
+  std::string MarkerForNewSet() const;
+  std::vector<AofFile> ListParts() const;
   absl::Status CheckManifestIsNotLost() const;
+  absl::Status KeepUnlistedIncrements();
   void NoteNumbers();
   absl::Status TakeOverOldFile();
 

@@ -181,9 +181,11 @@ void AppendOnlyFile::AddLog() {
   batch_.Add(std::exchange(preface_, {}));
   // The first position of a file shows whether the one before it was cut.
   if (!due_term_.shard.empty() && stated_id_.empty()) AddPosition();
-  if (batch_end_ != log.end() && stated_id_ != log.id_to_follow()) position_due_ = true;
+  // Clients are answered during a slow script, but a batch has only whole transactions.
+  const int64_t log_end = log.whole_end();
+  if (batch_end_ < log_end && stated_id_ != log.id_to_follow()) position_due_ = true;
   bool has_commands = false;
-  while (batch_end_ != log.end()) {
+  while (batch_end_ < log_end) {
     if (!added.empty() && added.front().first == batch_end_) {
       batch_.Add(added.front().second);
       added.pop_front();
@@ -201,7 +203,7 @@ void AppendOnlyFile::AddLog() {
       left_out.pop_front();
       position_due_ = true;
     } else {
-      int64_t end = log.end();
+      int64_t end = log_end;
       if (!left_out.empty()) end = std::min(end, left_out.front().first);
       if (!added.empty()) end = std::min(end, added.front().first);
       AddPosition();
@@ -268,7 +270,7 @@ void AppendOnlyFile::Write() {
   // An error refuses all writes, so it has to be able to end without one.
   const bool retries = !data_.aof.error.empty() && file_ != nullptr && !damaged_;
   if ((!behind() && !retries) || !AppendLog()) return;
-  GOSSAMER_CHECK(position_ == data_.log.end());
+  GOSSAMER_CHECK(position_ >= data_.log.whole_end());
   if (!damaged_) data_.aof.error.clear();
   if (options_.append_fsync == AppendFsync::kAlways) SyncNow().IgnoreError();
 }

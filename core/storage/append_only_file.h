@@ -68,7 +68,7 @@ class AppendOnlyFile {
   // there is one. With DataState::has_damaged_files it writes nothing yet.
   absl::Status Begin(const StartLoader* loaded);
   absl::Status Begin() { return Begin(nullptr); }
-  // Renames the damaged data files, if there are any, so that new ones can be written.
+  // Keeps the damaged data files, if there are any, so that new ones can replace them.
   absl::Status SetAsideDamagedFiles();
   // Follows a change of the configuration.
   void Configure();

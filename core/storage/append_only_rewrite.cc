@@ -268,7 +268,7 @@ void AppendOnlyFile::BeforeFlush() {
 }
 
 void AppendOnlyFile::RemoveObsolete() {
-  if (keeps_obsolete_ || files_.manifest().obsolete.empty()) return;
+  if (keeps_obsolete_ || files_.empty() || files_.manifest().obsolete.empty()) return;
   job_.Finish();
   auto change = std::make_shared<FileChange>();
   change->manifest = files_.Plan(files_.manifest());

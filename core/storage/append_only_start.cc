@@ -70,7 +70,7 @@ absl::Status AppendOnlyFile::Begin(const StartLoader* loaded) {
   begun_ = true;
   SeparateDumpFromBase(options_, &storage_);
   if (data_.has_damaged_files && on_) {
-    files_.Forget();
+    files_.GiveUp();
     StartAnew();
     return absl::OkStatus();
   }
@@ -157,6 +157,12 @@ absl::Status AppendOnlyFile::SetAsideDamagedFiles() {
   const absl::StatusOr<std::string> places =
       DamagedDataFiles(options_, &storage_, data_.now.wall).SetAside(/*with_aof=*/was_on_);
   data_.has_damaged_files = !places.ok();
+  // A node that has been promoted could store no write.
+  if (!places.ok() && data_.complete) {
+    data_.save.last_ok = false;
+    damaged_ = on_;
+    if (on_) data_.aof.error = std::string(places.status().message());
+  }
   storage_.Warning({DataEventType::kDamagedFilesSetAside, EventVariant(0, places.ok())},
                    (places.ok() ? "The damaged data files are kept as " + *places
                                 : "The damaged data files cannot be set aside: " +

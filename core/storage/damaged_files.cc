@@ -15,12 +15,13 @@ namespace {
 
 absl::Status LossAcceptedBy(const std::string& cause, const std::string& lost,
                             const std::string& command) {
-  return absl::DataLossError(absl::StrCat(cause, ". To start without ", lost, ", run `", command, "`"));
+  return absl::DataLossError(
+      absl::StrCat(cause, ". To start without ", lost, ", run `", command, "`"));
 }
 
 }  // namespace
 
-std::string DamagedSuffix(WallTime now) { return absl::StrCat(".damaged-", now.ms()); }
+std::string DamagedSuffix(WallTime now) { return absl::StrCat(".corrupt-", now.ms()); }
 
 absl::Status DamagedDataFiles::LossOfDump(const std::string& cause) const {
   const std::string path = DumpPath(options_);
@@ -52,20 +53,19 @@ absl::Status DamagedDataFiles::LossOfTail(const std::string& cause,
 absl::StatusOr<std::string> DamagedDataFiles::SetAside(bool with_aof) {
   const std::string dump = DumpPath(options_);
   std::string places;
-  // An older snapshot must not be loaded in place of the append-only file, so it goes first.
   if (const absl::Status found = storage_.Stat(dump).status(); !absl::IsNotFound(found)) {
     places = dump + suffix_;
-    if (absl::Status moved = storage_.Rename(dump, places); !moved.ok())
-      return Explained(moved, "cannot rename " + dump);
+    if (absl::Status moved = storage_.Link(dump, places); !moved.ok())
+      return Explained(moved, "cannot keep " + dump);
   }
   const std::vector<std::string> paths =
       with_aof ? AofFiles(options_, &storage_).ListAll() : std::vector<std::string>();
   if (paths.empty()) return places;
   absl::Status moved = storage_.MakeDirectory(AofPlace());
   for (const std::string& path : paths) {
-    if (moved.ok()) moved = storage_.Rename(path, AofPlace() + path.substr(path.rfind('/')));
+    if (moved.ok()) moved = storage_.Link(path, AofPlace() + path.substr(path.rfind('/')));
   }
-  if (!moved.ok()) return Explained(moved, "cannot move files to " + AofPlace());
+  if (!moved.ok()) return Explained(moved, "cannot keep files in " + AofPlace());
   return places.empty() ? AofPlace() : places + " and " + AofPlace();
 }
 

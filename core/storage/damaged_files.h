@@ -1,7 +1,8 @@
 // What becomes of data files that cannot be loaded because they are damaged. They stay as they are
 // until the node has another member's data, or until an operator accepts the loss. Then they get
-// other names, and are never removed. SOURCE: tools/manual/server/data_safety.md, "Damaged files".
-// Thread safety: that of the storage.
+// second names, which are never removed. They lose the first ones only when new files replace them,
+// so a crash before that finds the same damage. SOURCE: tools/manual/server/data_safety.md,
+// "Damaged files". Thread safety: that of the storage.
 #ifndef GOSSAMER_CORE_STORAGE_DAMAGED_FILES_H_
 #define GOSSAMER_CORE_STORAGE_DAMAGED_FILES_H_
 
@@ -34,7 +35,7 @@ class DamagedDataFiles {
   absl::Status LossOfTail(const std::string& cause, std::span<const std::string> increments,
                           uint64_t intact_bytes) const;
 
-  // Renames the RDB file and, `with_aof`, the append-only file. Returns their new places.
+  // Links the RDB file and, `with_aof`, the append-only file. Returns their new places.
   absl::StatusOr<std::string> SetAside(bool with_aof);
 
  private:

@@ -147,7 +147,9 @@ absl::Status StartLoader::Take(std::string_view bytes) {
 
 absl::Status StartLoader::Failure(const StartFile& file, const absl::Status& cause) {
   const std::string text = "cannot load " + file.path + ": " + std::string(cause.message());
-  const bool in_dump = reader_ && !reader_->done();
+  // In the single file of old releases, commands follow the checksum.
+  const bool in_dump =
+      reader_ && !reader_->done() && (file.kind == Kind::kDump || file.path.ends_with(".rdb"));
   const bool damaged = in_dump && !absl::IsUnavailable(cause)
                            ? IsDamagedDump(&storage_, file.path, cause)
                            : absl::IsDataLoss(cause);

@@ -4,6 +4,7 @@
 usage: damage_test.py <gossamer-server> <gossamer-sim> [unittest arguments]
 """
 
+import contextlib
 import fcntl
 import os
 import pathlib
@@ -12,7 +13,7 @@ import re
 import case
 from durable import fixture
 from durable.fixture import until_missing, until_served
-from servers import Reply, info, until
+from servers import Client, Reply, free_ports, info, until
 
 ALONE = {"cluster_enabled": "no", "appendonly": "yes", "save": ""}
 
@@ -93,6 +94,40 @@ class Standalone(case.Case):
         self.accept_the_loss(server, "does not match its checksum")
         self.assertEqual(server("GET", "last"), "balance=9000")
 
+    def test_replies_during_a_slow_script_leave_no_half_transaction_in_the_file(self):
+        for ends in (True, False):
+            server = self.fleet.ours(**ALONE, busy_reply_threshold=1)
+            server("SET", "before", 1)
+            client = Client(server.port)
+            self.addCleanup(client.close)
+            client.send("EVAL", "redis.call('SET', 'a', 1) redis.call('SET', 'b', 1) local start = redis.call('TIME')[1] "
+                        "while redis.call('TIME')[1] - start < tonumber(ARGV[1]) do end", 0, 2 if ends else 1e9)
+            until(lambda server=server: "Slow script" in server.log(), "the script to be slow")
+            with contextlib.suppress(Reply):
+                server("PING")
+            if ends:
+                client.read()
+            server.kill()
+            server.start()
+            self.assertEqual(sorted(server("KEYS", "*")), ["a", "b", "before"] if ends else ["before"])
+
+    def test_an_increment_that_the_manifest_does_not_name_is_kept(self):
+        server = self.written()
+        last(server, "appendonlydir").joinpath("appendonly.aof.3.incr.aof").write_bytes(b"later writes")
+        server.start()
+        self.assertEqual(last(server, "*/*.unlisted-*").read_bytes(), b"later writes")
+
+    def test_a_promoted_replica_that_crashes_before_its_rewrite_finds_the_damage_again(self):
+        server = self.written()
+        replace(last(server, "*/*.incr.aof"), b"=1000", b"=9000")
+        server.start(replicaof=("127.0.0.1", str(free_ports(1)[0])), rdb_key_save_delay=1_000_000_000)
+        server("REPLICAOF", "NO", "ONE")
+        until(lambda: info(server)["aof_rewrite_in_progress"] == "1", "the rewrite to begin")
+        self.assertEqual(server("DBSIZE"), 2)
+        server.kill()
+        server.start()
+        self.assertRaisesRegex(Reply, "MASTERDOWN", server, "GET", "first")
+
     def test_appendonly_no_does_not_pass_over_newer_data(self):
         server = self.written(save="3600 1")
         self.assertEqual(self.accept_the_loss(server, "appendonly is no", appendonly="no"), [])
@@ -147,7 +182,7 @@ class Standalone(case.Case):
             primary.start()
             until(lambda replica=replica: info(replica)["master_link_status"] == "up", "the repair")
             self.assertEqual(replica("GET", "key"), "balance=1000")
-            self.assertEqual(last(replica, "*.damaged-*/*.incr.aof" if not options else "*.damaged-*").read_bytes(), damaged)
+            self.assertEqual(last(replica, "*.corrupt-*/*.incr.aof" if not options else "*.corrupt-*").read_bytes(), damaged)
 
 
 class Shards(fixture.PatientCase):
@@ -164,14 +199,15 @@ class Shards(fixture.PatientCase):
         primary, _ = self.flip_a_bit_of_the_primary(sync_replication="no", cluster_replica_no_failover="yes")
         primary.start()
         self.assert_all_copies_have("key", "balance=1000")
-        self.assertIn(b"=9000", last(primary, "appendonlydir.damaged-*/*.incr.aof").read_bytes())
+        self.assertIn(b"=9000", last(primary, "appendonlydir.corrupt-*/*.incr.aof").read_bytes())
 
     def test_an_asynchronous_primary_exits_if_its_replica_does_not_answer(self):
         primary, replica = self.flip_a_bit_of_the_primary(sync_replication="no")
         replica.kill()
-        primary.launch(cluster_data_check_timeout=100)
-        until(lambda: primary.process.poll() is not None, "the exit")
-        self.assertEqual(primary.process.returncode, 5)
+        for sync_replication in ("no", "yes"):
+            primary.launch(cluster_data_check_timeout=1000, sync_replication=sync_replication)
+            until(lambda: primary.process.poll() is not None, "the exit")
+            self.assertEqual(primary.process.returncode, 5)
 
     def test_accepting_the_loss_serves_the_writes_before_the_damage(self):
         primary, replica = self.flip_a_bit_of_the_primary(cluster_replica_no_failover="yes")
@@ -181,7 +217,7 @@ class Shards(fixture.PatientCase):
         primary("CLUSTER", "FAILOVER", "ACCEPT-LOSS")
         self.assertEqual([until_served(primary, "GET", key) for key in ("before", "key")], ["kept", None])
         until(lambda: info(primary)["aof_rewrites"] == "1", "new files")
-        self.assertIn(b"=9000", last(primary, "appendonlydir.damaged-*/*.incr.aof").read_bytes())
+        self.assertIn(b"=9000", last(primary, "appendonlydir.corrupt-*/*.incr.aof").read_bytes())
 
     def test_a_damaged_record_is_set_aside(self):
         primary, _ = self.pair(appendonly="yes")
@@ -190,7 +226,7 @@ class Shards(fixture.PatientCase):
         replace(last(primary, "sync.conf"), b"version=", b"version=1")
         primary.start()
         self.assert_all_copies_have("key", "value")
-        self.assertIn(b"version=1", last(primary, "sync.conf.damaged-*").read_bytes())
+        self.assertIn(b"version=1", last(primary, "sync.conf.corrupt-*").read_bytes())
 
     def test_a_restarted_primary_waits_for_a_replica_that_is_loading(self):
         primary, replica = self.pair(sync_replication="no", save="3600 1", cluster_data_check_timeout=2000)

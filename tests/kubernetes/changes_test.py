@@ -134,7 +134,8 @@ class Damage(healing_test.Case):
         pod.start(**environment)
         until(lambda: pod.restart_if_ended() or pod.is_ready(), f"{pod.node} to heal")
         self.assert_whole()
-        self.assertTrue(list(pathlib.Path(pod.data).glob("appendonlydir.damaged-*")))
+        # The agent sets files aside under the first name, and the server under the second.
+        self.assertTrue([path for kind in ("damaged", "corrupt") for path in pathlib.Path(pod.data).glob(f"appendonlydir.{kind}-*")])
 
     def test_replicas(self):
         pods = self.install()

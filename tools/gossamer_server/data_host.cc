@@ -32,7 +32,6 @@ absl::Status DataHost::Start(std::function<void(absl::Status)> loaded) {
   if (absl::Status read = info_.Load(); !read.ok()) return read;
   if (absl::Status started = node_.Start(); !started.ok()) return started;
   if (absl::Status listening = clients_.Start(); !listening.ok()) return listening;
-  RemoveAbandonedFiles(config_, &disk_);
   // As with Valkey, clients of a server with little data wait instead of getting LOADING.
   constexpr Duration kQuickStart = Millis(100);
   clients_.PauseAccepting();
@@ -52,6 +51,8 @@ void DataHost::WarnOfOpenAccess() {
 void DataHost::Open(std::function<void()> ready) {
   loop_.Post([this, ready = std::move(ready)]() GOSSAMER_WITH_DATA_LOCK {
     if (!node_.Open()) return;
+    // Beside damaged files, they may be worth a look.
+    if (!node_.data().has_damaged_files) RemoveAbandonedFiles(config_, &disk_);
     ready();
     next_second_ = {};
   });

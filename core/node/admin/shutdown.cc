@@ -222,7 +222,7 @@ void Shutdown::GiveUp(std::string_view why, DataState* data) {
 // Without the data of its primary there is nothing to save: after a restart an empty snapshot would
 // pass for them. So would a part of the file that was being loaded.
 bool Shutdown::Save(const DataState& data) {
-  if (!saves() || !data.savable()) return true;
+  if (!saves() || !data.savable()) return !(saves() && data.complete && data.has_damaged_files);
   if (saved_changes_ != data.stats.changes && !save_(data)) return false;
   saved_changes_ = data.stats.changes;
   return true;

@@ -55,7 +55,7 @@ void ClientTable::Flush(std::span<Connection* const> connections) {
   if (data_.Has(Bug::kLeaseCheckedBeforeFsync)) now = data_.now.mono;
   // This comes first, as an fsync can outlast the lease.
   if (append_only_.behind() && !data_.Has(Bug::kReplyBeforeAof)) append_only_.Write();
-  GOSSAMER_CHECK(append_only_.needed() >= data_.log.end() || !data_.aof.error.empty() ||
+  GOSSAMER_CHECK(append_only_.needed() >= data_.log.whole_end() || !data_.aof.error.empty() ||
                  data_.Has(Bug::kReplyBeforeAof));
   for (Connection* connection : connections) {
     replies_ ? connection->Release(&now) : connection->Close();

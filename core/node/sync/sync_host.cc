@@ -294,7 +294,8 @@ sync_replication::DataView SyncHost::ViewOfData() {
       .own_offset = own_offset_,
       .empty = empty,
       .importing = migrations.Find([](const auto& one) { return !one.exports; }) != nullptr,
-      .busy = data_.unchecked_position || migrations.Find(hands_over) != nullptr,
+      .busy = data_.unchecked_position || data_.has_damaged_files ||
+              migrations.Find(hands_over) != nullptr,
       .streaming = parts_.primary->up(),
       .replicas = replicas_,
       .complete = complete,

@@ -36,7 +36,7 @@ void RemoveAbandonedFiles(const ServerConfig& config, Disk* disk) {
   for (const auto& [prefix, pattern] : kinds) {
     for (const std::string& path : disk->List(prefix)) {
       const std::string rest = path.substr(prefix.size());
-      if (::fnmatch(pattern, rest.c_str(), FNM_EXTMATCH) != 0) continue;
+      if (::fnmatch(pattern, rest.c_str(), FNM_EXTMATCH) != 0 || path == DumpPath(config)) continue;
       if (pattern == kOfSave && IsOfLiveProcess(rest)) continue;
       const Descriptor lock(OpenLocked(path));
       if (lock.get() >= 0 && ::unlink(path.c_str()) == 0)
