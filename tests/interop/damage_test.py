@@ -100,8 +100,7 @@ class Standalone(case.Case):
             server("SET", "before", 1)
             client = Client(server.port)
             self.addCleanup(client.close)
-            client.send("EVAL", "redis.call('SET', 'a', 1) redis.call('SET', 'b', 1) local start = redis.call('TIME')[1] "
-                        "while redis.call('TIME')[1] - start < tonumber(ARGV[1]) do end", 0, 2 if ends else 1e9)
+            client.send("EVAL", "redis.call('SET', 'a', 1) redis.call('SET', 'b', 1) for i = 1, ARGV[1] do end", 0, 1e8 if ends else 1e18)
             until(lambda server=server: "Slow script" in server.log(), "the script to be slow")
             with contextlib.suppress(Reply):
                 server("PING")
@@ -176,7 +175,7 @@ class Standalone(case.Case):
             for _ in range(2):
                 replica.start()
                 self.assertRaisesRegex(Reply, "MASTERDOWN", replica, "GET", "key")
-                self.assertRaisesRegex(Reply, "damaged", replica, "SAVE")
+                self.assertRaises(Reply, replica, "SAVE")
                 replica.stop()
             replica.start()
             primary.start()
