@@ -335,10 +335,12 @@ class Dispatcher {
     }
     const bool loads = data_.loading_sync || (LoadsFirstSync(data_) && !Runs(CommandFlag::kAdmin));
     if (loads && NeedsLoadedData() && !IsForMember(*command_)) return kLoadingError;
-    // It can still tell how many keys it holds, but it has nothing to offer to a replica.
+    // It can still tell how many keys it holds, but it has nothing to offer to a replica. The data
+    // check needs to see that one has asked.
     if (!data_.complete && command_->name != "dbsize" &&
-        (!HasFlag(flags_, CommandFlag::kStale) || command_->name == "psync" ||
-         command_->name == "sync")) {
+        (command_->name == "psync" || command_->name == "sync"
+             ? !data_.unchecked_position
+             : !HasFlag(flags_, CommandFlag::kStale))) {
       return "MASTERDOWN This replica does not have the data of its primary";
     }
     if (write) {

@@ -88,7 +88,9 @@ absl::Status AofReplay::OnCommand(std::span<const std::string_view> words, std::
     ran = Run(words);
   }
   // Servers write commands as arrays.
-  if (!ran.ok()) return bytes.starts_with('*') ? ran : absl::DataLossError(ran.message());
+  if (!ran.ok() && !bytes.starts_with('*') && !absl::IsDataLoss(ran))
+    return absl::DataLossError("no command: expected '*'");
+  if (!ran.ok()) return ran;
   CountInStream(words[0], bytes);
   position_ += std::exchange(skipped_, 0);
   if (batches_.unchecked() && !session_.transaction.open()) whole_bytes_ = position_;

@@ -77,6 +77,14 @@ bool OutageRules::HasInSyncSurvivor(uint32_t primary, Instant at) const {
   return false;
 }
 
+bool OutageRules::MayBeAwaited(const LogEntry& loss, uint32_t shard) const {
+  const Instant stopped_at = copies_.StopBefore(loss);
+  return std::ranges::any_of(log_.changes(), [&](const LogEntry& entry) {
+    return entry.kind == LogEntry::Kind::kStart && entry.node != loss.node &&
+           entry.status.shard == shard && copies_.RepairedAt(entry.at) > stopped_at;
+  });
+}
+
 // The node that acknowledged a shard's last write had a complete copy. Only that node, or a later
 // primary, can have been alone in the in-sync set.
 void OutageRules::FindShardsWithoutCopy(const WriteHistory& history) {
@@ -90,9 +98,8 @@ void OutageRules::FindShardsWithoutCopy(const WriteHistory& history) {
   }
   const bool needs_replicas =
       log_.settings().Ever([](const NodeSettings& s) { return s.min_sync_replicas > 0; });
-  const bool needs_members = needs_replicas || log_.settings().Ever([](const NodeSettings& s) {
-    return s.restart_wait == kEndless;
-  });
+  const bool waits_endlessly =
+      log_.settings().Ever([](const NodeSettings& s) { return s.restart_wait == kEndless; });
   std::vector<NodeStatus> nodes = log_.first_status();
   std::vector<const LogEntry*> last_as_primary(nodes.size());
   for (const LogEntry& entry : log_.changes()) {
@@ -103,8 +110,10 @@ void OutageRules::FindShardsWithoutCopy(const WriteHistory& history) {
       without_copy_.try_emplace(entry.other, &entry);
     if (!copies_.DestroysCopy(entry)) continue;
     const bool had_last_write = last != nullptr && last->at >= last_write[before.shard];
-    if ((entry.kind == kStateDeleted && needs_members) ||
-        (had_last_write && !HasInSyncSurvivor(entry.node, copies_.StopBefore(*last))))
+    const bool is_missed =
+        entry.kind == kStateDeleted &&
+        (needs_replicas || (waits_endlessly && MayBeAwaited(entry, before.shard)));
+    if (is_missed || (had_last_write && !HasInSyncSurvivor(entry.node, copies_.StopBefore(*last))))
       without_copy_.try_emplace(before.shard, &entry);
   }
 }

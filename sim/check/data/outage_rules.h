@@ -32,6 +32,8 @@ class OutageRules {
   const LogEntry* FindLostMajority() const;
   // Says whether a replica must have been able to take over then, and has kept its copy.
   bool HasInSyncSurvivor(uint32_t primary, Instant at) const;
+  // Says whether another member has restarted, and may not have had the answer of the lost one.
+  bool MayBeAwaited(const LogEntry& loss, uint32_t shard) const;
   void FindShardsWithoutCopy(const WriteHistory& history);
 
   const RunLog& log_;

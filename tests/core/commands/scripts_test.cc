@@ -142,6 +142,7 @@ TEST(Scripts, ObeyTheStateOfTheNode) {
   EXPECT_EQ(rig("EVAL \"#!lua flags=no-writes,allow-stale\\nreturn redis.pcall('GET', 'a')\" 0"),
             "ERR Can not execute the command on a stale replica");
   rig.data.replica = false;
+  rig.data.complete = true;
   rig.data.options.max_memory = 1;
   EXPECT_EQ(rig(R"x(EVAL "return redis.pcall('SET', 'a', 2)" 0)x"), kOutOfMemory);
   EXPECT_EQ(rig("EVAL \"#!lua\\nreturn 1\" 0"), kOutOfMemory);

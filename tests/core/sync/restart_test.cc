@@ -175,6 +175,7 @@ TEST_F(RestartTest, APrimaryThatWasAloneInTheSetWaitsForTheDroppedMember) {
   ASSERT_EQ(a().record()->copies.size(), 1U);
   Elect("b");
   ASSERT_TRUE(a().store().SetProof({Durability::kSynced}));
+  a().Step({}, now_);
   a().OnLoaded({.append_only = true}, now_);
   PassWithPrimary("a", Seconds(60));
   EXPECT_EQ(a().role(), Role::kWaiting);

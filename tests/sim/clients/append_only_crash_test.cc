@@ -85,6 +85,7 @@ class CrashingMachine {
       storage_.EndProcess();
       p_ = std::make_unique<Process>(options_, &storage_, by_slot_);
       const auto files = p_->aof.FilesToLoad(true);
+      if (storage_.halted()) continue;
       ASSERT_TRUE(files.ok()) << files.status();
       StartLoader loader(options_, *files, &p_->run.data, &p_->run, &storage_);
       started = loader.Finish();

@@ -224,6 +224,8 @@ std::vector<Place> PlacesOfKinds(const char* key, std::span<const KindInfo> kind
       const bool is_required = std::ranges::contains(SplitWords(kind.required), needed);
       if (needed == "target" || (needed == "to" && is_required)) {
         entries[std::string(needed)] = "{node: 2}";
+      } else if (needed == "damage") {
+        entries["damage"] = "truncate";
       } else if (is_required || needed == "for" || needed == "offset" || needed == "until") {
         entries[std::string(needed)] =
             needed == "until" ? "running"

@@ -177,6 +177,9 @@ TEST(LossRulesTest, ASynchronousShardSurvivesTheLossOfAnyOneNode) {
     Story cut_off = story;
     cut_off.AddFault(Fault::Kind::kPartition, {1, 2, 0}, 8000, 12'000);
     EXPECT_EQ(cut_off.MayBeUnreadable(), node == 0) << node;
+    Story restarted = story;
+    restarted.Restart(kShutdown, 12'000, node == 0 ? 1 : 0);
+    EXPECT_TRUE(node == 2 || restarted.MayBeUnreadable()) << node;
     story.log.Add(kStateDeleted, AtMs(12'000), (node + 1) % 3);
     EXPECT_TRUE(story.MayBeUnreadable()) << node;
   }

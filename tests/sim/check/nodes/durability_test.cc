@@ -274,7 +274,7 @@ TEST(SyncProgressTest, APrimaryThatHasRestartedNeedsNoLeaseFromTheVoters) {
       "server: {sync-replication: \"yes\"}}\n"
       "timeline: [{at: 3s, fault: pause, target: {node: 0}},"
       "{at: 7s, fault: host-loss, target: {shard: 2}},"
-      "{at: 10s, for: 300ms, fault: kill, target: {node: 3}}]\n",
+      "{at: 10s, for: 300ms, fault: shutdown, target: {node: 3}}]\n",
       34,
       "version: 1\nname: x\ncluster: {shards: 3, config: {cluster-node-timeout: 1s, "
       "cluster-require-full-coverage: false}}\n");
