@@ -176,7 +176,7 @@ class Outdated(case.Case):
             server.start(appendonly="yes")
             self.assertEqual(server.log().count("may have writes that the loaded append-only file lacks"), 1)
             server.stop()
-        server.start(appendonly="no", dbfilename="dump.rdb.ahead-of-aof")
+        server.start(appendonly="no", appenddirname="unused", dbfilename="dump.rdb.ahead-of-aof")
         self.assertEqual(server("GET", "key"), "new")
 
     def test_a_cluster_node_notices_it_without_the_marker(self):
@@ -194,7 +194,7 @@ class Outdated(case.Case):
         server.start(appendonly="yes")
         self.assertIn("may have writes that the loaded append-only file lacks", server.log())
         server.stop()
-        server.start(appendonly="no", dbfilename="dump.rdb.ahead-of-aof", cluster_allow_reads_when_down="yes")
+        server.start(appendonly="no", appenddirname="unused", dbfilename="dump.rdb.ahead-of-aof", cluster_allow_reads_when_down="yes")
         until(lambda: server.info()["cluster_state"] == "ok", "the slots to be served")
         self.assertEqual(server("GET", "key"), "no")
 

@@ -634,7 +634,7 @@ class Files(Operations):
         first, second = (pathlib.Path(server.directory, f"appendonlydir/appendonly.aof.{i}.base.aof") for i in (1, 2))
         server("BGREWRITEAOF")
         until(lambda: info(server, "aof_rewrite_in_progress") == "0", "the rewrite")
-        self.assertRegex(first.read_text() + second.read_text(), r"^(#TS:\d+\n){2}$")
+        self.assertRegex(first.read_text() + second.read_text(), r"^(#TS:\d+\n#SUM:[0-9a-f]+\n){2}$")
         server("CONFIG", "SET", "aof-disable-auto-gc", "no")
         until(lambda: not first.exists(), "the old base to go")
 
