@@ -213,6 +213,14 @@ class Dispatcher {
   bool NeedsFreshData() const {
     return AnyFlags([](CommandFlag flags) { return !HasFlag(flags, CommandFlag::kStale); });
   }
+  // A node with incomplete data can still tell how many keys it holds. It has nothing to offer to a
+  // replica, but a data check needs the replica's handshake to get as far as its request.
+  bool RunsWithoutData() const {
+    const std::string_view name = command_->name;
+    if (name == "ping" || name == "psync" || name == "sync")
+      return data_.unchecked_position.has_value();
+    return name == "dbsize" || HasFlag(flags_, CommandFlag::kStale);
+  }
 
   // Says whether the command has to wait while writes are paused.
   bool HeedsPause() const {
@@ -335,14 +343,8 @@ class Dispatcher {
     }
     const bool loads = data_.loading_sync || (LoadsFirstSync(data_) && !Runs(CommandFlag::kAdmin));
     if (loads && NeedsLoadedData() && !IsForMember(*command_)) return kLoadingError;
-    // It can still tell how many keys it holds, but it has nothing to offer to a replica. The data
-    // check needs to see that one has asked.
-    if (!data_.complete && command_->name != "dbsize" &&
-        (command_->name == "psync" || command_->name == "sync"
-             ? !data_.unchecked_position
-             : !HasFlag(flags_, CommandFlag::kStale))) {
+    if (!data_.complete && !RunsWithoutData())
       return "MASTERDOWN This replica does not have the data of its primary";
-    }
     if (write) {
       if (std::string why = WhyNoWrites(data_); !why.empty()) return why;
     }
