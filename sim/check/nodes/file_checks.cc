@@ -1,16 +1,20 @@
 #include "sim/check/nodes/file_checks.h"
 
 #include <algorithm>
+#include <array>
 #include <bit>
 #include <memory>
 #include <utility>
 
 #include "absl/strings/str_cat.h"
+#include "core/storage/storage_options.h"
 
 namespace gossamer::sim::traffic {
 namespace {
 
 using Promise = DiskHistory::Promise;
+
+constexpr std::array kAllPromises = {Promise::kSaved, Promise::kWritten, Promise::kSynced};
 
 constexpr size_t IndexOf(Promise promise) { return static_cast<size_t>(promise); }
 
@@ -103,6 +107,13 @@ void FileChecks::OnStop(uint32_t node, bool orderly) {
 
 // ---- Loaded data ----
 
+uint64_t FileChecks::VersionOf(uint32_t node, Promise promise) const {
+  const StorageOptions& options = machines_.process(node)->config();
+  const std::string manifest = options.aof_directory + "/" + options.aof_name + ".manifest";
+  return machines_.files(node).VersionOf(
+      promise == Promise::kSaved ? DumpPath(options) : StoredPath(options, manifest));
+}
+
 bool FileChecks::Judge(uint32_t node, const std::string& what, const std::string& wrong) {
   if (verdicts_.Judge(Invariant::kRestoredData, wrong.empty())) return true;
   verdicts_.Report(Invariant::kRestoredData, now(), node, absl::StrCat(what, " ", wrong));
@@ -117,8 +128,9 @@ std::string FileChecks::Inspect(uint32_t node, Promise promise, const DataState&
   // A damaged file stays as it is until the node has replaced it.
   if (nodes_[node].mixed_data == data) return wrong;
   // Such a file has to hold the data of the replication stream at its position.
-  const bool is_of_primary = promise == Promise::kSaved && unloaded_rdb_.contains(node) &&
-                             unloaded_rdb_.at(node) == nodes_[node].rdb_version;
+  const auto unloaded = unloaded_.find({node, promise});
+  const bool is_of_primary =
+      unloaded != unloaded_.end() && unloaded->second == VersionOf(node, promise);
   if (!wrong.empty() && !is_of_primary) return wrong;
   return tracker_.Compare(data, id, offset, time).value_or(wrong);
 }
@@ -137,7 +149,11 @@ void FileChecks::OnLoaded(uint32_t node, const DataState& data) {
   n.last.step = tracker_.disk(node).last() + 1;
   n.data_sets = data.data_sets;
   n.replacements = machines_.files(node).counts().replacements;
-  n.rdb_version = machines_.files(node).VersionOf(DumpPath(machines_.process(node)->config()));
+  n.rdb_version = VersionOf(node, Promise::kSaved);
+  if (data.has_damaged_files) {
+    for (const Promise promise : kAllPromises)
+      n.damaged[IndexOf(promise)] = VersionOf(node, promise);
+  }
   if (with_mixed_data_.erase(node) != 0) n.mixed_data = ReadDataSet(data.keys, keys_, &tracker_);
   if (now() == Instant{} || n.mixed_data) return;
   const bool from_aof = machines_.process(node)->config().append_only;
@@ -155,24 +171,30 @@ void FileChecks::TryRestart(uint32_t node) {
   Node& n = nodes_[node];
   const uint64_t replacements = machines_.files(node).counts().replacements;
   const uint64_t replaced = replacements - std::exchange(n.replacements, replacements);
+  const DataState& live = tracker_.data(node);
+  const bool may_not_load = live.replica && machines_.servers().error_rates(node).of_disk();
+  // The snapshot of a full sync becomes the base before it is loaded.
+  if (may_not_load && !live.complete) {
+    for (const Promise promise : {Promise::kWritten, Promise::kSynced})
+      unloaded_[{node, promise}] = VersionOf(node, promise);
+  }
   if (replaced != 0) {
-    const uint64_t rdb =
-        machines_.files(node).VersionOf(DumpPath(machines_.process(node)->config()));
+    const uint64_t rdb = VersionOf(node, Promise::kSaved);
     const uint64_t of_rdb = std::exchange(n.rdb_version, rdb) != rdb ? 1 : 0;
     if (of_rdb != 0) n.due[IndexOf(Promise::kSaved)] = true;
-    if (of_rdb != 0 && tracker_.data(node).replica &&
-        machines_.servers().error_rates(node).of_disk())
-      unloaded_rdb_[node] = rdb;
+    if (of_rdb != 0 && may_not_load) unloaded_[{node, Promise::kSaved}] = rdb;
     if (replaced > of_rdb)
       n.due[IndexOf(Promise::kWritten)] = n.due[IndexOf(Promise::kSynced)] = true;
   }
   bool tried_crash = false;
-  for (const Promise promise : {Promise::kSaved, Promise::kWritten, Promise::kSynced}) {
+  for (const Promise promise : kAllPromises) {
     const bool due = std::exchange(n.due[IndexOf(promise)], false);
     // Where all is synced, a power loss leaves what a crash does.
     if (promise == Promise::kSynced && tried_crash && machines_.files(node).synced()) continue;
     tried_crash = due && promise == Promise::kWritten;
-    if (!due || n.failed || (promise != Promise::kSaved && !tracker_.data(node).aof.on)) continue;
+    if (!due || n.failed || (promise != Promise::kSaved && !live.aof.on)) continue;
+    // Damaged files stay in place until the node has written new ones.
+    if (n.damaged[IndexOf(promise)] == VersionOf(node, promise)) continue;
     n.failed = !Judge(node, absl::StrCat(kWhat[IndexOf(promise)], " of node ", node),
                       TryFiles(node, promise));
   }

@@ -17,6 +17,7 @@
 #include <optional>
 #include <set>
 #include <string>
+#include <utility>
 #include <vector>
 
 #include "sim/check/common/verdict.h"
@@ -71,10 +72,14 @@ class FileChecks {
     uint64_t rdb_version = 0;
     bool slots_checked = false;
     std::optional<DataSet> mixed_data;  // what it has loaded from damaged files
-    bool failed = false;                // a trial load has failed; one report is enough
+    // By Promise: the version of the files that it has found damaged at its start.
+    std::array<std::optional<uint64_t>, DiskHistory::kPromises> damaged;
+    bool failed = false;  // a trial load has failed; one report is enough
   };
 
   Instant now() const { return machines_.scheduler().now(); }
+  // Returns a number that changes whenever the files that have to keep the promise are replaced.
+  uint64_t VersionOf(uint32_t node, Promise promise) const;
   // Loads a copy of the files that have to keep the promise. Returns what is wrong with it.
   std::string TryFiles(uint32_t node, Promise promise);
   // Returns what is wrong with loaded data that claim to be at `offset` of the stream `id`.
@@ -88,8 +93,8 @@ class FileChecks {
   DataTracker& tracker_;
   Verdicts& verdicts_;
   std::vector<Node> nodes_;
-  // By node: the version of an RDB file that a disk error may have kept a replica from loading.
-  std::map<uint32_t, uint64_t> unloaded_rdb_;
+  // The version of files that a disk error may have kept a replica from loading.
+  std::map<std::pair<uint32_t, Promise>, uint64_t> unloaded_;
   std::set<uint32_t> with_mixed_data_;  // nodes whose next load may find anything
 };
 

@@ -33,11 +33,8 @@ class Judgement {
   void operator()(const BrokenMigration& broken) { tags_[broken.tag].broken = true; }
 
   void operator()(const NewTerm& fresh) {
-    for (uint32_t i = 0; i < kKeysPerTag; ++i) {
-      KeyState& key = keys_[fresh.tag * kKeysPerTag + i];
-      key.disturbed = true;
-      if (fresh.has_slot) key.successor = fresh.term;
-    }
+    for (uint32_t i = 0; i < kKeysPerTag; ++i) keys_[fresh.tag * kKeysPerTag + i].disturbed = true;
+    if (fresh.has_slot) tags_[fresh.tag].replaced = tags_[fresh.tag].serving;
   }
 
   void operator()(const Handover& handover) {
@@ -115,12 +112,12 @@ class Judgement {
     // These two say what has happened since the last answer.
     bool moved = false;      // to another shard
     bool disturbed = false;  // a term has begun
-    uint32_t successor = 0;  // a term that began with the slot, and has not answered for the key
   };
   struct TagState {
     // The latest answer of each term since the last handover; the newest comes last.
     std::vector<const Access*> servers;
-    uint32_t serving = 0;  // the term that has answered last
+    uint32_t serving = 0;   // the term that has answered last
+    uint32_t replaced = 0;  // the one that had when the latest term with the slot began
     bool broken = false;
   };
   // Whether a key has shown the effect of an unanswered command.
@@ -161,9 +158,7 @@ class Judgement {
   void NoteAnswer(const Access& access) {
     KeyState& key = keys_[access.key];
     // A primary may answer for a while after its successor was elected.
-    key.disturbed =
-        !key.answered.empty() && key.last().term == access.term && key.successor > access.term;
-    if (!key.disturbed) key.successor = 0;
+    key.disturbed = access.term == tags_[TagOf(access.key)].replaced;
     key.moved = false;
     key.answered.push_back(&access);
     key.possible = {{access.after}};

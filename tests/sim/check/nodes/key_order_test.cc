@@ -71,6 +71,19 @@ TEST_F(KeyOrderTest, AFailoverMayLoseWritesOnce) {
   EXPECT_EQ(Violations(), 1U);
 }
 
+TEST_F(KeyOrderTest, AMigrationLacksOnlyWhatAReplacedPrimaryHasWritten) {
+  Write(1, "", "a");
+  order_.Add(NewTerm{0, 3, true});
+  Write(3, "a", "b");
+  Write(1, "a", "c");
+  order_.Add(Handover{0});
+  Write(2, "b", "d");
+  EXPECT_EQ(Violations(), 0U);
+  order_.Add(Handover{0});
+  Write(3, "b", "e");
+  EXPECT_EQ(Violations(), 1U);
+}
+
 TEST_F(KeyOrderTest, AMigrationLosesNothingUnlessItBreaks) {
   Write(1, "", "a");
   order_.Add(Handover{0});
