@@ -14,7 +14,6 @@ import os
 import pathlib
 import re
 import resource
-import shutil
 import signal
 import sys
 import unittest

@@ -49,7 +49,8 @@ class Standalone(case.Case):
         self.assertRaisesRegex(AssertionError, f"(?s)ended with 5.*{finding}", server.start, **options)
         self.assertEqual(data_files(server), before)
         self.run_program("bash", "-euc", re.findall("run `(.*)`", server.log())[-1])
-        self.assertLessEqual(set(before.values()), {path.read_bytes() for path in pathlib.Path(server.directory).rglob("*") if path.is_file()})
+        after = {path.read_bytes() for path in pathlib.Path(server.directory).rglob("*") if path.is_file()}
+        self.assertLessEqual(set(before.values()), after)
         server.start()
         return sorted(server("KEYS", "*"))
 
