@@ -475,21 +475,18 @@ class Restarts(Case):
             member.start()
         self.assert_recovers()
 
-    def test_a_damaged_sync_conf_stops_the_start_until_it_is_removed(self):
-        primary, replica = self.pair(appendonly="yes")
-        primary("SET", "b", "new")
-        primary.kill()
-        path = pathlib.Path(primary.directory, "sync.conf")
-        whole = path.read_bytes()
-        for damaged in (whole[:len(whole) // 2], whole[:whole.rindex(b"\n", 0, -1) + 1], b"", b"\xff" * 100):
+    def test_a_damaged_sync_conf_is_set_aside(self):
+        members = self.pair(appendonly="yes")
+        members[0]("SET", "b", "new")
+        for number, damage in enumerate((lambda whole: whole[:len(whole) // 2], lambda _: b"", lambda _: b"\xff" * 100)):
+            member = members[number % 2]
+            member.kill()
+            path = pathlib.Path(member.directory, "sync.conf")
+            damaged = damage(path.read_bytes())
             path.write_bytes(damaged)
-            pathlib.Path(primary.directory, "log").unlink()
-            with self.subTest(damaged), self.assertRaisesRegex(AssertionError, r"(?s)ended with.*sync\.conf"):
-                primary.start()
-            primary.kill()
-        path.unlink()
-        primary.start()
-        self.assert_recovers()
+            member.start()
+            self.assert_recovers()
+            self.assertIn(damaged, [kept.read_bytes() for kept in path.parent.glob("sync.conf.corrupt-*")])
 
 
 if __name__ == "__main__":

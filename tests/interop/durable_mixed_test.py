@@ -12,7 +12,7 @@ import time
 import case
 from durable import cluster, fixture
 from durable.fixture import until_missing, until_served, until_sync
-from servers import Reply, info, until, until_agree
+from servers import Reply, edit_state_file, info, until, until_agree
 
 # With this delay for each key, a save lasts until the server restarts.
 STALLED_US = 1_000_000_000
@@ -128,8 +128,7 @@ class MemberWithoutTheMode(fixture.PatientCase):
         self.reset_and_give_slot()
         self.primary("CONFIG", "SET", "min-sync-replicas", 1)
         self.replica.stop()
-        conf = pathlib.Path(self.replica.directory, "nodes.conf")
-        conf.write_text(re.sub(r"(myself,slave\S*) \w+", rf"\1 {self.foreign.id}", conf.read_text()))
+        edit_state_file(self.replica, "nodes.conf", r"(myself,slave\S*) \w+", rf"\1 {self.foreign.id}")
         self.replica.start()
         until_missing(self.replica, "under the same shard ID")
         with self.assertRaisesRegex(Reply, "lacks its primary's data"):
@@ -184,8 +183,7 @@ class DuplicateShardId(fixture.Case):
         for server in self.fleet.servers:
             server.stop()
         for server in self.fleet.servers:
-            conf = pathlib.Path(server.directory, "nodes.conf")
-            conf.write_text(conf.read_text().replace(replaced, kept))
+            edit_state_file(server, "nodes.conf", replaced, kept)
 
     def assert_both_serve(self):
         for shard, key, value in self.values:

@@ -14,7 +14,7 @@ from durable import cluster, fixture
 from durable.cluster import sync_info
 from durable.fixture import until_missing, until_served, until_sync
 from durable.history import OK
-from servers import Client, Reply, info, owners, until, until_agree
+from servers import Client, Reply, edit_state_file, info, owners, until, until_agree
 
 
 class Operations(fixture.Case):
@@ -39,8 +39,7 @@ class Operations(fixture.Case):
         for server in self.fleet.servers:
             server.stop()
         for server in self.fleet.servers:
-            conf = pathlib.Path(server.directory, "nodes.conf")
-            conf.write_text(conf.read_text().replace(replaced, kept))
+            edit_state_file(server, "nodes.conf", replaced, kept)
             server.start()
         self.assertRaisesRegex(Reply, "Another primary with slots", first, "CLUSTER", "SYNC", "ENABLE")
         self.assertEqual(sync_info(first)["enabled"], "0")

@@ -19,7 +19,7 @@ from durable import cluster, fixture
 from durable.cluster import cut_append_only_file, sync_info
 from durable.fixture import full_syncs, until_missing, until_served, until_sync
 from durable.history import OK
-from servers import PATIENCE_MS, Client, Reply, free_ports, info, until, until_agree
+from servers import PATIENCE_MS, Client, Reply, edit_state_file, free_ports, info, until, until_agree
 
 ACCEPT_LOSS = ("CLUSTER", "FAILOVER", "ACCEPT-LOSS")
 # With this delay for each key, saving or loading lasts until the test lifts it.
@@ -32,8 +32,7 @@ def cut_power(*members):
         member.pause()
     for member in members:
         member.kill()
-        path = pathlib.Path(member.directory, "sync.conf")
-        path.write_text(re.sub(r"boot=\S+", "boot=earlier", path.read_text(encoding="ascii")), encoding="ascii")
+        edit_state_file(member, "sync.conf", r"boot=\S+", "boot=earlier")
 
 
 def lose_files(member, *patterns):
@@ -101,7 +100,7 @@ class AcceptLoss(fixture.PatientCase):
         cut_power(deposed)
         successor.kill()
         self.spares[0].resume()
-        successor.start(sync_replica_timeout=200)
+        successor.start(sync_replica_timeout=200, sync_restart_alone="yes")
         with contextlib.suppress(Reply):  # It may have taken over by itself.
             successor("CLUSTER", "FAILOVER", "TAKEOVER")
         until_served(successor, "SET", "key", "new")

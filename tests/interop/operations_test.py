@@ -14,7 +14,7 @@ import time
 
 import bus_peer
 import case
-from servers import PATIENCE, PATIENCE_MS, Client, Reply, set_node_timeout, until, until_ok
+from servers import PATIENCE, PATIENCE_MS, Client, Reply, edit_state_file, set_node_timeout, until, until_ok
 
 MEGABYTE = "x" * (1 << 20)
 LIBRARY = "#!lua name=one\nredis.register_function('one', function() return 1 end)"
@@ -658,7 +658,7 @@ class Files(Operations):
         server = self.fleet.ours()
         server.stop()
         path = pathlib.Path(server.directory, "nodes.conf")
-        path.write_text(re.sub(r",shard-id=\w+|vars checksum .*\n", "", path.read_text()))
+        edit_state_file(server, "nodes.conf", r",shard-id=\w+", "")
         server.start()
         self.assertIn(server("CLUSTER", "MYSHARDID"), path.read_text())
 

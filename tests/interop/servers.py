@@ -292,6 +292,12 @@ class Server:
         return dict(line.split(":", 1) for line in self("CLUSTER", "INFO").split("\r\n") if ":" in line)
 
 
+def edit_state_file(server, name, pattern, replacement):
+    """Edits nodes.conf or sync.conf as the manual says: without the first line, which has the checksum."""
+    path = pathlib.Path(server.directory, name)
+    path.write_text(re.sub(pattern, replacement, re.sub(r"\A(vars )?checksum.*\n", "", path.read_text())))
+
+
 def info(client):
     """The fields of INFO."""
     return dict(line.split(":", 1) for line in client("INFO").split("\r\n") if ":" in line)
