@@ -24,6 +24,12 @@ matrix:
       add_to_timeline: [{at: 7900ms, action: command, target: {shard: 0}, command: BGREWRITEAOF}]
     second_restart:
       add_to_timeline: [{at: 12s, action: restart, target: {node: "${damaged}"}}]
+    migration:
+      add_to_timeline: [{at: 3s, action: migrate-slots, mode: atomic, target: {node: 0}, to: {node: 1}, slots: 0-2000}]
+    mode_changed:
+      add_to_timeline:
+        - {at: 3s, action: command, target: {node: 0}, command: CLUSTER SYNC DISABLE}
+        - {at: 5s, action: command, target: {node: 0}, command: CLUSTER SYNC ENABLE}
   stop:
     one_by_one: {}
     shard_crash:
@@ -103,6 +109,13 @@ matrix:
       add_to_timeline:
         - {at: [9s, 9300ms], action: restart, target: {node: 0}}
         - {at: [33s, 34s], action: restart, target: {node: 3}}
+    3_moved:  # and node 4 answers at its address
+      duration: 33s
+      add_to_timeline:
+        - {at: 9s, action: restart, target: {node: 3}, address: new}
+        - {at: 9001ms, for: 7s, fault: partition, target: {node: 3}}
+        - {at: 9100ms, action: restart, target: {node: 4}, address: reused}
+        - {at: [9200ms, 9500ms], action: restart, target: {node: 0}}
 cluster: {shards: 3, replicas_per_shard: 1, config: {cluster-node-timeout: 2s}}
 workload:
   {clients: 1, rate: 12, keys: 30, reads: 0%, timeout: 500ms, refresh_every: 2s, persistence: aof-always, server: {sync-replication: "yes"}}

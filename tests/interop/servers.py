@@ -292,8 +292,8 @@ class Server:
         return dict(line.split(":", 1) for line in self("CLUSTER", "INFO").split("\r\n") if ":" in line)
 
 
-def edit_state_file(server, name, pattern, replacement):
-    """Edits nodes.conf or sync.conf as the manual says: without the first line, which has the checksum."""
+def edit_state_file(server, name, pattern="", replacement=""):
+    """Edits a file such as nodes.conf as the manual says: without the first line, which has the checksum."""
     path = pathlib.Path(server.directory, name)
     path.write_text(re.sub(pattern, replacement, re.sub(r"\A(vars )?checksum.*\n", "", path.read_text())))
 

@@ -148,6 +148,13 @@ def reword(path):
     if path.stem in ("dual-channel-replication", "full-sync-time"):
         # These tests count on a full sync after a promotion, where a replica of ours goes back to its primary's stream if it can.
         text = re.sub(rb"(\$replica\d?) replicaof no one", rb"\g<0>; \1 debug change-repl-id", text)
+    if path.stem == "aofmanifest":
+        # A manifest of ours begins with a comment, which has its checksum.
+        text = text.replace(b"lappend lines $line", b'if {![string match "#*" $line]} {lappend lines $line}')
+    if path.stem == "aof":
+        # These tests replace the first incremental file and keep the manifest, but ours goes on in a new file after foreign commands.
+        manifest = b'create_aof_manifest $aof_dirpath $aof_manifest_file {append_to_manifest "file [file tail $aof_file] seq 1 type i\\n"}'
+        text = text.replace(b"create_aof $aof_dirpath $aof_file {", manifest + b"; create_aof $aof_dirpath $aof_file {")
     path.write_bytes(text)
 
 
@@ -157,6 +164,7 @@ def run_unit(options, unit, listed, log):
         tree = pathlib.Path(directory)
         shutil.copytree(options.source / "tests", tree / "tests")
         reword(tree / f"tests/{unit}.tcl")
+        reword(tree / "tests/support/aofmanifest.tcl")
         (tree / "src").mkdir()
         launcher = tree / "src/valkey-server"
         launcher.write_text(LAUNCHER.format(server=options.server.resolve()), encoding="utf-8")

@@ -103,6 +103,10 @@ class Upgrade:
             else:
                 self.assertEqual(node.stop(), 0)
         for node in nodes:
+            if self.sync and (self.releases[node], release) == (NEW, OLD):
+                # The changelog's step for going back.
+                for name in ("sync.conf", "nodes.conf.mode"):
+                    servers.edit_state_file(node, name)
             self.releases[node] = release or self.releases[node]
             self.install(self.releases[node])
             node.start()

@@ -14,8 +14,8 @@ if(TARGET gossamer-sim)
     DIRECTORY "${PROJECT_SOURCE_DIR}" LABELS scenario large TIMEOUT 600)
   # The number of parts is prime, so that each part has every label of every axis.
   gossamer_add_ctest(restart_table_sample
-    COMMAND "${Python3_EXECUTABLE}" "${CMAKE_CURRENT_SOURCE_DIR}/restart_table.py" $<TARGET_FILE:gossamer-sim> --shard 11
-    DIRECTORY "${PROJECT_SOURCE_DIR}" LABELS scenario large TIMEOUT 180)
+    COMMAND "${Python3_EXECUTABLE}" "${CMAKE_CURRENT_SOURCE_DIR}/restart_table.py" $<TARGET_FILE:gossamer-sim> --shard 17
+    DIRECTORY "${PROJECT_SOURCE_DIR}" LABELS scenario large TIMEOUT 600)
   set_tests_properties(padded_findings_test restart_table_sample PROPERTIES PROCESSORS 2)
   gossamer_add_ctest(scenario_history_test
     COMMAND "${Python3_EXECUTABLE}" "${CMAKE_CURRENT_SOURCE_DIR}/history_test.py" $<TARGET_FILE:gossamer-sim>

@@ -151,19 +151,19 @@ void Diverge(Shard* shard, const std::vector<std::vector<std::string>>& commands
   shard->Write(more_keys, 3);
 }
 
-const std::vector<std::string> kLostWrite = {"SET", NodeRig::Key("lost"), "x"};
+std::vector<std::string> LostWrite() { return {"SET", NodeRig::Key("lost"), "x"}; }
 
 TEST(DiscardGateTest, OnlyTheLostWritesAreSavedHoweverMuchTheSuccessorHasWritten) {
   for (const int keys : {1, 1000}) {
     Shard shard;
     shard.Set("appendonly", "yes");
-    Diverge(&shard, {kLostWrite, kLostWrite}, keys);
+    Diverge(&shard, {LostWrite(), LostWrite()}, keys);
     shard.Start({0});
     shard.Expect(3, 1 + keys);
     ExpectBackups(&shard, 0, 0);
     ExpectLostWrites(
         &shard, 0,
-        WireCommand({"SELECT", "0"}) + WireCommand(kLostWrite) + WireCommand(kLostWrite));
+        WireCommand({"SELECT", "0"}) + WireCommand(LostWrite()) + WireCommand(LostWrite()));
     shard.Run();
   }
 }
@@ -171,7 +171,7 @@ TEST(DiscardGateTest, OnlyTheLostWritesAreSavedHoweverMuchTheSuccessorHasWritten
 TEST(DiscardGateTest, WithoutABacklogTheDataSetIsSaved) {
   Shard shard;
   shard.Set("save", "3600 1000000");
-  Diverge(&shard, {kLostWrite}, 1000);
+  Diverge(&shard, {LostWrite()}, 1000);
   shard.Start({0});
   shard.Expect(3, 1001);
   ExpectBackups(&shard, 0, 1);
@@ -183,7 +183,7 @@ TEST(DiscardGateTest, TheSuccessorRemembersTheForkThroughRestarts) {
     Shard shard;
     shard.Set("appendonly", "yes");
     shard.rig.scenario.config["cluster-data-check-timeout"] = "1000";
-    Diverge(&shard, {kLostWrite}, 1);
+    Diverge(&shard, {LostWrite()}, 1);
     for (int i = 0; i < 2; ++i) {
       if (rewrites) shard.Call(3, {"BGREWRITEAOF"});
       shard.Start({3});
@@ -193,7 +193,7 @@ TEST(DiscardGateTest, TheSuccessorRemembersTheForkThroughRestarts) {
     shard.Start({0});
     shard.Expect(3, 4);
     ExpectBackups(&shard, 0, 0);
-    ExpectLostWrites(&shard, 0, WireCommand({"SELECT", "0"}) + WireCommand(kLostWrite));
+    ExpectLostWrites(&shard, 0, WireCommand({"SELECT", "0"}) + WireCommand(LostWrite()));
     shard.Run();
   }
 }
