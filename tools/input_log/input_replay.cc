@@ -308,7 +308,7 @@ absl::StatusOr<ReplayedNode> ReplayBoth(const proto::InputLogHeader& first, std:
                                         const Audience& audience) {
   ReplayedNode out;
   Replay replay(first, audience);
-  if (const absl::Status started = replay.Start(first, &out); !started.ok()) return started;
+  if (absl::Status started = replay.Start(first, &out); !started.ok()) return started;
   TakeInputs(inputs, &replay, &out);
   if (second != nullptr) {
     replay.Compare(*second, &out);
