@@ -111,6 +111,12 @@ LOG_WORDS = {
     "*integrity check failed*": "*RESTORE rejected a corrupt value*",
     ".aof .*No such file": ".aof: No such file",
 }
+# Our manifests and append-only files have their checksums in comments, which the suite's readers do not expect.
+SKIPPING_COMMENTS = {
+    "aofmanifest.tcl": (b"lappend lines $line", b'if {![string match "#*" $line]} {lappend lines $line}'),
+    "util.tcl": (b'if {[gets $fp count] == -1} return ""',
+                 b'while {[gets $fp count] != -1 && [string match "#*" $count]} {}; if {$count eq ""} return ""'),
+}
 # Stands in the place of valkey-server, under whose name the server has Valkey's defaults. The suite waits for the line.
 LAUNCHER = """#!/bin/bash
 [[ ! -f "$1" ]] || sed -i '/^pidfile/d' "$1"
@@ -148,9 +154,6 @@ def reword(path):
     if path.stem in ("dual-channel-replication", "full-sync-time"):
         # These tests count on a full sync after a promotion, where a replica of ours goes back to its primary's stream if it can.
         text = re.sub(rb"(\$replica\d?) replicaof no one", rb"\g<0>; \1 debug change-repl-id", text)
-    if path.stem == "aofmanifest":
-        # A manifest of ours begins with a comment, which has its checksum.
-        text = text.replace(b"lappend lines $line", b'if {![string match "#*" $line]} {lappend lines $line}')
     if path.stem == "aof":
         # These tests replace the first incremental file and keep the manifest, but ours goes on in a new file after foreign commands.
         manifest = b'create_aof_manifest $aof_dirpath $aof_manifest_file {append_to_manifest "file [file tail $aof_file] seq 1 type i\\n"}'
@@ -164,7 +167,9 @@ def run_unit(options, unit, listed, log):
         tree = pathlib.Path(directory)
         shutil.copytree(options.source / "tests", tree / "tests")
         reword(tree / f"tests/{unit}.tcl")
-        reword(tree / "tests/support/aofmanifest.tcl")
+        for name, (theirs, ours) in SKIPPING_COMMENTS.items():
+            path = tree / "tests/support" / name
+            path.write_bytes(path.read_bytes().replace(theirs, ours))
         (tree / "src").mkdir()
         launcher = tree / "src/valkey-server"
         launcher.write_text(LAUNCHER.format(server=options.server.resolve()), encoding="utf-8")
