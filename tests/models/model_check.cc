@@ -80,7 +80,8 @@ bool ParseBound(std::string_view argument, ShardBounds& bounds) {
                                                       {"store-on-grant", &bounds.store_on_grant},
                                                       {"disable", &bounds.disable},
                                                       {"compares", &bounds.compares},
-                                                      {"damage", &bounds.damage}};
+                                                      {"damage", &bounds.damage},
+                                                      {"alters", &bounds.alters}};
   return ParseNumber(argument, numbers, switches);
 }
 

@@ -30,6 +30,7 @@ REMOVALS = [
     ("shard terms=2 records=2 compares=1 damage=1", STALE_READ, "second-answer best-log catch-up"),
     ("shard terms=2 records=3 compares=1 damage=1", STALE_READ, "ask-dropped"),
     (f"shard terms=2 records=2 compares=1 damage=1 restarts=0 {THREE}", STALE_READ, "final-answer"),
+    ("shard terms=2 records=2 compares=1 alters=1", "wrong value", "same-history"),
     ("shard terms=3 records=3 compares=1 writes=3", "write lost", "log-term"),
     ("migration", "two owners", "commit-release no-timeout"),
     ("migration", "keys lost", "commit-answer keep-keys"),
@@ -136,7 +137,7 @@ class FullBounds(Case):
     def test_safe_with_one_damaged_member(self):
         for bounds in ("records=3 writes=2 damage=1", "records=3 writes=2 wipes=1", "records=4 writes=3", "records=4 damage=1 lease=1",
                        f"{THREE} terms=2 records=3 damage=1", f"{THREE} terms=2 records=3 outside=1 damage=1",
-                       f"{THREE} records=3 restarts=0 damage=1"):
+                       f"{THREE} records=3 restarts=0 damage=1", "records=4 writes=2 alters=1", f"{THREE} terms=2 records=3 alters=1"):
             self.assert_safe(f"shard compares=1 {bounds}", "0 acknowledges", "1 acknowledges")
 
     def test_leases_allow_one_writer(self):

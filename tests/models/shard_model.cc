@@ -50,8 +50,9 @@ constexpr auto kShardSafeguardNames = std::to_array<std::string_view>({
     "log-term",
     "catch-up",
     "ask-dropped",
+    "same-history",
 });
-static_assert(kShardSafeguardNames.size() == static_cast<size_t>(kAskDropped));
+static_assert(kShardSafeguardNames.size() == static_cast<size_t>(kSameHistory));
 
 // The steps that are possible in one state. Each function makes its successor `t` from `s_`.
 class ShardSteps {
@@ -69,6 +70,7 @@ class ShardSteps {
       }
       Restart(node);
       if (bounds_.compares) Restore(node);
+      if (bounds_.alters) Alter(node);
       EndTimer(node);
       Stand(node);
       if (s_.member[node].role == Role::kCandidate) Campaign(node);
@@ -222,6 +224,21 @@ class ShardSteps {
     if (wipes) visit_(t, {"$0 restarts from the backup without proof of its data", node});
   }
 
+  void Alter(int node) const {
+    if (s_.damaged || s_.wipes != 0 || !Has(s_.told & s_.member[node].log, 0)) return;
+    if (std::ranges::contains(s_.records, Bit(CopyOf(s_, node)), &Record::in_sync)) return;
+    ShardState t = s_;
+    StepDown(t, node);
+    t.damaged = t.member[node].restarted = t.member[node].altered = true;
+    visit_(t, {"$0 restarts with an altered write", node});
+  }
+
+  // Checksums can be compared only at a position that both logs have.
+  bool Contradict(const Member& one, const Member& other) const {
+    return Keeps(kSameHistory) && one.altered != other.altered && Has(one.log & other.log, 0) &&
+           (IsPrefix(one.log, other.log) || IsPrefix(other.log, one.log));
+  }
+
   // A primary counts a promise from when it sent the round, so the promise ends before the timer.
   void EndTimer(int node) const {
     if (!s_.member[node].timer_runs || OwesPromise(node)) return;
@@ -285,6 +302,13 @@ class ShardSteps {
       const Member& other = s_.member[node];
       ShardState t = s_;
       Member& m = t.member[candidate];
+      if (Contradict(m, other)) {
+        StepDown(t, candidate);
+        m.incarnation = 1;
+        m.log_term = 0;
+        if (!other.restarted) visit_(t, {"$0 differs from $1, and ends its copy", candidate, node});
+        continue;
+      }
       const Record& record = RecordOf(s_, candidate);
       const bool is_final = record.primary == node || record.primary == candidate ||
                             s_.term[node] > record.term || !Has(record.in_sync, CopyOf(s_, node));
@@ -294,6 +318,7 @@ class ShardSteps {
       if (position(other) > position(m) && Keeps(kBestLog)) {
         m.log = other.log;
         m.log_term = other.log_term;
+        m.altered = other.altered;
       }
       visit_(t, {"$0 compares its log with that of $1, and takes the better", candidate, node});
     }
@@ -319,7 +344,7 @@ class ShardSteps {
       m.commit = m.log;
       m.restarted = m.heard = false;
       if (bounds_.compares) m.log_term = s_.term[winner];
-      visit_(t, {"$0 wins and proposes the set $1", winner, set});
+      visit_(t, {"$0 wins and proposes the set $1", winner, set, m.altered ? "wrong value" : ""});
     }
   }
 
@@ -429,7 +454,7 @@ class ShardSteps {
     t.member[replica].link = Byte(primary + 1);
     t.member[replica].log = m.log;
     t.member[replica].log_term = m.log_term;
-    t.member[replica].restarted = false;
+    t.member[replica].restarted = t.member[replica].altered = false;
     m.acknowledged[CopyOf(s_, replica)] = m.log;
     m.attached |= Bit(CopyOf(s_, replica));
     visit_(t, {"$0 syncs from $1", replica, primary});
@@ -439,7 +464,7 @@ class ShardSteps {
   void Continue(int primary, int replica) const {
     const Member& m = s_.member[primary];
     if (s_.term[replica] != s_.term[primary] || RecordOf(s_, replica).term != s_.term[primary] ||
-        !IsPrefix(s_.member[replica].log, m.log))
+        !IsPrefix(s_.member[replica].log, m.log) || Contradict(s_.member[replica], m))
       return;
     ShardState t = s_;
     StepDown(t, replica);
@@ -447,7 +472,8 @@ class ShardSteps {
     const bool complete = IsInSet(replica) && !s_.member[replica].restarted;
     if (!complete && Keeps(kCatchUp)) t.member[replica].goal = m.log;
     Acknowledge(t, primary, replica);
-    visit_(t, {"$0 continues its log from $1", replica, primary});
+    visit_(t, {"$0 continues its log from $1", replica, primary,
+               s_.member[replica].altered ? "wrong value" : ""});
   }
 
   void Acknowledge(ShardState& t, int primary, int replica) const {
@@ -558,7 +584,8 @@ std::optional<Safeguard> ShardSafeguardNamed(std::string_view name) {
 bool ShardBounds::Valid() const {
   return std::min({witnesses, spares, outside, writes, wipes}) >= 0 && outside < members &&
          members <= kMaxMembers && nodes() <= kMaxNodes && terms >= 1 && terms <= UINT8_MAX &&
-         records >= 1 && records <= kMaxRecords && writes <= kMaxWrites && (compares || !damage);
+         records >= 1 && records <= kMaxRecords && writes <= kMaxWrites &&
+         (compares || !(damage || alters));
 }
 
 ShardState ShardModel::Initial() const {

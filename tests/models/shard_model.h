@@ -55,6 +55,7 @@ enum class Safeguard : uint8_t {
   kLogTerm,
   kCatchUp,
   kAskDropped,
+  kSameHistory,
 };
 
 // The safeguard with a name such as "in-set", if there is one.
@@ -80,6 +81,7 @@ struct ShardBounds {
   bool disable = false;         // The operator turns the mode off.
   bool compares = false;        // A restarted member compares its log with those of the others.
   bool damage = false;          // With `compares`: one member restarts with earlier files, unaware.
+  bool alters = false;          // With `compares`: one restarts with another first write, unaware.
   Safeguard without = Safeguard::kNone;
 
   int nodes() const { return members + witnesses + spares; }
@@ -113,6 +115,7 @@ struct Member {
   Log log = 0;
   uint8_t log_term = 0;     // With `compares`: the last term in which it has caught up.
   bool restarted = false;   // With `compares`: it has neither led nor caught up since its start.
+  bool altered = false;     // Its first write is not the one that ran. Only a checksum shows that.
   bool timer_runs = false;  // With fixed_wait: it answered a round less than a lease ago.
 
   Role role = Role::kFollower;

@@ -37,6 +37,7 @@ inline void StepDown(ShardState& s, int node) {
        .log = m.log,
        .log_term = m.log_term,
        .restarted = m.restarted,
+       .altered = m.altered,
        .timer_runs = m.timer_runs};
   for (Member& other : s.member) {
     if (other.link == node + 1) other.link = 0;
