@@ -28,6 +28,15 @@ constexpr uint64_t TimesPowerOfX(uint64_t crc, size_t power) {
   return crc;
 }
 
+constexpr uint64_t kOne = uint64_t{1} << 63;
+
+constexpr uint64_t Product(uint64_t one, uint64_t other) {
+  uint64_t product = 0;
+  for (; one != 0; one <<= 1, other = TimesPowerOfX(other, 1))
+    product ^= (one & kOne) != 0 ? other : 0;
+  return product;
+}
+
 // The first table takes one byte; each further one takes a byte that so many others follow.
 constexpr Table MakeTable() {
   Table table{};
@@ -80,7 +89,6 @@ constexpr size_t kLanesBytes = kLanes * sizeof(__m128i);
 template <size_t kBytes>
 [[gnu::target("pclmul")]] __m128i Folded(__m128i block) {
   // With reflected bits, the multiplication itself adds a factor of x.
-  constexpr uint64_t kOne = uint64_t{1} << 63;
   constexpr auto kFirst = static_cast<int64_t>(TimesPowerOfX(kOne, 8 * kBytes + 63));
   constexpr auto kSecond = static_cast<int64_t>(TimesPowerOfX(kOne, 8 * kBytes - 1));
   const __m128i factors = _mm_set_epi64x(kSecond, kFirst);
@@ -118,6 +126,18 @@ uint64_t Crc64(uint64_t crc, std::string_view bytes) {
     return CrcByFolding(crc, bytes);
 #endif
   return CrcByTable(crc, bytes);
+}
+
+// Each byte has multiplied the earlier CRC by the eighth power of x.
+uint64_t Crc64Before(uint64_t crc, uint64_t crc_of_bytes, uint64_t size) {
+  constexpr uint64_t kInverseOfX = ((kOne ^ kPolynomial) << 1) | 1;
+  static_assert(TimesPowerOfX(kInverseOfX, 1) == kOne);
+  crc ^= crc_of_bytes;
+  for (uint64_t bits = size * 8, factor = kInverseOfX; bits != 0; bits >>= 1) {
+    if ((bits & 1) != 0) crc = Product(crc, factor);
+    factor = Product(factor, factor);
+  }
+  return crc;
 }
 
 }  // namespace gossamer

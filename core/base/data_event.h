@@ -143,6 +143,8 @@ enum class DataEventType : uint8_t {
   kOldBackupRemoved,
   kAofOutdated,
   kDamagedFilesSetAside,
+  kHistoryDiffers,
+  kReplicaAwaited,
 };
 
 struct DataEvent {

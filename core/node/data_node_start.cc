@@ -118,6 +118,7 @@ void DataNode::ContinueLog(const std::optional<ShutdownMarker>& marker) {
       ContinueOffset(*position, id, &data_);
     }
   }
+  data_.log.AdoptHistory(snapshot != nullptr ? snapshot->history() : loader_->whole_history());
   Lineage lineage = loader_->lineage();
   lineage.insert(lineage.end(), data_.log.lineage().begin(), data_.log.lineage().end());
   data_.log.SetLineage(lineage);

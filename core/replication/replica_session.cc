@@ -67,6 +67,8 @@ std::vector<std::vector<std::string>> ReplconfArguments(const ReplicaSession::Op
   for (const std::string& id : options.left_ids) {
     requests.push_back({"capa", std::string(kLeftIdPrefix) + id});
   }
+  if (options.history)
+    requests.push_back({"capa", std::string(kHistoryPrefix) + HistoryText(*options.history)});
   if (options.has_followed) requests.push_back({"capa", std::string(kHasFollowed)});
   if (options.wants_lineage) requests.push_back({"capa", std::string(kWantsLineage)});
   if (!options.node_id.empty()) requests.push_back({"SET-CLUSTER-NODE-ID", options.node_id});
@@ -89,11 +91,12 @@ bool ReplicaSession::receiving_payload() const {
          stage_ == Stage::kPayloadMarked || stage_ == Stage::kPayloadReceived;
 }
 
-std::string AckOf(const ReplicationSink& sink) {
-  const std::string offset = std::to_string(sink.offset());
-  const std::optional<int64_t> synced = sink.synced();
-  if (!synced) return Request({"REPLCONF", "ACK", offset});
-  return Request({"REPLCONF", "ACK", offset, "FACK", std::to_string(*synced)});
+std::string AckOf(const ReplicationSink& sink, const std::optional<HistoryChecksum>& history) {
+  std::vector<std::string> words = {"REPLCONF", "ACK", std::to_string(sink.offset())};
+  if (const std::optional<int64_t> synced = sink.synced())
+    words.insert(words.end(), {"FACK", std::to_string(*synced)});
+  if (history) words.insert(words.end(), {std::string(kHistoryOption), HistoryText(*history)});
+  return Request(words);
 }
 
 std::string ReplicaSession::Ack() const {
@@ -284,8 +287,10 @@ absl::Status ReplicaSession::OnSyncReply(const std::string& line) {
           "the primary accepted a partial sync that was not requested");
     }
     if (line.size() > 10) {
-      const std::string_view id = std::string_view{line}.substr(10);
-      if (!IsId(id)) {
+      const std::string_view id = std::string_view{line}.substr(10, kIdLength);
+      const std::string_view rest = std::string_view{line}.substr(10 + id.size());
+      if (rest.starts_with(' ')) history_ = ParseHistory(rest.substr(1));
+      if (!IsId(id) || (!rest.empty() && (!history_ || history_->end != position_.offset))) {
         return absl::InvalidArgumentError("unexpected reply to PSYNC: " + line);
       }
       position_.id = std::string(id);

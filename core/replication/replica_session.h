@@ -17,6 +17,7 @@
 #include <vector>
 
 #include "absl/status/status.h"
+#include "core/replication/history_checksum.h"
 #include "core/resp/request_parser.h"
 
 namespace gossamer {
@@ -47,6 +48,14 @@ inline constexpr std::string_view kWantsLineage = "lineage";
 inline constexpr std::string_view kLineageReply = "LINEAGE ";
 inline constexpr std::string_view kNewerDataError =
     "NEWERDATA This primary restarted without writes that the replica has";
+
+// Followed by the HistoryChecksum at the offset of PSYNC. The primary refuses with
+// kOtherHistoryError, or adds its own to the reply CONTINUE.
+inline constexpr std::string_view kHistoryPrefix = "history:";
+inline constexpr std::string_view kOtherHistoryError =
+    "DIVERGED The checksum of this replica's history differs from the primary's";
+// The last option of REPLCONF ACK, followed by the replica's HistoryChecksum.
+inline constexpr std::string_view kHistoryOption = "history";
 
 // The REPLCONF option by which a replica names its shard, term and copy. SOURCE:
 // core/sync/README.md, "Replication".
@@ -81,7 +90,7 @@ class ReplicationSink {
 };
 
 // REPLCONF ACK with what the sink has.
-std::string AckOf(const ReplicationSink& sink);
+std::string AckOf(const ReplicationSink& sink, const std::optional<HistoryChecksum>& history = {});
 
 class ReplicaSession {
  public:
@@ -99,8 +108,9 @@ class ReplicaSession {
     std::string announced_host = {};   // empty: the primary takes that of the connection
     // The value of kSyncCopyOption, which the primary has to accept; empty: none.
     std::string sync_copy = {};
-    std::vector<std::string> other_ids = {};  // that name `position` too
-    std::vector<std::string> left_ids = {};   // see kLeftIdPrefix
+    std::vector<std::string> other_ids = {};      // that name `position` too
+    std::vector<std::string> left_ids = {};       // see kLeftIdPrefix
+    std::optional<HistoryChecksum> history = {};  // at `position`
     bool has_followed = false;
     bool wants_lineage = false;
     // The primary may send a snapshot on a second connection: see awaits_offer().
@@ -131,6 +141,8 @@ class ReplicaSession {
   const ReplicationPosition& position() const { return position_; }
   // The answer to kWantsLineage; empty if the primary gave none.
   const std::string& lineage() const { return lineage_; }
+  // The primary's checksum at the start of a partial sync, if it gave one.
+  const std::optional<HistoryChecksum>& history() const { return history_; }
   // The primary shuts down and asked this replica to take over. True once per request.
   bool TakeFailoverRequest() { return std::exchange(failover_requested_, false); }
   // REPLCONF ACK with the position, due once per second while streaming.
@@ -198,6 +210,7 @@ class ReplicaSession {
   bool failover_requested_ = false;
   bool queued_ = false;
   std::string lineage_;
+  std::optional<HistoryChecksum> history_;
   std::optional<SnapshotOffer> offer_;
   std::string rest_;
   uint64_t payload_bytes_ = 0;

@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "core/base/check.h"
+#include "core/base/crc64.h"
 #include "core/replication/stored_position.h"
 
 namespace gossamer {
@@ -30,6 +31,7 @@ void ReplicationLog::Deactivate() {
   blocks_.clear();
   automatic_ends_.clear();
   kept_ = 0;
+  history_ = HistoryChecksum::From(end_);
 }
 
 void ReplicationLog::AppendPlain(std::initializer_list<std::string_view> words) {
@@ -117,6 +119,7 @@ void ReplicationLog::EndTransaction() {
 bool ReplicationLog::ForgetTransaction() {
   if (transactions_ == 0 || (first_.empty() && end_ == transaction_begin_)) return false;
   GOSSAMER_CHECK(transaction_begin_ >= begin() && transaction_begin_ <= end_);
+  history_ = HistoryAt(transaction_begin_);
   first_.clear();
   transaction_open_ = false;
   database_ = kNoDatabase;
@@ -182,10 +185,38 @@ std::string ReplicationLog::Copy(int64_t offset, size_t most_bytes) const {
   return bytes;
 }
 
+HistoryChecksum ReplicationLog::Extended(HistoryChecksum history, int64_t end) const {
+  while (history.end < end)
+    history.Append(From(history.end).substr(0, static_cast<size_t>(end - history.end)));
+  return history;
+}
+
+HistoryChecksum ReplicationLog::HistoryAt(int64_t offset) const {
+  GOSSAMER_CHECK(offset >= begin() && offset <= end_);
+  if (offset >= history_.end) return Extended(history_, offset);
+  if (offset <= history_.begin) return HistoryChecksum::From(offset);
+  const uint64_t later = Extended(HistoryChecksum::From(offset), history_.end).crc;
+  return {history_.begin, offset,
+          Crc64Before(history_.crc, later, static_cast<uint64_t>(history_.end - offset))};
+}
+
+bool ReplicationLog::Contradicts(const HistoryChecksum& other) const {
+  return other.begin == history_.begin && other.end >= begin() && other.end <= end_ &&
+         other != HistoryAt(other.end);
+}
+
+void ReplicationLog::AdoptHistory(const std::optional<HistoryChecksum>& history) {
+  if (history && history->end >= begin() && history->end <= end_) history_ = *history;
+}
+
 void ReplicationLog::Trim(uint64_t backlog_bytes, int64_t needed) {
+  // A CRC is fastest over long pieces that are still in the CPU cache.
+  constexpr int64_t kChecksumBytes = 4096;
+  if (end_ - history_.end >= kChecksumBytes) history_ = HistoryAt(end_);
   while (kept_ > backlog_bytes + kBlockBytes && blocks_.size() > 1 &&
          begin() + static_cast<int64_t>(kBlockBytes) <= needed) {
     GOSSAMER_CHECK(blocks_.front().size() == kBlockBytes);
+    if (std::cmp_less(history_.end - begin(), kBlockBytes)) history_ = HistoryAt(end_);
     blocks_.pop_front();
     kept_ -= kBlockBytes;
     automatic_ends_.erase(automatic_ends_.begin(),
@@ -245,6 +276,7 @@ void ReplicationLog::Adopt(std::string id, int64_t end) {
   blocks_.clear();
   automatic_ends_.clear();
   kept_ = 0;
+  history_ = HistoryChecksum::From(end_);
 }
 
 std::string ReplicationLog::CheckInvariants() const {
@@ -253,6 +285,8 @@ std::string ReplicationLog::CheckInvariants() const {
   if (bytes != kept_) return "the replication log miscounts the bytes of its blocks";
   if (!active_ && kept_ != 0) return "an inactive replication log keeps bytes";
   if (begin() < 0) return "the replication log begins at a negative offset";
+  if (history_.end < begin() || history_.end > end_)
+    return "the checksum of the replication log ends outside of it";
   if (former_id_.empty() != (former_end_ == -1)) {
     return "the replication log has only one of a former ID and its end";
   }

@@ -18,6 +18,8 @@
 #include <string_view>
 #include <vector>
 
+#include "core/replication/history_checksum.h"
+
 namespace gossamer {
 
 // No file or primary may state a larger offset: the log grows from there, and must not overflow.
@@ -112,6 +114,15 @@ class ReplicationLog {
   // reader.
   void Trim(uint64_t backlog_bytes, int64_t needed);
 
+  // Returns the checksum of the stream up to there, in a time that grows with the distance from
+  // end(). REQUIRES: begin() <= offset <= end().
+  HistoryChecksum HistoryAt(int64_t offset) const;
+  int64_t history_begin() const { return history_.begin; }
+  // Says whether the checksum can be compared with this log's, and differs from it.
+  bool Contradicts(const HistoryChecksum& other) const;
+  // Continues that checksum instead of the log's own, if it ends within the backlog.
+  void AdoptHistory(const std::optional<HistoryChecksum>& history);
+
   // Starts a new replication ID; the current one becomes former_id().
   void Fork(std::string id);
   // Switches to another replication ID at offset `end`. The backlog is dropped unless that is the
@@ -131,6 +142,7 @@ class ReplicationLog {
   void AppendWords(std::span<const std::string_view> words);
   void AppendNow(uint32_t database, std::span<const std::string_view> words);
   void AppendFirst();
+  HistoryChecksum Extended(HistoryChecksum history, int64_t end) const;
   // Returns the offset up to which this log equals the stream of `id`, or -1.
   int64_t SharedWith(std::string_view id) const;
   void Remember(const std::string& id, int64_t end);
@@ -154,6 +166,7 @@ class ReplicationLog {
   uint32_t first_database_ = 0;
   std::deque<std::string> blocks_;  // all but the last are full
   size_t kept_ = 0;                 // bytes in them
+  HistoryChecksum history_;         // ends within them; Trim keeps it near end_
   std::vector<Ancestor> lineage_;
   std::deque<int64_t> automatic_ends_;  // ascending
 };

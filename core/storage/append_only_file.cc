@@ -64,6 +64,12 @@ void AppendOnlyFile::GoOnIn(const AofFile& name, std::shared_ptr<Storage::File> 
   data_.aof.added.clear();
   sync_asked_ = position_ - 1;
   preface_.clear();
+  if (data_.keys.shape().by_slot) {
+    const std::string label(kHistoryAnnotation);
+    if (continues_history_) preface_ = label + HistoryText(data_.log.HistoryAt(position_)) + "\r\n";
+    preface_ += label + "\r\n";
+  }
+  stated_history_.reset();
   stated_id_.clear();
   position_due_ = true;
   // The commands of a replica's primary go on for the database of the last one. One's own begin
@@ -179,6 +185,7 @@ void AppendOnlyFile::AddLog() {
   auto& added = data_.aof.added;
   Stamp();
   batch_.Add(std::exchange(preface_, {}));
+  continues_history_ = true;
   // The first position of a file shows whether the one before it was cut.
   if (!due_term_.shard.empty() && stated_id_.empty()) AddPosition();
   // Clients are answered during a slow script, but a batch has only whole transactions.
@@ -187,6 +194,7 @@ void AppendOnlyFile::AddLog() {
   bool has_commands = false;
   while (batch_end_ < log_end) {
     if (!added.empty() && added.front().first == batch_end_) {
+      InterruptHistory();
       batch_.Add(added.front().second);
       added.pop_front();
       position_due_ = true;
@@ -198,6 +206,8 @@ void AppendOnlyFile::AddLog() {
           log.Copy(batch_end_, kGetAck.size()) == kGetAck) {
         AddPosition();
         batch_.AddComment(kGetAckAnnotation, "");
+      } else {
+        InterruptHistory();
       }
       batch_end_ = end;
       left_out.pop_front();
@@ -222,12 +232,28 @@ void AppendOnlyFile::Stamp() {
 }
 
 void AppendOnlyFile::AddPosition() {
-  if (!data_.keys.shape().by_slot || !std::exchange(position_due_, false)) return;
+  if (!data_.keys.shape().by_slot) return;
+  if (stated_history_ != data_.log.history_begin()) AddHistory();
+  if (!std::exchange(position_due_, false)) return;
   StoredPosition position = PositionOf(data_.log);
   position.offset = batch_end_;
   batch_.AddComment(kPositionAnnotation, position.id == stated_id_ ? std::to_string(batch_end_)
                                                                    : PositionText(position));
   stated_id_ = position.id;
+}
+
+void AppendOnlyFile::AddHistory() {
+  const HistoryChecksum history = data_.log.HistoryAt(batch_end_);
+  batch_.AddComment(kHistoryAnnotation, HistoryText(history));
+  stated_history_ = history.begin;
+}
+
+// The first comment lets a replay verify the commands so far.
+void AppendOnlyFile::InterruptHistory() {
+  if (!stated_history_) return;
+  AddHistory();
+  batch_.AddComment(kHistoryAnnotation, "");
+  stated_history_.reset();
 }
 
 void AppendOnlyFile::AddUncommitted() {

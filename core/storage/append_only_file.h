@@ -156,6 +156,9 @@ class AppendOnlyFile {
   void AddTerm();
   // In a cluster, batch_end_ where it does not follow from the bytes since the last position.
   void AddPosition();
+  void AddHistory();
+  // Before bytes that are left out of the stream or added to it.
+  void InterruptHistory();
   // Before commands, how much is uncommitted if that is more than a replay would keep.
   void AddUncommitted();
   // Queues a timestamp annotation if they are enabled and the time has changed.
@@ -203,10 +206,12 @@ class AppendOnlyFile {
   std::string stated_id_;                    // the replication ID that the increment gave last
   std::optional<LogTerm> stated_term_;  // the term that it gave last; nothing: it has to give one
   LogTerm due_term_;                    // the term that holds at batch_end_
-  std::optional<IncrementEnd> after_;   // of the increment before, until it is stated
-  PendingBatch batch_{data_.log};       // an error has held it up, unless it is empty
-  std::optional<uint64_t> crc_;         // of the batches in file_; nothing: they get no header
-  bool has_unchecked_writes_ = false;   // in any of the files
+  std::optional<int64_t> stated_history_;  // HistoryChecksum::begin, while a replay would know it
+  bool continues_history_ = true;          // a replay would end with the log's checksum
+  std::optional<IncrementEnd> after_;      // of the increment before, until it is stated
+  PendingBatch batch_{data_.log};          // an error has held it up, unless it is empty
+  std::optional<uint64_t> crc_;            // of the batches in file_; nothing: they get no header
+  bool has_unchecked_writes_ = false;      // in any of the files
   bool position_due_ = false;
   bool syncing_ = false;  // in the background
   // The disk may lack what was written. Writes are refused until a rewrite has ended.

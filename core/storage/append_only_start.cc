@@ -93,6 +93,8 @@ absl::Status AppendOnlyFile::Begin(const StartLoader* loaded) {
                     "Creating the append-only file from " + dump);
   }
   const std::optional<uint64_t> crc = loaded == nullptr ? std::nullopt : loaded->last_crc();
+  continues_history_ =
+      loaded != nullptr && loaded->history() == data_.log.HistoryAt(data_.log.end());
   if (absl::Status opened = OpenLastIncrement(crc); !opened.ok()) return opened;
   // The last process may have ended during a full sync.
   for (const std::string& path : {SnapshotPath(), SnapshotPath() + ".tmp"}) {

@@ -130,6 +130,7 @@ absl::Status StartLoader::Take(std::string_view bytes) {
     TellOfEmptyKeys();
     position_ = loader_->stored_position();
     ExtendLineage(loader_->lineage());
+    history_ = whole_history_ = loader_->history();
     log_term_ = loader_->log_term();
     stream_database_ = loader_->stream_database();
     data_.migrations.OnLoaded(loader_->imports());
@@ -141,7 +142,7 @@ absl::Status StartLoader::Take(std::string_view bytes) {
     reader_.reset();
     bytes = behind;
   }
-  if (!replay_) replay_.emplace(&data_, &host_);
+  if (!replay_) replay_.emplace(&data_, &host_, history_);
   return replay_->Feed(bytes);
 }
 
@@ -172,13 +173,17 @@ void StartLoader::KeepIntactPart() {
   file_ = nullptr;
   reader_.reset();
   loader_.reset();
-  if (!doubtful_from_) return;
+  if (doubtful_from_) Unload();
+}
+
+void StartLoader::Unload() {
   for (uint32_t i = 0; i < data_.keys.databases(); ++i)
     data_.keys.Clear({i}, Keyspace::Freeing::kLazy);
   data_.scripting.libraries.Clear();
   data_.migrations.OnFlush(SlotSet::All());
   position_ = StoredPosition{};
   lineage_.clear();
+  history_ = whole_history_ = std::nullopt;
   log_term_ = {};
 }
 

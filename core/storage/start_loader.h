@@ -78,6 +78,8 @@ class StartLoader {
   // After a DataLoss error: ends the loading with the data that precede the damage, or with none if
   // those cannot be told apart.
   void KeepIntactPart();
+  // Deletes all data that it has loaded.
+  void Unload();
   // Says whether all is loaded, and the last file is an increment that ends with a whole command.
   bool appendable() const {
     return at_ == files_.size() && at_ != 0 && !truncated_ &&
@@ -100,6 +102,9 @@ class StartLoader {
   // Once all is loaded: where the data are in the replication stream. Nothing for an append-only
   // file whose commands have no position.
   const std::optional<StoredPosition>& position() const { return position_; }
+  // As in AofReplay.
+  const std::optional<HistoryChecksum>& history() const { return history_; }
+  const std::optional<HistoryChecksum>& whole_history() const { return whole_history_; }
   // The bytes of the stream that lead there, as in AofReplay, and the database that it has
   // selected.
   const std::string& stream_tail() const;
@@ -113,7 +118,7 @@ class StartLoader {
   std::optional<uint64_t> last_crc() const { return last_crc_; }
   // Says whether any file has a write that no checksum covers.
   bool has_unchecked_writes() const { return has_unchecked_writes_; }
-  // Says whether such a write follows a batch, so that another program has appended it.
+  // Says whether another program has appended such a write behind a batch, or changed one.
   bool has_foreign_writes() const { return has_foreign_writes_; }
   // The last one that any file has stated.
   const LogTerm& log_term() const { return log_term_; }
@@ -181,6 +186,9 @@ class StartLoader {
   DatabaseId stream_database_;
   UninitializedVector<char> buffer_;
   Lineage lineage_;
+  std::optional<HistoryChecksum> history_;
+  std::optional<HistoryChecksum> whole_history_;
+  bool may_be_edited_ = false;  // a file has commands outside of batches
   bool compares_ = false;
   std::shared_ptr<SnapshotComparer> comparer_;
 };

@@ -134,6 +134,11 @@ absl::Status StartLoader::CheckCommands(const StartFile& file) {
                 : file.summed;
     return lacks_sum ? absl::DataLossError("it ends without a checksum") : absl::OkStatus();
   }
+  if (replay_ && replay_->contradicts_history() && !may_be_edited_ &&
+      !replay_->batches().unchecked()) {
+    doubtful_from_ = 0;
+    return absl::DataLossError("it does not continue the history of the files before it");
+  }
   const std::optional<int64_t> first = replay_ ? replay_->first_offset() : std::nullopt;
   if (!first || !preceding_offset_ || first == preceding_offset_) return absl::OkStatus();
   doubtful_from_ = 0;
@@ -178,7 +183,12 @@ void StartLoader::NoteCommands(const StartFile& file) {
   last_crc_ = replay_->whole_bytes() == batches.end() ? std::optional(batches.crc()) : std::nullopt;
   has_batches_ = has_batches_ || batches.end() != 0;
   has_unchecked_writes_ = has_unchecked_writes_ || replay_->has_unchecked_writes();
-  has_foreign_writes_ = has_foreign_writes_ || (has_batches_ && replay_->has_unchecked_writes());
+  has_foreign_writes_ = has_foreign_writes_ || replay_->contradicts_history() ||
+                        (has_batches_ && replay_->has_unchecked_writes());
+  may_be_edited_ =
+      may_be_edited_ || (file.kind == StartFile::Kind::kIncrement && batches.unchecked());
+  history_ = replay_->history();
+  if (replay_->whole_history()) whole_history_ = replay_->whole_history();
   if (replay_->log_term()) log_term_ = *replay_->log_term();
   if (replay_->commands() == 0 && !replay_->stream_position()) return;
   position_ = replay_->stream_position();

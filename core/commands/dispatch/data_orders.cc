@@ -100,6 +100,7 @@ std::vector<std::pair<std::string, std::string>> HistoryFacts(const DataState& d
     facts = {{"repl-stream-db", std::to_string(database)},
              {"repl-id", data.log.id()},
              {"repl-offset", std::to_string(data.log.end())}};
+    facts.emplace_back(kHistoryField, HistoryText(data.log.HistoryAt(data.log.end())));
   }
   if (!data.keys.shape().by_slot) return facts;
   const ReplicationLog& log = data.log;

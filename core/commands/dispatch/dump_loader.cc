@@ -22,6 +22,7 @@ void DumpLoader::OnAux(std::string_view name, std::string_view value) {
   if (name == kFormerIdField) former_id_ = value;
   if (name == kBacklogField) backlog_ = value;
   if (name == kLineageField) lineage_ = ParseLineage(value);
+  if (name == kHistoryField) history_ = ParseHistory(value);
   if (name == kOpenSlotsField) open_slots_ = value;
   if (name == "repl-offset") position_.offset = number;
   // The keys are usable without a position, at the cost of a full sync.

@@ -69,6 +69,7 @@ class DumpLoader final : public RdbSink {
     return stored_position_.value_or(StoredPosition{position_.offset, position_.id});
   }
   const Lineage& lineage() const { return lineage_; }
+  const std::optional<HistoryChecksum>& history() const { return history_; }
   const LogTerm& log_term() const { return log_term_; }
   // True if a Gossamer cluster node has saved the file, as opposed to streaming it to a replica.
   bool is_own_save() const { return has_time_ && stored_position_.has_value(); }
@@ -116,6 +117,7 @@ class DumpLoader final : public RdbSink {
   std::string former_id_;
   std::string backlog_;
   Lineage lineage_;
+  std::optional<HistoryChecksum> history_;
   CommandRunner runner_;
   bool has_commands_ = false;
   bool skipped_expired_ = false;

@@ -42,7 +42,8 @@ bool IsForReplicasAlone(std::span<const std::string_view> words) {
   return !IsWord(words[2], "establish") && !IsWord(words[2], "finish") && !IsWord(words[2], "capa");
 }
 
-AofReplay::AofReplay(DataState* data, CommandHost* host) : data_(*data), host_(*host) {
+AofReplay::AofReplay(DataState* data, CommandHost* host, std::optional<HistoryChecksum> history)
+    : data_(*data), host_(*host), history_(history) {
   // The commands were allowed when they ran first, and are obeyed as they are.
   session_.from_primary = true;
   session_.authenticated = true;
@@ -72,6 +73,7 @@ absl::Status AofReplay::RunCommands(std::string_view bytes) {
         // Empty lines belong to the command behind them.
         skipped_ += taken.size();
         if (!words.empty()) ran = OnCommand(words, taken);
+        if (ran.ok()) ExtendHistory(words.empty() ? "" : words[0], taken);
         if (sum_) sum_ = Crc64(*sum_, taken);
         return ran;
       });
@@ -159,6 +161,19 @@ void AofReplay::CountInStream(std::string_view word, std::string_view bytes) {
                         (!word.starts_with('#') || word.starts_with(kPositionAnnotation) ||
                          word == kGetAckAnnotation);
   if (stream_position_ && complete) whole_offset_ = stream_position_->offset;
+}
+
+void AofReplay::ExtendHistory(std::string_view word, std::string_view bytes) {
+  if (word.starts_with(kHistoryAnnotation)) {
+    const std::optional<HistoryChecksum> stated =
+        ParseHistory(word.substr(kHistoryAnnotation.size()));
+    if (history_ && stated && history_->begin == stated->begin && history_ != stated)
+      contradicts_history_ = true;
+    history_ = stated;
+  } else if (history_ && (!word.starts_with('#') || word == kGetAckAnnotation)) {
+    history_->Append(word == kGetAckAnnotation ? kGetAck : bytes);
+  }
+  if (history_ && history_->end == whole_offset_) whole_history_ = history_;
 }
 
 std::string_view AofReplay::stream_tail() const {

@@ -38,8 +38,8 @@ bool IsForReplicasAlone(std::span<const std::string_view> words);
 
 class AofReplay {
  public:
-  // Both outlive the replay.
-  AofReplay(DataState* data, CommandHost* host);
+  // Both pointers outlive the replay. `history` is that at the end of the preceding file.
+  AofReplay(DataState* data, CommandHost* host, std::optional<HistoryChecksum> history = {});
 
   // Takes the next bytes of the file. An error is final and names the byte where it was found. It
   // is DataLoss if the file is damaged, as opposed to unsuitable for this server.
@@ -55,6 +55,12 @@ class AofReplay {
   std::string_view stream_tail() const;
   // The streams that the file has followed before that of stream_position().
   const Lineage& lineage() const { return lineage_; }
+  // The checksum that the file has stated last, extended by the commands since. The second one ends
+  // at stream_position() or before.
+  const std::optional<HistoryChecksum>& history() const { return history_; }
+  const std::optional<HistoryChecksum>& whole_history() const { return whole_history_; }
+  // Says whether a stated checksum has differed from that of the commands before it.
+  bool contradicts_history() const { return contradicts_history_; }
   // The database that the commands have selected last.
   DatabaseId database() const { return session_.database; }
   // How many writes or transactions failed and were skipped, and the first one with its error.
@@ -75,6 +81,7 @@ class AofReplay {
  private:
   absl::Status Run(std::span<const std::string_view> words);
   void CountInStream(std::string_view word, std::string_view bytes);
+  void ExtendHistory(std::string_view word, std::string_view bytes);
   absl::Status RunCommands(std::string_view bytes);
   absl::Status OnCommand(std::span<const std::string_view> words, std::string_view bytes);
   absl::Status NoteTerm(std::string_view text);
@@ -102,6 +109,9 @@ class AofReplay {
   bool begins_with_term_ = false;
   std::optional<int64_t> first_offset_;
   Lineage lineage_;
+  std::optional<HistoryChecksum> history_;
+  std::optional<HistoryChecksum> whole_history_;
+  bool contradicts_history_ = false;
   // These are about commands outside of batches.
   std::optional<uint64_t> sum_ = 0;  // their CRC-64; nothing if it has begun within a batch
   uint64_t summed_bytes_ = 0;        // the end of the last checksum, or where the CRC has begun

@@ -132,11 +132,14 @@ absl::Status PrimaryStream::OnDumpEnd() {
   OpenSlots();
   data_.stream_database = loader_->stream_database();
   const Lineage lineage = loader_->lineage();
+  const std::optional<HistoryChecksum> history = loader_->history();
+  has_history_ = history.has_value();
   DiscardSnapshot();
   // The backlog is that of the old data, even if the offsets happen to be equal.
   data_.log.Deactivate();
   data_.log.Adopt(position_.id, position_.offset);
   data_.log.SetLineage(lineage);
+  data_.log.AdoptHistory(history);
   data_.log.Activate();
   Begin();
   return absl::OkStatus();

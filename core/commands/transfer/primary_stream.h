@@ -62,6 +62,8 @@ class PrimaryStream final : public ReplicationSink {
   std::string TakeFailure() { return std::exchange(failure_, {}); }
   // Returns whether the incoming snapshot has the same replication ID as the current data.
   bool same_history() const { return position_.id == data_.log.id_to_follow(); }
+  // Says whether the last snapshot came with a HistoryChecksum.
+  bool has_history() const { return has_history_; }
 
  private:
   struct Unlogged {
@@ -99,6 +101,7 @@ class PrimaryStream final : public ReplicationSink {
   // or this node as a primary can go on from its end.
   std::vector<Unlogged> unlogged_;
   bool skips_commands_ = false;
+  bool has_history_ = false;
   bool failover_requested_ = false;
   std::string problem_;
   std::string failure_;

@@ -58,7 +58,7 @@ void PrimaryLink::Begin(bool full_sync) {
   // Data of another shard are as good as none: this node must not be elected with them.
   if (full_sync && config_.foreign_data_are_stale) down_since_ = kLongBefore;
   following_ = true;
-  has_synced_ = knows_fork_ = channel_refused_ = false;
+  has_synced_ = knows_fork_ = differs_ = channel_refused_ = false;
   pause_after_problem_ = Seconds(1);
   next_try_ = data_.now.mono;
   Tick();
@@ -201,6 +201,7 @@ void PrimaryLink::Connect() {
     guard_->OnDataSaved();
   }
   if (awaits_backup() && !MayReplaceData(DiscardReason::kNone, *awaited_)) return;
+  if (std::exchange(differs_, false)) data_.complete = false;
   const Primary primary = FindPrimary();
   // Its address may be known in a moment.
   if (primary.host.empty()) return;
@@ -240,6 +241,7 @@ ReplicaSession::Options PrimaryLink::SessionOptions() const {
   // The stream at hand counts if the data belongs to it.
   if (!full_sync_ && data_.complete && data_.log.active()) {
     options.position = {data_.log.id_to_follow(), data_.log.end()};
+    options.history = data_.log.HistoryAt(data_.log.end());
     options.other_ids = data_.log.OtherIds();
     options.has_followed = config_.cluster_enabled && has_synced_;
     if (options.has_followed) options.left_ids = LeftIds(data_.log);
@@ -317,6 +319,17 @@ void PrimaryLink::OnNewerData() {
   if (knows_fork_) return;
   MayReplaceData(DiscardReason::kNone,
                  {.cause = "The primary restarted without writes that this replica has"});
+}
+
+// Either side may be the wrong one, so the data are saved even if a record covers them.
+void PrimaryLink::OnOtherHistory() {
+  static constexpr char kCause[] =
+      "The primary has other writes than this replica at the same replication offset";
+  log_.Warning({DataEventType::kHistoryDiffers, 1},
+               std::string(kCause) + ", so a full sync follows (see runbook.md#two-copies-differ)");
+  data_.primary.error = "its history differs from the primary's";
+  differs_ = true;
+  MayReplaceData(DiscardReason::kNone, {.cause = kCause});
 }
 
 bool PrimaryLink::MayReplaceData(DiscardReason reason, Loss loss) {
@@ -463,6 +476,7 @@ void PrimaryLink::BackOff() {
 void PrimaryLink::OnRejected(const absl::Status& why) {
   refused_ = why.code() == absl::StatusCode::kFailedPrecondition;
   if (refused_ && ToStd(why.message()).ends_with(kNewerDataError)) OnNewerData();
+  if (refused_ && ToStd(why.message()).ends_with(kOtherHistoryError)) OnOtherHistory();
   Disconnect(Cause::kRejected, std::string(why.message()), why.code());
   peer_loading_ = ToStd(why.message()).ends_with("is loading the dataset in memory");
   if (!absl::IsResourceExhausted(why)) return;
@@ -479,6 +493,7 @@ PrimaryLink::Transfer PrimaryLink::transfer() const {
 void PrimaryLink::Take(std::string_view bytes) {
   const bool was_loading = loading();
   const bool was_up = up();
+  const bool was_streaming = streaming();
   if (guard_ != nullptr && guard_->claim() != claim_) return CheckClaim();
   GOSSAMER_CHECK(session_ && claim_);
   GOSSAMER_CHECK(!data_.loading_sync);
@@ -491,6 +506,7 @@ void PrimaryLink::Take(std::string_view bytes) {
     return OnRefusedData(problem);
   }
   if (!taken.ok()) return OnRejected(taken);
+  if (!was_streaming) data_.log.AdoptHistory(session_->history());
   if (!FollowSession()) return;
   if (!was_loading && (loading() || session_->received_bytes() != received_bytes)) {
     transfer_began_s_ = data_.now.wall.ms() / 1000;
@@ -579,7 +595,8 @@ void PrimaryLink::Tick() {
   if (!up() || data_.now.mono < next_ack_) return;
   next_ack_ = data_.now.mono + Seconds(1);
   stream_->OpenSlots();
-  Write(session_->Ack());
+  const bool is_compared = session_->history() || stream_->has_history();
+  Write(is_compared ? AckOf(received_, data_.log.HistoryAt(data_.log.end())) : session_->Ack());
 }
 
 }  // namespace gossamer::server

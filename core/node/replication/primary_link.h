@@ -205,6 +205,8 @@ class PrimaryLink final : private OutboundLink::Owner, private SnapshotChannel::
                                   ReceivedSnapshot::Contents contents);
   // The primary has refused PSYNC with kNewerDataError.
   void OnNewerData();
+  // The same with kOtherHistoryError.
+  void OnOtherHistory();
   // Asks the gate. After a refusal the link stays closed until the gate agrees.
   bool MayReplaceData(DiscardReason reason, Loss loss);
   // Returns what a cluster node adds to REPLCONF capa; it may be empty.
@@ -258,6 +260,7 @@ class PrimaryLink final : private OutboundLink::Owner, private SnapshotChannel::
   bool hand_over_ = false;
   bool refused_ = false;
   bool knows_fork_ = false;  // with a primary that has replied kNewerDataError
+  bool differs_ = false;     // from kOtherHistoryError until the data are saved
   bool peer_loading_ = false;
   bool reading_stopped_ = false;
   Duration pause_after_problem_ = Seconds(1);

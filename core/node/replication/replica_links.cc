@@ -70,8 +70,25 @@ void ReplicaLinks::NoteCapability(std::string_view name, Feed* feed) const {
   if (IsWord(name, kTakesExpiringSets)) feed->rdb_version = rdb::kExpiringSetVersion;
   if (IsWord(name, "dual-channel"))
     feed->dual_channel = config_.dual_channel && config_.diskless_sync;
+  if (name.starts_with(kHistoryPrefix))
+    feed->checksum = ParseHistory(name.substr(kHistoryPrefix.size()));
   NoteId(kOtherIdPrefix, name, &feed->other_ids);
   NoteId(kLeftIdPrefix, name, &feed->left_ids);
+}
+
+void ReplicaLinks::OnAcknowledgement(std::span<const std::string_view> words, Feed* feed) {
+  if (feed->stage == Stage::kStream && IsWord(words[words.size() - 2], kHistoryOption)) {
+    const std::optional<HistoryChecksum> checksum = ParseHistory(words.back());
+    feed->differs = feed->differs || (checksum && data_.log.Contradicts(*checksum));
+  }
+  if (feed->differs) return;
+  feed->acknowledged = std::max(feed->acknowledged, ParseInteger(words[1]).value_or(0));
+  feed->acknowledged_at = data_.now.mono;
+  if (words.size() > 3 && IsWord(words[2], "fack"))
+    feed->synced = std::max(feed->synced, ParseInteger(words[3]).value_or(-1));
+  if (feed->stage == Stage::kAcknowledge) feed->stage = Stage::kStream;
+  if (feed->stage == Stage::kStream) feed->channel = 0;
+  if (feed->sync_copy != 0) data_.commit.poll_wanted = true;
 }
 
 void ReplicaLinks::OnReplconf(Call& call) {
@@ -93,15 +110,7 @@ void ReplicaLinks::OnReplconf(Call& call) {
       feed.dump_only = number != 0;
     } else if (IsWord(option, "ack")) {
       // An acknowledgement has no answer.
-      feed.acknowledged = std::max(feed.acknowledged, number);
-      feed.acknowledged_at = data_.now.mono;
-      if (at + 3 < call.words.size() && IsWord(call.words[at + 2], "fack")) {
-        feed.synced = std::max(feed.synced, ParseInteger(call.words[at + 3]).value_or(-1));
-      }
-      if (feed.stage == Stage::kAcknowledge) feed.stage = Stage::kStream;
-      if (feed.stage == Stage::kStream) feed.channel = 0;
-      if (feed.sync_copy != 0) data_.commit.poll_wanted = true;
-      return;
+      return OnAcknowledgement(call.words.subspan(at), &feed);
     } else if (IsWord(option, "getack")) {
       return;
     } else if (IsWord(option, "version")) {
@@ -197,6 +206,8 @@ bool ReplicaLinks::RefusesAsTooOld(Call& call, const Feed& feed) {
 
 bool ReplicaLinks::TryPartialSync(Call& call, Feed* feed) {
   const int64_t known = std::max<int64_t>(ParseInteger(call.words[2]).value_or(0), -1) - 1;
+  // In a dual-channel sync, a second PSYNC follows for other data.
+  const std::optional<HistoryChecksum> checksum = std::exchange(feed->checksum, std::nullopt);
   std::string_view id = call.words[1];
   if (data_.Has(Bug::kPsyncBeyondFork) && id == data_.log.former_id()) id = data_.log.id();
   // The log keeps up to a block more than the backlog. From there, every link would be closed at
@@ -206,6 +217,15 @@ bool ReplicaLinks::TryPartialSync(Call& call, Feed* feed) {
            !IsOverLimit(known, config_.output_limits[1].hard_bytes);
   };
   if (!continues(id) && std::ranges::none_of(feed->other_ids, continues)) return false;
+  if (checksum && data_.log.Contradicts(*checksum)) {
+    log_.Warning({DataEventType::kHistoryDiffers},
+                 "Replica " + call.session.address +
+                     " has other writes than this primary at the same replication offset"
+                     " (see runbook.md#two-copies-differ)");
+    call.session.replica = false;
+    call.reply.Error(kOtherHistoryError);
+    return true;
+  }
   if (!continues(id)) data_.Mark(RarePath::kPartialSyncByOtherId);
   GOSSAMER_CHECK(known >= data_.log.begin() && known <= data_.log.end());
   ++data_.stats.partial_syncs;
@@ -217,7 +237,8 @@ bool ReplicaLinks::TryPartialSync(Call& call, Feed* feed) {
   feed->history = data_.log.id();
   log_.Notice({DataEventType::kPartialSyncAccepted},
               "Partial resynchronization request from " + call.session.address + " accepted");
-  call.reply.Simple("CONTINUE " + data_.log.id());
+  call.reply.Simple("CONTINUE " + data_.log.id() +
+                    (checksum ? " " + HistoryText(data_.log.HistoryAt(known)) : ""));
   return true;
 }
 
@@ -297,6 +318,7 @@ std::string_view ReplicaLinks::Complaint(Feed* feed, Connection* connection) {
   // With the old ID they could not follow another primary later.
   if (!feed->history.empty() && feed->history != data_.log.id())
     return "the replication ID changed";
+  if (feed->differs) return "the checksum of its history differs";
   // A connection cannot change its format, but a partial sync on the next one can.
   if (feed->online() && feed->compression &&
       feed->compression != CompressionFor(*feed, config_.link_compression())) {

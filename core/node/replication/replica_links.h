@@ -11,6 +11,7 @@
 #include <map>
 #include <memory>
 #include <optional>
+#include <span>
 #include <string>
 #include <vector>
 
@@ -123,6 +124,8 @@ class ReplicaLinks {
     uint64_t moved_bytes = 0;            // bytes transferred on its connection as of progress_at
     std::vector<std::string> other_ids;  // see kOtherIdPrefix
     std::vector<std::string> left_ids;   // see kLeftIdPrefix
+    std::optional<HistoryChecksum> checksum;  // see kHistoryPrefix
+    bool differs = false;                     // an acknowledgement has had another checksum
     bool takes_lz4 = false;
     bool takes_zstd = false;
     std::optional<Compression> compression;  // of the command stream, once that has begun
@@ -184,10 +187,11 @@ class ReplicaLinks {
   // Frees the backlog of a primary that has had no replica for long.
   void ForgetOldHistory();
   void Forget(uint64_t id);
+  void OnAcknowledgement(std::span<const std::string_view> words, Feed* feed);
   void NoteCapability(std::string_view name, Feed* feed) const;
-  // Returns whether the replica can go on from `position`, and has it do so.
   // Replies with an error, and returns true, if the replica could not load a snapshot.
   bool RefusesAsTooOld(Call& call, const Feed& feed);
+  // Replies, and returns true, if the backlog has the position of the replica.
   bool TryPartialSync(Call& call, Feed* feed);
 
   // The command stream: see replica_streams.cc.

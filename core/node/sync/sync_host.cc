@@ -532,6 +532,7 @@ void SyncHost::TakeAnswers() {
   for (auto& [node, contact] : contacts_) {
     if (const std::optional<sync_replication::Answer> answer = contact.link->TakeAnswer()) {
       participant_.OnAnswer(node, contact.question, *answer);
+      CompareHistory(node, *answer);
       contact.clock_offset_ms.reset();
       const auto unix_ms = static_cast<int64_t>(std::min<uint64_t>(answer->unix_ms, INT64_MAX / 2));
       if (answer->copy != 0) contact.clock_offset_ms = unix_ms - data_.now.mono.us / 1000 - 1;
@@ -539,6 +540,26 @@ void SyncHost::TakeAnswers() {
     if (const auto failure = contact.link->TakeFailure())
       participant_.OnUnreachable(node, *failure);
   }
+}
+
+void SyncHost::CompareHistory(const std::string& node, const sync_replication::Answer& answer) {
+  if (!participant_.facts().restarted || !answer.history || StreamHash() == 0) return;
+  const auto is_its_stream = [&](const std::string& id) { return HashText(id) == answer.stream; };
+  const ReplicationLog& log = data_.log;
+  const bool same_stream = is_its_stream(log.id_to_follow()) ||
+                           std::ranges::any_of(log.IdsUpTo(answer.history->end), is_its_stream);
+  if (!same_stream || !log.Contradicts(*answer.history)) return;
+  if (!answer.restarted || data_.now.mono >= next_history_warning_) {
+    next_history_warning_ = data_.now.mono + Seconds(60);
+    env_.log.Warning({DataEventType::kHistoryDiffers, EventVariant(2, answer.restarted)},
+                     "This node has loaded other writes than " + participant_.facts().Named(node) +
+                         " has at the same replication offset. " +
+                         (answer.restarted ? "Both have restarted, so neither confirms the other"
+                                           : "It gives up its copy") +
+                         " (see runbook.md#two-copies-differ)");
+  }
+  answer.restarted ? participant_.OnUnreachable(node, sync_replication::Failure::kOther)
+                   : OnDataReplaced();
 }
 
 void SyncHost::SendRequests() {

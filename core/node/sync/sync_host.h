@@ -174,6 +174,8 @@ class SyncHost final : private sync_replication::Participant::Host, private Prim
   void LeaveStream();
   void UpdateClaim();
   void TakeAnswers();
+  // Rule 19: a restarted copy does not rely on a member whose history differs.
+  void CompareHistory(const std::string& node, const sync_replication::Answer& answer);
   void SendRequests();
 
   void OnRequest(Call& call);
@@ -221,6 +223,7 @@ class SyncHost final : private sync_replication::Participant::Host, private Prim
   std::string logged_status_;
   int64_t uncommitted_from_ = 0;  // lower bound on the first uncommitted offset; outlasts a term
   Instant last_heartbeat_;
+  Instant next_history_warning_;
   ExpiryMark expiry_mark_;
 };
 

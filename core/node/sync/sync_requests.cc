@@ -53,7 +53,12 @@ void SyncHost::OnRequest(Call& call) {
   AddTail(*request, &answer);
   if (answer.copy != 0) {
     answer.unix_ms = static_cast<uint64_t>(data_.now.wall.ms());
-    if (request->kind == sync_replication::Request::Kind::kLead) OnHeartbeat(*request);
+    if (request->kind == sync_replication::Request::Kind::kLead) {
+      OnHeartbeat(*request);
+    } else if (StreamHash() != 0) {
+      answer.stream = StreamHash();
+      answer.history = data_.log.HistoryAt(data_.log.end());
+    }
   }
   if (request->shard == participant_.store().state().shard ||
       writer_.ended() == writer_.requested()) {

@@ -16,11 +16,9 @@ constexpr std::pair<std::string_view, uint64_t Request::*> kRequestHints[] = {
     {"tail-stream", &Request::tail_stream}, {"tail-from", &Request::tail_from},
     {"unheard", &Request::unheard},         {"leader", &Request::leader}};
 constexpr std::pair<std::string_view, uint64_t Answer::*> kNumberHints[] = {
-    {"data-term", &Answer::data_term},
-    {"committed", &Answer::committed},
-    {"unled-ms", &Answer::unled_ms},
-    {"tail-end", &Answer::tail_end},
-    {"unix-ms", &Answer::unix_ms}};
+    {"data-term", &Answer::data_term}, {"committed", &Answer::committed},
+    {"unled-ms", &Answer::unled_ms},   {"tail-end", &Answer::tail_end},
+    {"unix-ms", &Answer::unix_ms},     {"stream", &Answer::stream}};
 constexpr std::pair<std::string_view, bool Answer::*> kFlagHints[] = {
     {"serving", &Answer::serving},
     {"cut-off", &Answer::cut_off},
@@ -61,6 +59,7 @@ std::string HintsText(const Answer& answer) {
   }
   if (!answer.later_id.empty()) text += " +later-id=" + answer.later_id;
   if (!answer.data_primary.empty()) text += " +data-primary=" + answer.data_primary;
+  if (answer.history) text += " +history=" + HistoryText(*answer.history);
   if (!answer.tail.empty()) text += " +tail=" + absl::WebSafeBase64Escape(answer.tail);
   return text;
 }
@@ -73,6 +72,7 @@ void ReadHints(Fields* fields, Answer* answer) {
       continue;
     }
     const std::string_view value = fields->Text(*key);
+    if (*key == "+history") answer->history = ParseHistory(value);
     if (*key == "+tail" && !absl::WebSafeBase64Unescape(ToAbsl(value), &answer->tail))
       fields->Fail(*key, "Base64");
     for (const auto& [name, flag] : kFlagHints) {

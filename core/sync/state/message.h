@@ -11,6 +11,7 @@
 
 #include "absl/status/statusor.h"
 #include "core/base/time.h"
+#include "core/replication/history_checksum.h"
 #include "core/sync/state/record.h"
 
 namespace gossamer::sync_replication {
@@ -93,6 +94,9 @@ struct Answer {
   bool copyable = false;  // only sent: release 0.6.0 copies no log from a member without it
   bool copying = false;   // it is a candidate that takes another member's log by a full sync
   std::string data_primary = {};  // the primary of `data_term`
+  // Except in an answer to kLead: the checksum at the end of its log, and DataView::stream.
+  std::optional<HistoryChecksum> history = {};
+  uint64_t stream = 0;
 };
 
 // The texts are single lines. InvalidArgument names the field that is wrong.
