@@ -6,8 +6,8 @@
 # Fails with: absent-replica-awaited
 version: 1
 name: crash_with_dead_replica
-about: A restarted primary does not wait for a replica that was lost long ago.
-cluster: {shards: 3, replicas_per_shard: 1}
+about: With a timeout, a restarted primary does not wait for a replica that was lost long ago.
+cluster: {shards: 3, replicas_per_shard: 1, config: {cluster-data-check-timeout: 15s}}
 replication: {write_rate: 100KB/s}
 duration: 180s
 timeline:

@@ -3,6 +3,7 @@
 #include <string>
 
 #include "core/cluster/command/command_table.h"
+#include "core/cluster/protocol/data_check.h"
 #include "core/cluster/protocol/elections/manual_failover.h"
 #include "core/cluster/protocol/elections/reelection.h"
 #include "core/cluster/protocol/epochs.h"
@@ -119,6 +120,12 @@ CommandReply ReplicateCommand(CommandCall& call) {
 
 CommandReply FailoverCommand(CommandCall& call) {
   State& s = call.t.s;
+  if (s.data_check && call.size() == 2 && call.Is(1, "accept-loss")) {
+    const NodeKey newer = AcceptLoss(call.t);
+    if (!newer.valid()) return CommandReply::Ok();
+    return CommandReply::Error("Replica " + s.peers.name(newer).str() +
+                               " has newer data. Promote it, or give those up with CLUSTER FORGET");
+  }
   ManualFailoverMode mode = ManualFailoverMode::kDefault;
   for (size_t i = 1; i < call.size(); ++i) {
     const bool takeover = call.Is(i, "takeover");

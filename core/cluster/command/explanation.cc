@@ -176,6 +176,14 @@ class Explainer {
 
   void DataCheckStage() {
     const DataCheck& check = *s_.data_check;
+    const auto silent = std::ranges::find(check.replicas, false, &DataCheck::Replica::heard);
+    if (!check.chosen.valid() && silent != check.replicas.end() &&
+        s_.options.awaits_replicas_endlessly()) {
+      Line("  It has restarted, and waits for its replica ", name_(silent->node),
+           ", which may have newer data.");
+      return Line(
+          "  If that cannot return, CLUSTER FAILOVER ACCEPT-LOSS on this node ends the wait.");
+    }
     if (!check.chosen.valid()) {
       return Line(
           "  It has restarted and is checking whether a replica has newer data, for at most ",

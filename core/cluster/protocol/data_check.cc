@@ -109,10 +109,11 @@ void EndDataCheck(Turn& t) {
   t.Todo(todo::kUpdateState);
 }
 
-void EnterStage(Turn& t, CheckStage stage, int64_t length_ms) {
+void EnterStage(Turn& t, CheckStage stage) {
   DataCheck& check = *t.s.data_check;
   check.stage = stage;
-  check.deadline = t.ms + length_ms;
+  check.deadline = t.ms + (stage == CheckStage::kElecting ? kTakeOverMs
+                                                          : t.s.options.data_check_patience().ms());
 }
 
 bool IsChosenNewest(const State& s) {
@@ -123,16 +124,22 @@ bool IsChosenNewest(const State& s) {
 void ChooseAgain(Turn& t) {
   t.Mark(RarePath::kDataCheckChoosesAgain);
   t.s.data_check->chosen = kNoKey;
-  EnterStage(t, CheckStage::kAsking, t.s.options.data_check_timeout.ms());
+  EnterStage(t, CheckStage::kAsking);
 }
 
 void BeginCopy(Turn& t) {
   t.Mark(RarePath::kDataCheckCopiesReplica);
-  EnterStage(t, CheckStage::kCopying, t.s.options.data_check_timeout.ms());
+  EnterStage(t, CheckStage::kCopying);
   t.Event({.type = EventType::kNewerReplica, .subject = t.s.data_check->chosen, .value = 1});
 }
 
-void SkipChosen(State& s) {
+// The last replica that is newer than this node is given up only after a timeout that is set.
+void SkipChosen(Turn& t) {
+  State& s = t.s;
+  const auto is_newer = [&s](const CheckedReplica& one) { return IsNewer(s, one); };
+  if (s.options.awaits_replicas_endlessly() &&
+      std::ranges::count_if(s.data_check->replicas, is_newer) < 2)
+    return ChooseAgain(t);
   s.rare_paths.Mark(RarePath::kDataCheckSkipsReplica);
   s.data_check->skipped = true;
   DropFromDataCheck(s, s.data_check->chosen);
@@ -144,12 +151,12 @@ void ChooseReplica(Turn& t, CheckedReplica replica) {
   if (!IsElectable(s, replica)) {
     if (replica.sends_status) return BeginCopy(t);
     // The time that is left is the operator's, for CLUSTER FAILOVER FORCE.
-    if (t.ms >= s.data_check->deadline) SkipChosen(s);
+    if (t.ms >= s.data_check->deadline) SkipChosen(t);
     return;
   }
   if (replica.sends_status && !HandoverCanFinish(t, replica.node)) return BeginCopy(t);
   t.Mark(RarePath::kDataCheckElectsReplica);
-  EnterStage(t, CheckStage::kElecting, kTakeOverMs);
+  EnterStage(t, CheckStage::kElecting);
   t.Event({.type = EventType::kNewerReplica, .subject = replica.node});
   if (!replica.sends_status) ReportMyselfFailed(t, replica.node);
   Probe(t, replica.node, signal_bit::kBrief);
@@ -163,12 +170,13 @@ bool IsAbsent(const State& s, NodeKey replica) {
 void TrackAbsentReplicas(Turn& t) {
   State& s = t.s;
   std::vector<NodeName> absent;
-  if (ChecksData(s) && s.i_am_voting() && !s.rules.bugs.Has(Bug::kAbsentReplicaAwaited)) {
+  if (ChecksData(s) && s.i_am_voting() && !s.options.awaits_replicas_endlessly() &&
+      !s.rules.bugs.Has(Bug::kAbsentReplicaAwaited)) {
     s.peers.ForEachReplica(s.myself, [&](NodeKey node) {
       if (!s.peers.Has(node, flag::kPfail | flag::kFail)) return;
       const MonoMs heard = std::max(s.peers.data_received_ms(node), s.restarted);
       const bool still = heard == s.restarted && IsAbsent(s, node);
-      if (still || t.ms - heard + kWritableDelayMs > s.options.data_check_timeout.ms()) {
+      if (still || t.ms - heard + kWritableDelayMs > s.options.data_check_patience().ms()) {
         absent.push_back(s.peers.name(node));
       }
     });
@@ -204,15 +212,18 @@ void AskReplicas(Turn& t) {
   const CheckedReplica* newest = NewestReplica(s);
   bool unanswered = false;
   bool waits = false;
+  bool misses_one = false;
   for (const CheckedReplica& replica : check.replicas) {
     if (HasReported(s, replica)) continue;
     Probe(t, replica.node, signal_bit::kBrief);
     unanswered = !WasShutDown(s);
-    waits = waits || IsWorthWaitingFor(t, replica.node);
+    if (!IsWorthWaitingFor(t, replica.node)) continue;
+    waits = true;
+    misses_one = misses_one || !replica.heard;
   }
-  if (unanswered && s.data.copying)
-    return EnterStage(t, CheckStage::kAsking, s.options.data_check_timeout.ms());
+  if (unanswered && s.data.copying) return EnterStage(t, CheckStage::kAsking);
   if (waits && t.ms < check.deadline) return;
+  if (misses_one && newest == nullptr && s.options.awaits_replicas_endlessly()) return;
   if (newest != nullptr) {
     // In a small cluster the election needs this node's vote.
     if (s.health.safe_to_join) ChooseReplica(t, *newest);
@@ -239,14 +250,14 @@ void AwaitElection(Turn& t) {
   BeginResumption(t, s.peers.facts(s.myself).config_epoch, /*paused=*/false);
   if (!newest) return ChooseAgain(t);
   const auto chosen = std::ranges::find(check.replicas, check.chosen, &CheckedReplica::node);
-  chosen != check.replicas.end() && chosen->sends_status ? BeginCopy(t) : SkipChosen(s);
+  chosen != check.replicas.end() && chosen->sends_status ? BeginCopy(t) : SkipChosen(t);
 }
 
 void AwaitCopy(Turn& t) {
   State& s = t.s;
   if (!IsChosenNewest(s)) return ChooseAgain(t);
-  if (s.data.copying) EnterStage(t, CheckStage::kCopying, s.options.data_check_timeout.ms());
-  if (t.ms >= s.data_check->deadline) SkipChosen(s);
+  if (s.data.copying) EnterStage(t, CheckStage::kCopying);
+  if (t.ms >= s.data_check->deadline) SkipChosen(t);
 }
 
 }  // namespace
@@ -256,7 +267,7 @@ void PrepareDataCheck(Turn& t) {
   if (!ChecksData(s) || !s.i_am_voting()) return;
   DataCheck check;
   AddReplicas(s, &check);
-  check.deadline = t.ms + s.options.data_check_timeout.ms();
+  check.deadline = t.ms + s.options.data_check_patience().ms();
   if (!check.replicas.empty() || HasOtherPrimary(s)) s.data_check = std::move(check);
 }
 
@@ -276,12 +287,16 @@ void DataCheckStep(Turn& t) {
     t.Event({.type = EventType::kDataCheckStarted, .value = replicas});
   }
   if (!check.skipped) AddReplicas(s, &check);
-  // Another node has taken the address of such a replica.
-  std::erase_if(check.replicas, [&](const CheckedReplica& one) {
-    return !one.heard && s.peers.Has(one.node, flag::kNoAddr);
-  });
   if (check.stage == CheckStage::kAsking || !check.chosen.valid()) return AskReplicas(t);
   check.stage == CheckStage::kElecting ? AwaitElection(t) : AwaitCopy(t);
+}
+
+NodeKey AcceptLoss(Turn& t) {
+  GOSSAMER_CHECK(t.s.data_check);
+  if (const CheckedReplica* newest = NewestReplica(t.s)) return newest->node;
+  t.Event({.type = EventType::kDataCheckFailed});
+  EndDataCheck(t);
+  return kNoKey;
 }
 
 NodeKey ChosenReplica(const State& s, DataCheck::Stage stage) {

@@ -19,6 +19,9 @@ namespace gossamer {
 void PrepareDataCheck(Turn& t);
 // Takes the next step. The cron calls it.
 void DataCheckStep(Turn& t);
+// Ends the check without the replicas that have not answered. If one has reported newer data, it
+// returns that instead. REQUIRES: there is a check.
+NodeKey AcceptLoss(Turn& t);
 
 // False while a replica would lose data by synchronizing with this node: during the check, and
 // while the node knows no cluster, as after a start on an empty disk at its old address.

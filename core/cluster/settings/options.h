@@ -56,7 +56,13 @@ struct ClusterOptions {
 
   // cluster-data-check-timeout: how long a restarted primary waits to learn whether a replica has
   // newer data; 0 = it does not check. DEVIATION: no release has it.
-  Duration data_check_timeout = Seconds(15);
+  static constexpr Duration kNoDataCheckTimeout = Millis(INT32_MAX);
+  Duration data_check_timeout = kNoDataCheckTimeout;
+  bool awaits_replicas_endlessly() const { return data_check_timeout == kNoDataCheckTimeout; }
+  // The limit for those waits that have one in any case.
+  Duration data_check_patience() const {
+    return awaits_replicas_endlessly() ? Seconds(15) : data_check_timeout;
+  }
 
   // cluster-config-save-behavior best-effort: what waits for a save goes on when that fails.
   bool best_effort_saves = false;

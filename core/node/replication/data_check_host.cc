@@ -47,6 +47,7 @@ void DataCheckHost::Update(const order::DataCheck& state) {
   AdoptCopy();
   if (!state.running) return End();
   if (copied_) return;
+  if (next_warning_ == kNever) next_warning_ = data_.now.mono + Seconds(5);
   if (data_.unchecked_position) restarted_at_ = data_.unchecked_position;
   // Expiry, eviction and commands without keys would move the offset.
   data_.pauses.Set(PauseReason::kDataCheck, kNever);
@@ -69,11 +70,21 @@ void DataCheckHost::AdoptCopy() {
 void DataCheckHost::Step() {
   if (link_.up() || data_.data_sets != 0) restarted_at_.reset();
   AdoptCopy();
+  if (data_.now.mono >= next_warning_) WarnOfLongWait();
   // The check also runs on a node that has lost its record. A term proves more than the check can.
   if (data_.commit.term != 0 && !copied_) loaded_ = LoadedData::kLatest;
   if (data_.loading_sync || !std::exchange(copied_, false)) return;
   loaded_ = LoadedData::kLatest;
   data_.unchecked_position.reset();
+}
+
+void DataCheckHost::WarnOfLongWait() {
+  next_warning_ = data_.unchecked_position ? data_.now.mono + Seconds(60) : kNever;
+  if (!data_.unchecked_position || copying()) return;
+  log_.Warning(
+      {DataEventType::kReplicaAwaited},
+      "This primary has restarted, and serves no keys while a replica may have newer data. "
+      "CLUSTER EXPLAIN names it (see runbook.md#a-restarted-primary-waits)");
 }
 
 void DataCheckHost::StopCopy() {

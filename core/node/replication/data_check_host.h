@@ -61,6 +61,7 @@ class DataCheckHost {
   }
 
  private:
+  void WarnOfLongWait();
   void StopCopy();
   // Adopts the data copied from a replica, if the copy is complete.
   void AdoptCopy();
@@ -84,7 +85,8 @@ class DataCheckHost {
   bool files_replaced_ = false;
   bool ended_ = false;
   bool copied_ = false;  // the copy has arrived, and its keys are being loaded
-  NodeKey source_;       // the replica being copied
+  Instant next_warning_ = kNever;
+  NodeKey source_;  // the replica being copied
   // The position that was checked at restart; kept while this node continues from it as a primary.
   std::optional<StoredPosition> restarted_at_;
   std::set<std::string, std::less<>> own_ids_;  // replication IDs that replicas have got since

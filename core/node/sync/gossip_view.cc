@@ -83,7 +83,7 @@ sync_replication::ClusterView GossipView(const State& s, const Routing& routing,
   view.may_be_forgotten = MayBeForgotten(s);
   view.settled = s.health.safe_to_join;
   view.may_fail_over = !config.cluster.replica_no_failover;
-  view.data_check_timeout = config.cluster.data_check_timeout;
+  view.data_check_timeout = config.cluster.data_check_patience();
   return view;
 }
 

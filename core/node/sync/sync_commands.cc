@@ -65,7 +65,10 @@ sync_replication::Status SyncHost::status() const {
 CommandReply SyncHost::RunCluster(const ClusterCommand& command,
                                   const std::vector<SlotKeys>& keys) {
   const bool failover = IsArgument(command, 0, "failover");
-  if (IsArgument(command, 0, "sync") || (failover && IsArgument(command, 1, "accept-loss"))) {
+  // The data check of an asynchronous primary is the cluster member's.
+  const bool checks_data = data_.unchecked_position && !data_.commit.enabled();
+  if (IsArgument(command, 0, "sync") ||
+      (failover && IsArgument(command, 1, "accept-loss") && !checks_data)) {
     return RunOperatorCommand(command);
   }
   if (IsArgument(command, 0, "canremove") && command.words.size() == 2)

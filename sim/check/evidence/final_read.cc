@@ -17,6 +17,13 @@ namespace {
 
 constexpr char kReadsWhenDown[] = "cluster-allow-reads-when-down";
 
+bool HasDataCheck(const Servers& servers) {
+  for (uint32_t i = 0; i < servers.size(); ++i) {
+    if (servers.node(i) != nullptr && servers.node(i)->state().data_check) return true;
+  }
+  return false;
+}
+
 }  // namespace
 
 FinalRead::FinalRead(const Scenario& scenario, const judge::Guarantees& guarantees,
@@ -52,7 +59,7 @@ std::vector<uint32_t> FinalRead::Owners() const {
   return owners;
 }
 
-// A dead replication link ends after repl-timeout, and a data check has a timeout of its own.
+// A dead replication link ends after repl-timeout, and a data check gets a timeout of its own.
 Duration FinalRead::RecoveryLimit() const {
   if (scenario_.group) return Seconds(70) + SettlingBound(*scenario_.group);
   return Seconds(90) + guarantees_.node_timeout * 10 + guarantees_.step * 50;
@@ -123,8 +130,14 @@ void FinalRead::ReadPatiently(size_t wanted, absl::FunctionRef<bool()> read_more
   timeline_.Configure("cluster-require-full-coverage", "no");
   // A node that was still shutting down needs a second start.
   int starts = 0;
+  // Where a replica is lost for good, the data of a primary that waits for it are judged too.
+  Instant accepts_loss_at = now() + failover + Seconds(15);
   const auto restart_and_read = [&] {
     if (starts < 2 && timeline_.StartStoppedNodes()) ++starts;
+    if (now() >= accepts_loss_at && HasDataCheck(side_.streams->servers())) {
+      accepts_loss_at = kNever;
+      timeline_.Configure("cluster-data-check-timeout", "15000");
+    }
     return read();
   };
   readings_.calm_needed_at = now() + RecoveryLimit() / 2;

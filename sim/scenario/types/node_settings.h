@@ -44,7 +44,7 @@ struct NodeSettings {
 
   Duration node_timeout;
   Duration failover_timeout;
-  bool checks_data = false;  // Gossamer's data check has at least its default timeout
+  bool checks_data = false;  // Gossamer's data check waits for at least 15 s
   // How long a restarted member of a synchronous shard waits for another one; may be kEndless.
   Duration restart_wait;
   bool loads_truncated_aof = true;

@@ -93,7 +93,7 @@ void GuestCluster::WarmUp() {
     // gossamer-server waits for such a replica before it serves.
     if (std::ranges::any_of(directives_, NeverSyncs) &&
         std::ranges::any_of(binaries_.all(), [](const Binary& one) { return one.program.ours(); }))
-      length += std::min(host(0).options.data_check_timeout, Seconds(300));
+      length += std::min(host(0).options.data_check_patience(), Seconds(300));
     length += Micros(rng.Between(0, std::min(timeout / 2, Seconds(8)).us));
   }
   scheduler_.RunBeforeStart(length, [&] {

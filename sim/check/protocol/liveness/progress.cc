@@ -11,6 +11,24 @@
 
 namespace gossamer::sim {
 
+namespace {
+
+// Says whether a restarted primary has to wait for a replica that it cannot reach.
+bool AwaitsAbsentReplica(const ClusterProbe& probe, NodeIndex node, const Assessment& world) {
+  if (probe.state_reason(node) != StateReason::kDataCheck ||
+      !probe.options(node).awaits_replicas_endlessly())
+    return false;
+  const PeerTable& peers = *probe.peers(node);
+  return std::ranges::any_of(peers.order(), [&](NodeKey peer) {
+    const auto is_peer = [&](NodeIndex other) { return probe.peers(other)->myself() == peer; };
+    return peers.IsReplica(peer) &&
+           peers.facts(peer).shard_id == peers.facts(peers.myself()).shard_id &&
+           std::ranges::none_of(world.group, is_peer);
+  });
+}
+
+}  // namespace
+
 void ServiceProgress::Begin() {
   active_ = ExpectedByName();
   if (active_) world_.Begin(&probe());
@@ -94,6 +112,10 @@ void ServiceProgress::Judge(Instant at) {
     const NodeIndex node = world.deposed.front();
     return ReportOutage(at, node, "a replaced primary does not step down", NodeText(node), world);
   }
+  for (const NodeIndex owner : world.owners) {
+    if (AwaitsAbsentReplica(probe(), owner, world))
+      Exempt(at, owner, "a restarted primary waits for its replica");
+  }
   const NodeIndex node = RefusingNode(world);
   if (node == NodeIndex{}) return Pass();
   // On a lossy network a retransmission can outlast a lease, so the next seconds decide.
@@ -108,6 +130,7 @@ void ServiceProgress::Judge(Instant at) {
 NodeIndex ServiceProgress::RefusingNode(const Assessment& world) const {
   for (const NodeIndex node : world.complete ? world.group : world.owners) {
     const bool lacks_coverage = probe().state_reason(node) == StateReason::kNotFullCoverage;
+    if (AwaitsAbsentReplica(probe(), node, world)) continue;
     if (!probe().state_ok(node) && (world.complete || !lacks_coverage)) return node;
   }
   return {};
