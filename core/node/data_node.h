@@ -18,6 +18,7 @@
 #include <utility>
 
 #include "absl/status/status.h"
+#include "absl/status/statusor.h"
 #include "core/commands/dispatch/eviction.h"
 #include "core/commands/state/data_state.h"
 #include "core/config/server_config.h"
@@ -110,6 +111,8 @@ class DataNode {
  private:
   // Loads a little of the files. Returns when it wants to go on; nothing once all is loaded.
   std::optional<Instant> LoadSome();
+  // Begins again with the RDB file if that is newer than the loaded files. Returns whether it has.
+  absl::StatusOr<bool> TurnToSnapshot();
   // Returns `status` unless it reports damage, which this node then waits to have repaired.
   absl::Status AwaitRepair(absl::Status status);
   // Follows that wait. Returns false if it has ended with neither a repair nor an accepted loss.
@@ -160,7 +163,7 @@ class DataNode {
   AppendOnlyFile append_only_{config_, &data_, &env_.disk};
   ClientTable clients_{config_, &data_, &commands_, &append_only_, env_};
   std::unique_ptr<StartLoader> loader_;  // while the data of the last process are loaded
-  DumpSaver saver_{config_, &data_, env_};
+  DumpSaver saver_{config_, &data_, &append_only_, env_};
   DiscardGate discards_{config_, &data_, &saver_, env_};
   SnapshotBudget budget_{&data_, &env_.log};
   ReplicaLinks replica_links_{config_, &data_, &clients_, env_};

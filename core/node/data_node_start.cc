@@ -44,6 +44,7 @@ std::optional<Instant> DataNode::LoadSome() {
   if (FreeKeys()) return data_.now.mono;
   absl::StatusOr<bool> more = loader_->Step();
   while (more.ok() && *more && !env_.clock.SliceExpired(end)) more = loader_->Step();
+  if (more.ok() && !*more && damage_.ok()) more = TurnToSnapshot();
   if (more.ok() && *more) return data_.now.mono;
   absl::Status ended = AwaitRepair(more.status());
   if (!damage_.ok()) loader_->KeepIntactPart();
@@ -53,6 +54,15 @@ std::optional<Instant> DataNode::LoadSome() {
   PublishStatus();
   env_.process.OnLoaded(ended);
   return std::nullopt;
+}
+
+absl::StatusOr<bool> DataNode::TurnToSnapshot() {
+  absl::StatusOr<bool> turns = append_only_.EndsBeforeSnapshot(*loader_);
+  if (!turns.value_or(false)) return turns;
+  loader_->Unload();
+  loader_ = std::make_unique<StartLoader>(config_, std::vector<StartFile>{{DumpPath(config_)}},
+                                          &data_, &commands_, &env_.disk);
+  return true;
 }
 
 absl::Status DataNode::AwaitRepair(absl::Status status) {
@@ -210,8 +220,7 @@ void DataNode::Disconnect() {
 
 void DataNode::Stop() {
   append_only_.End();
-  const bool saves = commands_.shutdown().saves() && data_.savable();
-  if (commands_.shutdown().Save(data_) && saves) append_only_.NoteFinalSave();
+  commands_.shutdown().Save(data_);
   RecordShutdown();
   sync_->OnShutdown();
 }

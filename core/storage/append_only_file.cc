@@ -309,6 +309,12 @@ bool AppendOnlyFile::SyncIfAlways() {
   return current() && data_.aof.synced >= position_;
 }
 
+void AppendOnlyFile::Flush() {
+  if (!options_.protects_files) return;
+  Write();
+  if (file_ != nullptr && synced_bytes_ != file_bytes_) SyncNow().IgnoreError();
+}
+
 absl::Status AppendOnlyFile::SyncNow() {
   GOSSAMER_CHECK(file_ != nullptr);
   sync_asked_ = position_;
@@ -325,13 +331,15 @@ void AppendOnlyFile::SyncInBackground() {
   sync_asked_ = position_;
   syncing_ = true;
   if (data_.Has(Bug::kFsyncClaimedEarly)) OnSynced(position_, absl::OkStatus());
-  storage_.InBackground([file = file_] { return file->Sync(); },
-                        [this, file = file_, position = position_](const absl::Status& synced) {
-                          syncing_ = false;
-                          const bool counts = file == file_ || file == previous_;
-                          if (file == previous_) previous_ = nullptr;
-                          if (on_ && (counts || !synced.ok())) OnSynced(position, synced);
-                        });
+  storage_.InBackground(
+      [file = file_] { return file->Sync(); },
+      [this, file = file_, position = position_, bytes = file_bytes_](const absl::Status& synced) {
+        syncing_ = false;
+        if (synced.ok() && file == file_) synced_bytes_ = std::max(synced_bytes_, bytes);
+        const bool counts = file == file_ || file == previous_;
+        if (file == previous_) previous_ = nullptr;
+        if (on_ && (counts || !synced.ok())) OnSynced(position, synced);
+      });
 }
 
 void AppendOnlyFile::OnSynced(int64_t position, const absl::Status& synced) {

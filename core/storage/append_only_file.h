@@ -25,6 +25,7 @@
 #include "core/storage/aof_files.h"
 #include "core/storage/background_job.h"
 #include "core/storage/pending_batch.h"
+#include "core/storage/snapshot_header.h"
 #include "core/storage/start_loader.h"
 #include "core/storage/storage.h"
 #include "core/storage/storage_options.h"
@@ -61,6 +62,9 @@ class AppendOnlyFile {
   // For a start with appendonly no. Returns an error if there is an append-only file that may have
   // writes which the RDB file lacks.
   absl::Status CheckUnusedFile();
+  // After loading: says whether the RDB file descends from the loaded append-only file, and has to
+  // be loaded instead. The error is DataLoss if no power loss explains that.
+  absl::StatusOr<bool> EndsBeforeSnapshot(const StartLoader& loaded);
   // If the RDB file is beyond `offset`, where the loaded append-only file ends, this warns and
   // copies it to a file that the next save does not replace.
   void KeepSnapshotIfAhead(int64_t offset);
@@ -103,8 +107,11 @@ class AppendOnlyFile {
   void ContinueFrom(const std::string& path);
   // Writes and syncs the rest.
   void End();
-  // After End: the RDB file has all data, so a start with appendonly no may load it.
-  void NoteFinalSave();
+  // Writes and syncs all commands, for a save that clients wait for anyway. No power loss can then
+  // leave the file behind that snapshot.
+  void Flush();
+  // Returns the mark for an RDB file that begins now; nothing if there are no files to compare.
+  std::optional<AofMark> Mark() const;
   // The oldest replication offset not yet written; INT64_MAX if no file is open.
   int64_t needed() const { return file_ == nullptr ? INT64_MAX : position_; }
 
@@ -137,6 +144,8 @@ class AppendOnlyFile {
   absl::Status OpenIncrement(AofManifest manifest, bool is_new, std::optional<uint64_t> crc);
   // Returns a number that changes with the data.
   uint64_t changes() const { return data_.stats.changes + data_.data_sets; }
+  // Returns an error unless one of the append-only file and the RDB file has all writes.
+  absl::Status ChooseBetweenFiles();
   absl::Status ReplaceIfOutdated();
   // The files on disk are not continued, so the next change of the data outdates them.
   void WatchForMissedWrites();
@@ -229,7 +238,7 @@ class AppendOnlyFile {
 
   bool begun_ = false;
   bool was_on_ = false;      // at startup
-  bool outdated_ = false;    // as found at startup
+  std::string_view lacks_;   // what the files lacked at startup; a literal
   bool superseded_ = false;  // the RDB file is loaded instead
   std::string marker_;       // to be written at the first missed write
   uint64_t changes_in_files_ = 0;

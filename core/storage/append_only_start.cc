@@ -29,10 +29,7 @@ absl::StatusOr<std::vector<StartFile>> AppendOnlyFile::FilesToLoad(bool wanted) 
   }
   if (wanted && !begun_ && !options_.protects_files) return files;
   if (!files.empty() && !begun_) {
-    const absl::StatusOr<OutdatedAof::Verdict> verdict = OutdatedAof(options_, &storage_).Judge();
-    if (!verdict.ok()) return verdict.status();
-    outdated_ = *verdict != OutdatedAof::Verdict::kCurrent;
-    superseded_ = *verdict == OutdatedAof::Verdict::kSnapshotIsNewer;
+    if (absl::Status chosen = ChooseBetweenFiles(); !chosen.ok()) return chosen;
     if (superseded_) files.clear();
   }
   if (files.empty()) files.push_back({DumpPath(options_), StartFile::Kind::kDump});

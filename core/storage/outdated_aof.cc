@@ -1,6 +1,8 @@
 #include "core/storage/outdated_aof.h"
 
+#include <algorithm>
 #include <string_view>
+#include <utility>
 #include <vector>
 
 #include "absl/strings/str_cat.h"
@@ -59,6 +61,42 @@ absl::StatusOr<OutdatedAof::Fingerprints> OutdatedAof::TakeFingerprints() const 
                       ReadSnapshotHeader(*head).created_s};
 }
 
+absl::StatusOr<AofMark> OutdatedAof::Extent() const {
+  const absl::StatusOr<AofManifest> manifest = ReadManifest();
+  if (!manifest.ok()) return manifest.status();
+  AofMark extent{.base = "-"};
+  if (manifest->base) {
+    const absl::StatusOr<std::string> head = ReadFileHead(&storage_, PathOf(manifest->base->name));
+    if (!head.ok()) return head.status();
+    extent.base = TextOf(Sha1(manifest->base->name + *head));
+  }
+  for (const AofFile& file : manifest->increments) {
+    const absl::StatusOr<uint64_t> bytes = storage_.Stat(PathOf(file.name));
+    // Loading reports a missing file as damage.
+    if (absl::Status found = OkIfMissing(bytes.status(), PathOf(file.name)); !found.ok())
+      return found;
+    extent.bytes += bytes.value_or(0);
+  }
+  return extent;
+}
+
+absl::StatusOr<std::optional<AofMark>> OutdatedAof::MarkOfSnapshot(const AofMark& extent) const {
+  const absl::StatusOr<std::string> head = ReadSnapshotHead(&storage_, DumpPath(options_));
+  if (!head.ok()) return head.status();
+  const std::optional<AofMark> mark = ReadSnapshotHeader(*head).aof_mark;
+  return mark && mark->base == extent.base ? mark : std::nullopt;
+}
+
+std::string OutdatedAof::Choices(WallTime now) const {
+  const auto set_aside = [now](const std::string& path) {
+    return absl::StrCat("`mv ", ShellWord(path), " ",
+                        ShellWord(absl::StrCat(path, ".outdated-", now.ms())), "`");
+  };
+  return "To start from the append-only file, run " + set_aside(DumpPath(options_)) +
+         ". To start from the snapshot, run " +
+         set_aside(StoredPath(options_, options_.aof_directory));
+}
+
 absl::StatusOr<std::string> OutdatedAof::PrepareMarker(WallTime now) const {
   if (!storage_.SizeOf(PathOf(ManifestName()))) return std::string();
   const absl::StatusOr<Verdict> verdict = Judge();
@@ -70,6 +108,12 @@ absl::StatusOr<std::string> OutdatedAof::PrepareMarker(WallTime now) const {
 }
 
 absl::StatusOr<OutdatedAof::Verdict> OutdatedAof::Judge() const {
+  const absl::StatusOr<AofMark> extent = Extent();
+  const absl::StatusOr<std::optional<AofMark>> mark =
+      extent.ok() ? MarkOfSnapshot(*extent) : extent.status();
+  if (!mark.ok()) return mark.status();
+  if (*mark && (*mark)->ahead)
+    return extent->bytes <= (*mark)->bytes ? Verdict::kSnapshotIsNewer : Verdict::kDiverged;
   const absl::StatusOr<std::string> marker = ReadFileHead(&storage_, MarkerPath());
   if (!marker.ok()) return marker.status();
   if (marker->empty()) return Verdict::kCurrent;
@@ -85,31 +129,23 @@ absl::StatusOr<OutdatedAof::Verdict> OutdatedAof::Judge() const {
   if (!files.ok()) return files.status();
   if (files->aof != words[0]) return Verdict::kCurrent;
   // A snapshot that was under way at the time, or that has been restored, is different but older.
-  const bool is_newer = files->snapshot != words[1] && files->snapshot_created_s >= stopped_s;
+  const bool is_newer =
+      !*mark && files->snapshot != words[1] && files->snapshot_created_s >= stopped_s;
   return is_newer ? Verdict::kSnapshotIsNewer : Verdict::kLacksWrites;
-}
-
-absl::Status OutdatedAof::WriteSavedNote() const {
-  const absl::StatusOr<Fingerprints> files = TakeFingerprints();
-  if (!files.ok()) return files.status();
-  return storage_.WriteAtomically(SavedNotePath(),
-                                  absl::StrCat(files->aof, " ", files->snapshot_created_s, "\n"));
 }
 
 absl::StatusOr<bool> OutdatedAof::MayBeAheadOfSnapshot() const {
   if (!storage_.SizeOf(PathOf(ManifestName()))) return false;
   const absl::StatusOr<Verdict> verdict = Judge();
-  const absl::StatusOr<Fingerprints> files = verdict.ok() ? TakeFingerprints() : verdict.status();
-  const absl::StatusOr<AofManifest> manifest = files.ok() ? ReadManifest() : files.status();
+  const absl::StatusOr<AofMark> extent = verdict.ok() ? Extent() : verdict.status();
+  const absl::StatusOr<AofManifest> manifest = extent.ok() ? ReadManifest() : extent.status();
   if (!manifest.ok()) return manifest.status();
+  if (*verdict != Verdict::kCurrent) return *verdict == Verdict::kDiverged;
   // Only a rewrite with appendonly no leaves no increment.
-  if (*verdict != Verdict::kCurrent || manifest->increments.empty()) return false;
-  const absl::StatusOr<std::string> note = ReadFileHead(&storage_, SavedNotePath());
-  if (!note.ok()) return note.status();
-  const std::vector<std::string_view> words = SplitWords(*note, " \n");
-  // A snapshot that has been restored is older than that of the shutdown.
-  return words.size() != 2 || words[0] != files->aof ||
-         files->snapshot_created_s < ParseInteger(words[1]).value_or(INT64_MAX);
+  if (manifest->increments.empty()) return false;
+  const absl::StatusOr<std::optional<AofMark>> mark = MarkOfSnapshot(*extent);
+  if (!mark.ok()) return mark.status();
+  return !*mark || (*mark)->bytes < extent->bytes;
 }
 
 absl::StatusOr<std::string> OutdatedAof::Preserve(WallTime now) const {
@@ -173,10 +209,64 @@ absl::Status AppendOnlyFile::CheckUnusedFile() {
       ShellWord(absl::StrCat(directory, ".outdated-", data_.now.wall.ms())), "`"));
 }
 
-void AppendOnlyFile::NoteFinalSave() {
-  if (!options_.protects_files || (on_ ? anew_ : marker_.empty())) return;
-  // Without the note, such a start is refused.
-  OutdatedAof(options_, &storage_).WriteSavedNote().IgnoreError();
+std::optional<AofMark> AppendOnlyFile::Mark() const {
+  // In these phases the manifest on disk may be that of either set of files.
+  if (!options_.protects_files || (on_ ? anew_ || data_set_ != data_.data_sets : rewriting()))
+    return std::nullopt;
+  const OutdatedAof files(options_, &storage_);
+  absl::StatusOr<AofMark> mark = files.Extent();
+  if (!mark.ok()) return std::nullopt;
+  if (!on_) {
+    const absl::StatusOr<OutdatedAof::Verdict> verdict = files.Judge();
+    if (!verdict.ok()) return std::nullopt;
+    mark->ahead = changes() != changes_in_files_ || *verdict != OutdatedAof::Verdict::kCurrent;
+  } else if (previous_ == nullptr) {
+    mark->synced_bytes = mark->bytes - std::min(mark->bytes, file_bytes_ - synced_bytes_);
+  }
+  return *std::move(mark);
+}
+
+absl::Status AppendOnlyFile::ChooseBetweenFiles() {
+  using enum OutdatedAof::Verdict;
+  const OutdatedAof files(options_, &storage_);
+  const absl::StatusOr<OutdatedAof::Verdict> verdict = files.Judge();
+  if (!verdict.ok()) return verdict.status();
+  if (*verdict == kDiverged) {
+    return absl::FailedPreconditionError("the append-only file and " + DumpPath(options_) +
+                                         " each have writes that the other lacks. " +
+                                         files.Choices(data_.now.wall));
+  }
+  // A cluster node compares its data with those of the other members instead.
+  if (*verdict == kLacksWrites && !data_.keys.shape().by_slot) {
+    return absl::FailedPreconditionError(
+        "the append-only file lacks the writes made while it was off, and no snapshot has them. To "
+        "load it all the same, run `rm " +
+        ShellWord(files.MarkerPath()) + "`");
+  }
+  lacks_ = *verdict == kCurrent ? "" : "the writes made while it was off";
+  superseded_ = *verdict == kSnapshotIsNewer;
+  return absl::OkStatus();
+}
+
+absl::StatusOr<bool> AppendOnlyFile::EndsBeforeSnapshot(const StartLoader& loaded) {
+  // The size of a file that was edited says nothing.
+  if (!options_.protects_files || !loaded.append_only() || loaded.has_unchecked_writes())
+    return false;
+  const OutdatedAof files(options_, &storage_);
+  const absl::StatusOr<AofMark> extent = files.Extent();
+  const absl::StatusOr<std::optional<AofMark>> mark =
+      extent.ok() ? files.MarkOfSnapshot(*extent) : extent.status();
+  if (!mark.ok()) return mark.status();
+  if (!*mark || (*mark)->bytes <= extent->bytes) return false;
+  // An operator may have cut it on purpose.
+  if (extent->bytes < (*mark)->synced_bytes) {
+    return absl::DataLossError(absl::StrCat(
+        "the append-only file has ", extent->bytes, " bytes of commands, but had ", (*mark)->bytes,
+        " when ", DumpPath(options_), " was saved. ", files.Choices(data_.now.wall)));
+  }
+  lacks_ = "its last writes, as after a power loss";
+  superseded_ = true;
+  return true;
 }
 
 void AppendOnlyFile::WatchForMissedWrites() {
@@ -205,7 +295,7 @@ void AppendOnlyFile::MarkIfOutdated() {
 }
 
 absl::Status AppendOnlyFile::ReplaceIfOutdated() {
-  if (!outdated_) return absl::OkStatus();
+  if (lacks_.empty()) return absl::OkStatus();
   const OutdatedAof old(options_, &storage_);
   const std::string dump = DumpPath(options_);
   std::string outcome = "No later snapshot has them, so they are lost";
@@ -218,7 +308,7 @@ absl::Status AppendOnlyFile::ReplaceIfOutdated() {
   }
   storage_.Remove(old.MarkerPath());
   storage_.Warning({DataEventType::kAofOutdated, EventVariant(3, superseded_)},
-                   "The append-only file lacks the writes made while it was off. " + outcome +
+                   "The append-only file lacks " + std::string(lacks_) + ". " + outcome +
                        " (see runbook.md#writes-may-be-missing)");
   return absl::OkStatus();
 }

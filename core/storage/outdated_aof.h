@@ -1,19 +1,21 @@
-// OutdatedAof finds out whether an append-only file lacks writes, as after a time with
-// `appendonly no`.
+// OutdatedAof finds out whether the RDB file descends from the append-only file, or the other way
+// round, as after a power loss or a time with `appendonly no`.
 //
-// At the first write that an existing file misses, the server leaves a marker beside it, with
-// fingerprints of that file and of the snapshot. The marker is void once the append-only file
-// changes, so servers that ignore it do no harm. So is the note of a shutdown that the snapshot has
-// all data. Thread safety: that of the storage. Errors: those
-// of the storage, with the path, and a damaged marker or manifest.
+// The snapshot's AofMark decides that. No snapshot shows that the file has missed later writes, so
+// the first one leaves a marker beside it, which is void once the file changes. The marker also has
+// a fingerprint of the snapshot and a time, which rank snapshots without an AofMark, as those of
+// full syncs and of releases up to 0.6.0. Thread safety: that of the storage. Errors: those of the
+// storage, with the path, and a damaged marker or manifest.
 #ifndef GOSSAMER_CORE_STORAGE_OUTDATED_AOF_H_
 #define GOSSAMER_CORE_STORAGE_OUTDATED_AOF_H_
 
 #include <cstdint>
+#include <optional>
 #include <string>
 
 #include "absl/status/statusor.h"
 #include "core/persistence/aof_manifest.h"
+#include "core/storage/snapshot_header.h"
 #include "core/storage/storage.h"
 #include "core/storage/storage_options.h"
 
@@ -21,7 +23,12 @@ namespace gossamer {
 
 class OutdatedAof {
  public:
-  enum class Verdict : uint8_t { kCurrent, kLacksWrites, kSnapshotIsNewer };
+  enum class Verdict : uint8_t {
+    kCurrent,
+    kLacksWrites,  // and no snapshot has them
+    kSnapshotIsNewer,
+    kDiverged,  // each has writes that the other lacks
+  };
 
   // Both outlive this.
   OutdatedAof(const StorageOptions& options, Storage* storage)
@@ -32,7 +39,12 @@ class OutdatedAof {
   // no file, or if it is marked already.
   absl::StatusOr<std::string> PrepareMarker(WallTime now) const;
   absl::StatusOr<Verdict> Judge() const;
-  absl::Status WriteSavedNote() const;
+  // Returns the mark of all that the file has, none of it synced.
+  absl::StatusOr<AofMark> Extent() const;
+  // Returns the RDB file's mark, if it has one that is about the files of that extent.
+  absl::StatusOr<std::optional<AofMark>> MarkOfSnapshot(const AofMark& extent) const;
+  // Returns a message's end: the commands that start a server from either file.
+  std::string Choices(WallTime now) const;
   // Says whether the file was in use until the last process ended, and no snapshot has its data.
   absl::StatusOr<bool> MayBeAheadOfSnapshot() const;
   // Keeps the files, which are about to be obsolete, in a new directory, and returns its path.
@@ -50,7 +62,6 @@ class OutdatedAof {
   };
 
   std::string ManifestName() const { return options_.aof_name + ".manifest"; }
-  std::string SavedNotePath() const { return PathOf("." + options_.aof_name + ".saved"); }
   absl::StatusOr<Fingerprints> TakeFingerprints() const;
 
   const StorageOptions& options_;

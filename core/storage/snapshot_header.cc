@@ -2,9 +2,12 @@
 
 #include <array>
 #include <span>
+#include <vector>
 
+#include "absl/strings/str_cat.h"
 #include "core/base/integer_text.h"
 #include "core/base/sha.h"
+#include "core/base/strings.h"
 #include "core/persistence/rdb_file.h"
 
 namespace gossamer {
@@ -15,6 +18,7 @@ struct HeaderSink final : RdbSink {
     if (name == "ctime") header.created_s = ParseInteger(value).value_or(0);
     if (name == "repl-offset") header.offset = ParseInteger(value).value_or(0);
     if (name == kBesideAofField) header.is_beside_aof = true;
+    if (name == kAofMarkField) header.aof_mark = AofMark::Parse(value);
     if (name == kBackupField) header.is_precaution = value == kPrecaution;
   }
   absl::Status OnString(DatabaseId, std::string_view, std::string_view,
@@ -30,6 +34,19 @@ struct HeaderSink final : RdbSink {
 };
 
 }  // namespace
+
+std::string AofMark::Text() const {
+  return absl::StrCat(base, ":", bytes, ":", synced_bytes, ahead ? ":1" : ":0");
+}
+
+std::optional<AofMark> AofMark::Parse(std::string_view text) {
+  const std::vector<std::string_view> words = SplitWords(text, ":");
+  if (words.size() != 4) return std::nullopt;
+  AofMark mark{.base = std::string(words[0]), .ahead = words[3] == "1"};
+  if (!ParseU64(words[1], &mark.bytes) || !ParseU64(words[2], &mark.synced_bytes))
+    return std::nullopt;
+  return mark;
+}
 
 absl::StatusOr<std::string> ReadFileHead(Storage* storage, const std::string& path,
                                          size_t limit_bytes) {

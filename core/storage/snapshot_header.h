@@ -6,6 +6,7 @@
 
 #include <cstddef>
 #include <cstdint>
+#include <optional>
 #include <string>
 #include <string_view>
 
@@ -21,11 +22,27 @@ inline constexpr char kBackupField[] = "gossamer-backup";
 // Its value if the node could not tell whether anything would be lost.
 inline constexpr char kPrecaution[] = "precaution";
 
+// That of an AofMark.
+inline constexpr char kAofMarkField[] = "gossamer-aof";
+
+// An AofMark says how much of the append-only file beside it a snapshot includes.
+struct AofMark {
+  // `<base>:<bytes>:<synced bytes>:<0 or 1>`.
+  std::string Text() const;
+  static std::optional<AofMark> Parse(std::string_view text);
+
+  std::string base;           // a fingerprint, which a rewrite changes
+  uint64_t bytes = 0;         // of all increments
+  uint64_t synced_bytes = 0;  // a power loss cannot have cut these
+  bool ahead = false;         // the snapshot also has writes that the file has missed
+};
+
 struct SnapshotHeader {
   int64_t created_s = 0;
   int64_t offset = 0;  // of the replication stream
   bool is_beside_aof = false;
   bool is_precaution = false;
+  std::optional<AofMark> aof_mark;
 };
 
 // Returns at most `limit_bytes` from the start of a file, and nothing of a missing one.

@@ -1,6 +1,7 @@
 // Any text as sync.conf, as a request and as an answer of synchronous replication: it is refused
 // with a message, or what it says survives writing and reading. A node that takes a request still
-// writes a file that it can read. The text is also read as a shutdown marker.
+// writes a file that it can read. The text is also read as a shutdown marker and as fields of a
+// snapshot.
 #include <cstddef>
 #include <cstdint>
 #include <string>
@@ -8,6 +9,7 @@
 
 #include "core/base/check.h"
 #include "core/node/replication/shutdown_marker.h"
+#include "core/storage/snapshot_header.h"
 #include "core/sync/participant.h"
 
 namespace gossamer::sync_replication {
@@ -64,6 +66,12 @@ extern "C" int LLVMFuzzerTestOneInput(const uint8_t* data, size_t size) {
   tested::ParseTermFile(text, 1).IgnoreError();
   if (const auto term = gossamer::ParseLogTerm(text)) {
     GOSSAMER_CHECK(gossamer::ParseLogTerm(LogTermText(*term)) == term);
+  }
+  if (const auto history = gossamer::ParseHistory(text)) {
+    GOSSAMER_CHECK(gossamer::ParseHistory(HistoryText(*history)) == history);
+  }
+  if (const auto mark = gossamer::AofMark::Parse(text)) {
+    GOSSAMER_CHECK(gossamer::AofMark::Parse(mark->Text()).has_value());
   }
   tested::CheckRoundTrip(text, tested::ParseSavedMode, tested::SavedModeText);
   if (const auto marker = gossamer::server::ParseMarker(text)) {

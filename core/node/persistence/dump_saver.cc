@@ -20,8 +20,9 @@ std::string UnfinishedDumpPath(const ServerConfig& config, int64_t process_id) {
   return StoredPath(config, "temp-" + std::to_string(process_id) + ".rdb");
 }
 
-DumpSaver::DumpSaver(const ServerConfig& config, DataState* data, const Environment& env)
-    : config_(config), data_(*data), env_(env), log_(env.log) {}
+DumpSaver::DumpSaver(const ServerConfig& config, DataState* data, AppendOnlyFile* append_only,
+                     const Environment& env)
+    : config_(config), data_(*data), append_only_(*append_only), env_(env), log_(env.log) {}
 
 void DumpSaver::BeginAt(const std::string& path, std::function<void(const std::string&)> on_done) {
   GOSSAMER_CHECK(!running());
@@ -32,13 +33,20 @@ void DumpSaver::BeginAt(const std::string& path, std::function<void(const std::s
                            .temporary = DumpPath(config_) + suffix,
                            .incremental_sync = config_.rdb_incremental_sync,
                            .on_done = std::move(on_done)};
+  dump_ = std::make_unique<BackgroundDump>(std::move(file), OptionsFor(path), &data_, &env_.disk,
+                                           &env_.clock);
+}
+
+// These fields come first, as a start reads only the beginning of the file.
+Snapshot::Options DumpSaver::OptionsFor(const std::string& path) const {
   Snapshot::Options options = DumpOptions(config_, data_);
   if (path != DumpPath(config_)) {
-    options.facts.insert(options.facts.begin(),
-                         {kBackupField, backup_.is_precaution ? kPrecaution : "1"});
+    options.facts.emplace(options.facts.begin(), kBackupField,
+                          backup_.is_precaution ? kPrecaution : "1");
+  } else if (const std::optional<AofMark> mark = append_only_.Mark()) {
+    options.facts.emplace(options.facts.begin(), kAofMarkField, mark->Text());
   }
-  dump_ = std::make_unique<BackgroundDump>(std::move(file), std::move(options), &data_, &env_.disk,
-                                           &env_.clock);
+  return options;
 }
 
 void DumpSaver::Begin() {
@@ -135,11 +143,12 @@ bool DumpSaver::Abort() {
 }
 
 std::string DumpSaver::WriteNow(Duration delay) {
+  append_only_.Flush();
   const std::unique_ptr<FileWriter> writer =
       env_.disk.BeginFile({.path = DumpPath(config_),
                            .temporary = UnfinishedDumpPath(config_, env_.process.info().id()),
                            .incremental_sync = config_.rdb_incremental_sync});
-  Snapshot::Options options = DumpOptions(config_, data_);
+  Snapshot::Options options = OptionsFor(DumpPath(config_));
   options.drain = [&writer](std::string bytes) {
     writer->WaitForRoom();
     writer->Add(std::move(bytes));

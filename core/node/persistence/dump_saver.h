@@ -15,6 +15,7 @@
 #include "core/node/environment/environment.h"
 #include "core/node/persistence/background_dump.h"
 #include "core/persistence/snapshot.h"
+#include "core/storage/append_only_file.h"
 
 namespace gossamer::server {
 
@@ -33,7 +34,8 @@ class DumpSaver {
   static constexpr char kNoRoom[] = "it would leave too little disk space for a sync or a save";
 
   // All of them outlive the saver.
-  DumpSaver(const ServerConfig& config, DataState* data, const Environment& env);
+  DumpSaver(const ServerConfig& config, DataState* data, AppendOnlyFile* append_only,
+            const Environment& env);
 
   // Begins a save in the background. REQUIRES: data->snapshot_under_way is false.
   void Begin();
@@ -66,6 +68,7 @@ class DumpSaver {
 
  private:
   void BeginAt(const std::string& path, std::function<void(const std::string&)> on_done);
+  Snapshot::Options OptionsFor(const std::string& path) const;
   void EndBackup(const std::string& error);
   void OnWritten(const std::string& error);
   void NoteSaved(uint64_t changes);
@@ -74,6 +77,7 @@ class DumpSaver {
 
   const ServerConfig& config_;
   DataState& data_;
+  AppendOnlyFile& append_only_;
   const Environment& env_;
   Log& log_;
   std::unique_ptr<BackgroundDump> dump_;
