@@ -6,14 +6,16 @@ usage: append_only_test.py <gossamer-server> <gossamer-sim> [unittest arguments]
 
 import glob
 import os
+import pathlib
 import random
+import re
 import shutil
 import threading
 import time
 from concurrent.futures import ThreadPoolExecutor
 
 import case
-from servers import Client, Reply, until
+from servers import Client, Reply, request, until
 
 ALONE = {"cluster_enabled": "no", "appendonly": "yes", "enable_debug_command": "yes", "save": ""}
 
@@ -145,14 +147,15 @@ class Outdated(case.Case):
             self.assertEqual(server("GET", "key"), "newest")
             server.kill()
             (kept,) = glob.glob("appendonlydir.outdated-*", root_dir=server.directory)
-            server.start(appenddirname=kept)
+            server.start(appenddirname=kept, dbfilename="unused.rdb")
             self.assertEqual(server("GET", "key"), "old")
 
-    def test_without_a_snapshot_the_loss_is_logged(self):
+    def test_without_a_snapshot_the_loss_has_to_be_accepted(self):
         server = self.written_while_off(restart=False, save="")
-        server.start(appendonly="yes")
+        self.assertRaisesRegex(AssertionError, "no snapshot has them", server.start, appendonly="yes")
+        self.run_program("bash", "-euc", re.findall("run `(.*)`", server.log())[-1])
+        server.start()
         self.assertEqual(server("GET", "key"), "old")
-        self.assertIn("No later snapshot has them", server.log())
 
     def test_a_rewrite_makes_it_current(self):
         server = self.written_while_off()
@@ -165,38 +168,73 @@ class Outdated(case.Case):
         self.assertEqual(server("GET", "key"), "newest")
 
     def test_a_damaged_marker_stops_the_start(self):
-        server = self.written_while_off()
+        server = self.written_while_off(restart=False, save="")
         os.truncate(f"{server.directory}/appendonlydir/.appendonly.aof.outdated", 5)
         self.assertRaisesRegex(AssertionError, "outdated is damaged", server.start, appendonly="yes")
 
-    def test_a_standalone_server_notices_it_without_the_marker(self):
+    def test_the_snapshot_shows_it_without_the_marker(self):
         server = self.written_while_off()
         os.remove(f"{server.directory}/appendonlydir/.appendonly.aof.outdated")
-        for _ in range(2):
-            server.start(appendonly="yes")
-            self.assertEqual(server.log().count("may have writes that the loaded append-only file lacks"), 1)
-            server.stop()
-        server.start(appendonly="no", appenddirname="unused", dbfilename="dump.rdb.ahead-of-aof")
+        server.start(appendonly="yes")
         self.assertEqual(server("GET", "key"), "new")
 
-    def test_a_cluster_node_notices_it_without_the_marker(self):
-        """As after a time under an earlier release."""
-        server = self.fleet.ours(appendonly="yes", save="3600 1")
-        server("CLUSTER", "ADDSLOTSRANGE", 0, 16383)
-        for value in ("yes", "yes", "no"):
+    def test_a_snapshot_of_another_program_is_kept_if_it_may_be_newer(self):
+        for cluster_enabled in ("no", "yes"):
+            server = self.fleet.ours(**{**ALONE, "cluster_enabled": cluster_enabled})
+            server("FUNCTION", "LOAD", "#!lua name=old\nredis.register_function('f', function() end)")
             server.stop()
-            server.start(appendonly=value)
-            until(lambda: server.info()["cluster_state"] == "ok", "the slots to be served")
-            server("SET", "key", value)
-        server.stop()
-        self.assertNotIn("ahead-of-aof", server.log())
-        os.remove(f"{server.directory}/appendonlydir/.appendonly.aof.outdated")
-        server.start(appendonly="yes")
-        self.assertIn("may have writes that the loaded append-only file lacks", server.log())
-        server.stop()
-        server.start(appendonly="no", appenddirname="unused", dbfilename="dump.rdb.ahead-of-aof", cluster_allow_reads_when_down="yes")
-        until(lambda: server.info()["cluster_state"] == "ok", "the slots to be served")
-        self.assertEqual(server("GET", "key"), "no")
+            other = self.fleet.redis(cluster_enabled="no", repl_diskless_sync_delay=0)
+            replica = self.fleet.redis(cluster_enabled="no", replicaof=("127.0.0.1", str(other.port)))
+            until(lambda replica=replica: replica.replication()["master_link_status"] == "up", "the sync")
+            other("SET", "key", "new" * 100)
+            other("CONFIG", "SET", "save", "3600 1")
+            other.stop()
+            shutil.copy(f"{other.directory}/dump.rdb", server.directory)
+            server.start()
+            self.assertIn("may have writes that the loaded append-only file lacks", server.log())
+            self.assertTrue(os.path.exists(f"{server.directory}/dump.rdb.ahead-of-aof"))
+
+    def choices(self, server, finding):
+        """Returns the value after each of the two commands that the server prints when it refuses its files."""
+        self.assertRaisesRegex(AssertionError, f"(?s)ended with 5.*{finding}", server.start, appendonly="yes")
+        values = []
+        for command in re.findall("run `(.*?)`", server.log())[-2:]:
+            shutil.copytree(server.directory, f"{server.directory}.before")
+            self.run_program("bash", "-euc", command)
+            server.start()
+            values.append(server("GET", "key"))
+            server.kill()
+            shutil.rmtree(server.directory)
+            os.rename(f"{server.directory}.before", server.directory)
+        return values
+
+    def test_files_that_have_both_been_continued_are_refused(self):
+        server = self.written_while_off()
+        with open(f"{server.directory}/appendonlydir/appendonly.aof.1.incr.aof", "ab") as file:
+            file.write(request("SET", "key", "other"))
+        self.assertEqual(self.choices(server, "each have writes that the other lacks"), ["other", "new"])
+
+    def cut_behind_a_snapshot(self, command):
+        server = self.fleet.ours(**ALONE, appendfsync="no")
+        server("SET", "key", "old")
+        path = pathlib.Path(server.directory, "appendonlydir/appendonly.aof.1.incr.aof")
+        size = path.stat().st_size
+        server("SET", "key", "new")
+        server(command)
+        until(lambda: persistence(server)["rdb_changes_since_last_save"] == "0", "the snapshot")
+        server.kill()
+        os.truncate(path, size)
+        return server
+
+    def test_a_snapshot_has_the_writes_that_a_power_loss_has_cut(self):
+        server = self.cut_behind_a_snapshot("BGSAVE")
+        for before, after in (("new", "newer"), ("newer", "newest")):
+            server.start()
+            self.assertEqual(server("GETSET", "key", after), before)
+            server.kill()
+
+    def test_a_file_that_has_lost_synced_writes_is_refused(self):
+        self.assertEqual(self.choices(self.cut_behind_a_snapshot("SAVE"), "but had"), ["old", "new"])
 
 
 class Files(case.Case):

@@ -136,8 +136,8 @@ class Standalone(case.Case):
         server = self.written(save="3600 1")
         server.start()
         server("SAVE")
-        older, saved_s = last(server, "dump.rdb").read_bytes(), server("LASTSAVE")
-        until(lambda: int(server("TIME")[0]) > saved_s, "the next second")
+        older = last(server, "dump.rdb").read_bytes()
+        server("SET", "first", "2")
         for appendonly in ("no", "no", "yes"):
             server.stop()
             server.start(appendonly=appendonly)

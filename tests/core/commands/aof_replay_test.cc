@@ -172,6 +172,27 @@ TEST(AofReplay, KeepsALongTailOnlyWhileItIsUncommitted) {
   EXPECT_EQ(replay.stream_tail().size(), set.size());
 }
 
+TEST(AofReplay, VerifiesAndExtendsTheChecksumOfTheHistory) {
+  const auto comment = [](const HistoryChecksum& one) {
+    return "#HISTORY:" + HistoryText(one) + "\r\n";
+  };
+  const HistoryChecksum start{0, 7, 123};
+  HistoryChecksum end = start;
+  end.Append(Encoded({"SET", "a", "1"}));
+  for (const std::string value : {"1", "2", ""}) {
+    CommandRig rig;
+    AofReplay replay(&rig.data, &rig, start);
+    ASSERT_TRUE(replay
+                    .Feed(comment(start) + "#HISTORY:\r\n" + Encoded({"SELECT", "0"}) +
+                          comment(start) + "#REPL:7::\r\n" + Encoded({"SET", "a", value}))
+                    .ok());
+    EXPECT_EQ(replay.whole_history() == end, value == "1");
+    EXPECT_FALSE(replay.contradicts_history());
+    ASSERT_TRUE(replay.Feed(comment(end)).ok());
+    EXPECT_EQ(replay.contradicts_history(), value != "1");
+  }
+}
+
 TEST(AofReplay, ASelectAtTheEndIsNotCounted) {
   const std::string set = Encoded({"SET", "a", "1"});
   CommandRig rig;

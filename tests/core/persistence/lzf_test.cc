@@ -55,6 +55,8 @@ TEST(Crc64, HasValkeysCheckValue) {
   const std::string text = "This is a test of the emergency broadcast system.";
   for (size_t i = 0; i <= text.size(); ++i) {
     EXPECT_EQ(Crc64(Crc64(0, text.substr(0, i)), text.substr(i)), Crc64(0, text));
+    EXPECT_EQ(Crc64Before(Crc64(0, text), Crc64(0, text.substr(i)), text.size() - i),
+              Crc64(0, text.substr(0, i)));
   }
 }
 

@@ -67,6 +67,47 @@ TEST(ReplicationLogTest, EquateIsLimitedToTheSharedPrefix) {
   EXPECT_FALSE(log.CanContinue("u", 0));
 }
 
+TEST(ReplicationLogTest, HasTheChecksumAtEachOffsetAcrossIdsAndTrims) {
+  ReplicationLog log("a");
+  log.Activate();
+  std::vector<HistoryChecksum> wanted = {{}};
+  for (size_t i = 0; i < 100; ++i) {
+    const std::string bytes(i * 71, static_cast<char>(i));
+    log.Append(bytes);
+    wanted.emplace_back(HistoryChecksum(wanted.back())).Append(bytes);
+    if (i % 10 == 0) log.Fork(std::to_string(i));
+    log.Trim(i, log.end());
+    ASSERT_EQ(log.CheckInvariants(), "");
+    for (HistoryChecksum one : wanted) {
+      ASSERT_FALSE(log.Contradicts(one));
+      one.crc ^= 1;
+      ASSERT_EQ(log.Contradicts(one), one.end >= log.begin());
+    }
+  }
+  EXPECT_GT(log.begin(), 0);
+}
+
+TEST(ReplicationLogTest, ComparesOnlyChecksumsWithTheSameBegin) {
+  ReplicationLog primary = TwiceForked();
+  ReplicationLog replica("b");
+  replica.Adopt("b", 2);
+  replica.Activate();
+  replica.Append("xx");
+  EXPECT_FALSE(primary.Contradicts(replica.HistoryAt(4)));
+  replica.AdoptHistory(primary.HistoryAt(2));
+  EXPECT_TRUE(primary.Contradicts(replica.HistoryAt(4)));
+}
+
+TEST(ReplicationLogTest, AForgottenTransactionLeavesTheChecksum) {
+  ReplicationLog log = TwiceForked();
+  const HistoryChecksum before = log.HistoryAt(log.end());
+  log.BeginTransaction();
+  log.Append(std::string(10'000, 'x'));
+  log.Trim(1 << 20, 0);
+  ASSERT_TRUE(log.ForgetTransaction());
+  EXPECT_EQ(log.HistoryAt(log.end()), before);
+}
+
 TEST(ReplicationLogTest, DescribesABrokenInvariant) {
   ReplicationLog log = TwiceForked();
   log.Append(std::string(200'000, 'x'));

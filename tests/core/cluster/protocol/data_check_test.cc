@@ -10,6 +10,12 @@ namespace {
 
 constexpr int64_t kLoadedOffset = 100;
 
+ClusterSetup WithTimeout() {
+  ClusterSetup setup;
+  setup.options.data_check_timeout = Seconds(15);
+  return setup;
+}
+
 struct Restarted : Shards {
   explicit Restarted(LoadedData loaded = LoadedData::kAtOffset, const ClusterSetup& setup = {})
       : Shards(kPrimary, setup) {
@@ -61,7 +67,7 @@ TEST(DataCheckTest, AReplicaThatHasTheIntactPartOfDamagedFilesTakesOver) {
 }
 
 TEST(DataCheckTest, HasNoTimeoutWhileAReplicaLoadsItsFiles) {
-  Restarted x;
+  Restarted x(LoadedData::kAtOffset, WithTimeout());
   x.Report(x.sibling, {kLoadedOffset});
   x.c.s().data.copying = true;
   x.Wait(Seconds(60));
@@ -143,8 +149,31 @@ TEST(DataCheckTest, WaitsForAReplicaThatIsStillLoading) {
   EXPECT_EQ(x.newer(), x.r);
 }
 
-TEST(DataCheckTest, ServesWhatItHasAfterTheTimeout) {
+TEST(DataCheckTest, OnlyAnOperatorEndsTheWaitForASilentReplica) {
+  for (const bool forgets : {false, true}) {
+    Restarted x;
+    x.Report(x.sibling, {kLoadedOffset - 1});
+    x.c.peers().SetFlags(x.r, flag::kNoAddr);
+    x.Wait(Seconds(120));
+    EXPECT_FALSE(x.c.node().accepts_replicas());
+    const std::string id = x.c.peers().name(x.r).str();
+    EXPECT_TRUE(x.c.Command({forgets ? "FORGET" : "FAILOVER", forgets ? id : "ACCEPT-LOSS"}).ok());
+    x.Wait(Millis(200));
+    EXPECT_TRUE(x.c.node().accepts_replicas());
+  }
+}
+
+TEST(DataCheckTest, ANewerReplicaThatCannotBeCopiedIsNotGivenUp) {
   Restarted x;
+  x.Report(x.sibling, {kLoadedOffset});
+  x.Report(x.r, {kLoadedOffset + 1}, [](Message* m) { m->header.flags |= flag::kNoFailover; });
+  x.Wait(Seconds(120));
+  EXPECT_FALSE(x.c.Command({"FAILOVER", "ACCEPT-LOSS"}).ok());
+  EXPECT_FALSE(x.c.node().accepts_replicas());
+}
+
+TEST(DataCheckTest, ServesWhatItHasAfterATimeoutThatIsSet) {
+  Restarted x(LoadedData::kAtOffset, WithTimeout());
   x.Wait(Millis(14'700));
   EXPECT_FALSE(x.serves());
   x.Wait(Millis(400));
