@@ -23,10 +23,14 @@ absl::Status DataNode::Start() {
     env_.log.Warning({DataEventType::kPasswordIgnored},
                      "requirepass has no effect because the user 'default' has the rule nopass");
   }
-  if (!config_.append_only) read = append_only_.CheckUnusedFile();
+  if (!config_.append_only) read = append_only_.CheckUnusedFile(!config_.save_points.empty());
   if (!read.ok()) return read;
   absl::StatusOr<std::vector<StartFile>> files = append_only_.FilesToLoad(config_.append_only);
   if (absl::Status listed = AwaitRepair(files.status()); !listed.ok()) return listed;
+  // Other nodes compare their data with another member's instead.
+  if (!config_.cluster_enabled && config_.replica_of.empty())
+    read = append_only_.CheckMissedWrites();
+  if (!read.ok()) return read;
   if (absl::Status started = sync_->Start(); !started.ok()) return started;
   loader_ = std::make_unique<StartLoader>(
       config_, std::move(files).value_or(std::vector<StartFile>()), &data_, &commands_, &env_.disk);

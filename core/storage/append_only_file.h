@@ -60,8 +60,10 @@ class AppendOnlyFile {
   // The error is DataLoss if the manifest is damaged or lost.
   absl::StatusOr<std::vector<StartFile>> FilesToLoad(bool wanted);
   // For a start with appendonly no. Returns an error if there is an append-only file that may have
-  // writes which the RDB file lacks.
-  absl::Status CheckUnusedFile();
+  // writes which the RDB file lacks. `saves`: the server has save points.
+  absl::Status CheckUnusedFile(bool saves);
+  // After FilesToLoad: returns an error if those files are known to lack writes.
+  absl::Status CheckMissedWrites() const;
   // After loading: says whether the RDB file descends from the loaded append-only file, and has to
   // be loaded instead. The error is DataLoss if no power loss explains that.
   absl::StatusOr<bool> EndsBeforeSnapshot(const StartLoader& loaded);

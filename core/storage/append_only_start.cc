@@ -100,6 +100,8 @@ absl::Status AppendOnlyFile::Begin(const StartLoader* loaded) {
   // The term that the files have stated may no longer hold.
   if (loaded != nullptr && !loaded->log_term().shard.empty()) stated_term_.reset();
   has_unchecked_writes_ = loaded != nullptr && loaded->has_unchecked_writes();
+  // From now on, no power loss explains that the loaded commands are missing.
+  if (options_.protects_files && file_bytes_ != 0) SyncNow().IgnoreError();
   RemoveObsolete();
   return absl::OkStatus();
 }

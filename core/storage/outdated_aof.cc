@@ -6,6 +6,7 @@
 #include <vector>
 
 #include "absl/strings/str_cat.h"
+#include "core/base/crc64.h"
 #include "core/base/integer_text.h"
 #include "core/base/quoted_words.h"
 #include "core/base/sha.h"
@@ -64,11 +65,19 @@ absl::StatusOr<OutdatedAof::Fingerprints> OutdatedAof::TakeFingerprints() const 
 absl::StatusOr<AofMark> OutdatedAof::Extent() const {
   const absl::StatusOr<AofManifest> manifest = ReadManifest();
   if (!manifest.ok()) return manifest.status();
-  AofMark extent{.base = "-"};
+  AofMark extent;
   if (manifest->base) {
     const absl::StatusOr<std::string> head = ReadFileHead(&storage_, PathOf(manifest->base->name));
     if (!head.ok()) return head.status();
-    extent.base = TextOf(Sha1(manifest->base->name + *head));
+    extent.base_number = static_cast<uint64_t>(manifest->base->number);
+    // A small file ends in its own CRC, so all of those have the same.
+    extent.base = Crc64(0, TextOf(Sha1(*head)));
+  }
+  if (!manifest->increments.empty()) {
+    const absl::StatusOr<std::string> head =
+        ReadFileHead(&storage_, PathOf(manifest->increments[0].name));
+    if (!head.ok()) return head.status();
+    extent.first_line = Crc64(0, head->substr(0, head->find('\n') + 1));
   }
   for (const AofFile& file : manifest->increments) {
     const absl::StatusOr<uint64_t> bytes = storage_.Stat(PathOf(file.name));
@@ -84,7 +93,10 @@ absl::StatusOr<std::optional<AofMark>> OutdatedAof::MarkOfSnapshot(const AofMark
   const absl::StatusOr<std::string> head = ReadSnapshotHead(&storage_, DumpPath(options_));
   if (!head.ok()) return head.status();
   const std::optional<AofMark> mark = ReadSnapshotHeader(*head).aof_mark;
-  return mark && mark->base == extent.base ? mark : std::nullopt;
+  if (!mark || mark->base_number != extent.base_number || mark->base != extent.base)
+    return std::nullopt;
+  const bool has_lines = mark->first_line != 0 && extent.first_line != 0;
+  return has_lines && mark->first_line != extent.first_line ? std::nullopt : mark;
 }
 
 std::string OutdatedAof::Choices(WallTime now) const {
@@ -113,7 +125,7 @@ absl::StatusOr<OutdatedAof::Verdict> OutdatedAof::Judge() const {
       extent.ok() ? MarkOfSnapshot(*extent) : extent.status();
   if (!mark.ok()) return mark.status();
   if (*mark && (*mark)->ahead)
-    return extent->bytes <= (*mark)->bytes ? Verdict::kSnapshotIsNewer : Verdict::kDiverged;
+    return extent->bytes == (*mark)->bytes ? Verdict::kSnapshotIsNewer : Verdict::kDiverged;
   const absl::StatusOr<std::string> marker = ReadFileHead(&storage_, MarkerPath());
   if (!marker.ok()) return marker.status();
   if (marker->empty()) return Verdict::kCurrent;
@@ -129,18 +141,23 @@ absl::StatusOr<OutdatedAof::Verdict> OutdatedAof::Judge() const {
   if (!files.ok()) return files.status();
   if (files->aof != words[0]) return Verdict::kCurrent;
   // A snapshot that was under way at the time, or that has been restored, is different but older.
-  const bool is_newer =
-      !*mark && files->snapshot != words[1] && files->snapshot_created_s >= stopped_s;
+  // That of a full sync states no time.
+  const int64_t created_s = files->snapshot_created_s;
+  const bool is_newer = !*mark && files->snapshot != words[1] &&
+                        storage_.SizeOf(DumpPath(options_)) &&
+                        (created_s == 0 || created_s >= stopped_s);
   return is_newer ? Verdict::kSnapshotIsNewer : Verdict::kLacksWrites;
 }
 
-absl::StatusOr<bool> OutdatedAof::MayBeAheadOfSnapshot() const {
+absl::StatusOr<bool> OutdatedAof::MayBeAheadOfSnapshot(bool saves) const {
   if (!storage_.SizeOf(PathOf(ManifestName()))) return false;
   const absl::StatusOr<Verdict> verdict = Judge();
   const absl::StatusOr<AofMark> extent = verdict.ok() ? Extent() : verdict.status();
   const absl::StatusOr<AofManifest> manifest = extent.ok() ? ReadManifest() : extent.status();
   if (!manifest.ok()) return manifest.status();
-  if (*verdict != Verdict::kCurrent) return *verdict == Verdict::kDiverged;
+  if (*verdict == Verdict::kDiverged) return true;
+  if (*verdict == Verdict::kSnapshotIsNewer || (*verdict == Verdict::kLacksWrites && !saves))
+    return false;
   // Only a rewrite with appendonly no leaves no increment.
   if (manifest->increments.empty()) return false;
   const absl::StatusOr<std::optional<AofMark>> mark = MarkOfSnapshot(*extent);
@@ -171,7 +188,12 @@ absl::StatusOr<bool> OutdatedAof::IsSnapshotAhead(const AofManifest& manifest,
   const absl::StatusOr<std::string> head = ReadSnapshotHead(&storage_, DumpPath(options_));
   if (!head.ok()) return head.status();
   const SnapshotHeader snapshot = ReadSnapshotHeader(*head);
-  if (head->empty() || snapshot.is_beside_aof || snapshot.offset <= offset) return false;
+  // Such a file was restored from before a rewrite, or the snapshot is another server's.
+  const bool is_of_later_base =
+      snapshot.aof_mark &&
+      std::cmp_greater(snapshot.aof_mark->base_number, manifest.base.value_or(AofFile()).number);
+  if (head->empty() || (snapshot.is_beside_aof && !is_of_later_base) || snapshot.offset <= offset)
+    return false;
   if (!manifest.base) return true;
   // The offset of a snapshot from before the base may belong to another history.
   const absl::StatusOr<std::string> base = ReadSnapshotHead(&storage_, PathOf(manifest.base->name));
@@ -195,9 +217,9 @@ void SeparateDumpFromBase(const StorageOptions& options, Storage* storage) {
 
 // ---- What the append-only file does about it ----
 
-absl::Status AppendOnlyFile::CheckUnusedFile() {
+absl::Status AppendOnlyFile::CheckUnusedFile(bool saves) {
   if (!options_.protects_files) return absl::OkStatus();
-  const absl::StatusOr<bool> ahead = OutdatedAof(options_, &storage_).MayBeAheadOfSnapshot();
+  const absl::StatusOr<bool> ahead = OutdatedAof(options_, &storage_).MayBeAheadOfSnapshot(saves);
   if (absl::IsUnavailable(ahead.status())) return ahead.status();
   // The file may be that of another server in the same directory.
   if (!ahead.value_or(true) || !files_.Lock()) return absl::OkStatus();
@@ -233,19 +255,20 @@ absl::Status AppendOnlyFile::ChooseBetweenFiles() {
   if (!verdict.ok()) return verdict.status();
   if (*verdict == kDiverged) {
     return absl::FailedPreconditionError("the append-only file and " + DumpPath(options_) +
-                                         " each have writes that the other lacks. " +
+                                         " may each have writes that the other lacks. " +
                                          files.Choices(data_.now.wall));
-  }
-  // A cluster node compares its data with those of the other members instead.
-  if (*verdict == kLacksWrites && !data_.keys.shape().by_slot) {
-    return absl::FailedPreconditionError(
-        "the append-only file lacks the writes made while it was off, and no snapshot has them. To "
-        "load it all the same, run `rm " +
-        ShellWord(files.MarkerPath()) + "`");
   }
   lacks_ = *verdict == kCurrent ? "" : "the writes made while it was off";
   superseded_ = *verdict == kSnapshotIsNewer;
   return absl::OkStatus();
+}
+
+absl::Status AppendOnlyFile::CheckMissedWrites() const {
+  if (lacks_.empty() || superseded_) return absl::OkStatus();
+  return absl::FailedPreconditionError(
+      "the append-only file lacks the writes made while it was off, and no snapshot has them. To "
+      "load it all the same, run `rm " +
+      ShellWord(OutdatedAof(options_, &storage_).MarkerPath()) + "`");
 }
 
 absl::StatusOr<bool> AppendOnlyFile::EndsBeforeSnapshot(const StartLoader& loaded) {

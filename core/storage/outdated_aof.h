@@ -45,8 +45,9 @@ class OutdatedAof {
   absl::StatusOr<std::optional<AofMark>> MarkOfSnapshot(const AofMark& extent) const;
   // Returns a message's end: the commands that start a server from either file.
   std::string Choices(WallTime now) const;
-  // Says whether the file was in use until the last process ended, and no snapshot has its data.
-  absl::StatusOr<bool> MayBeAheadOfSnapshot() const;
+  // Says whether no snapshot is known to have the file's data. A server that `saves` no snapshots
+  // has given those up with its first missed write.
+  absl::StatusOr<bool> MayBeAheadOfSnapshot(bool saves) const;
   // Keeps the files, which are about to be obsolete, in a new directory, and returns its path.
   absl::StatusOr<std::string> Preserve(WallTime now) const;
   // For files without a marker: says whether the snapshot is beyond that replication offset.

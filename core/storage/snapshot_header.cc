@@ -5,6 +5,7 @@
 #include <vector>
 
 #include "absl/strings/str_cat.h"
+#include "core/base/crc64.h"
 #include "core/base/integer_text.h"
 #include "core/base/sha.h"
 #include "core/base/strings.h"
@@ -36,16 +37,17 @@ struct HeaderSink final : RdbSink {
 }  // namespace
 
 std::string AofMark::Text() const {
-  return absl::StrCat(base, ":", bytes, ":", synced_bytes, ahead ? ":1" : ":0");
+  const std::string text = absl::StrCat(base_number, ":", base, ":", first_line, ":", bytes, ":",
+                                        synced_bytes, ahead ? ":1:" : ":0:");
+  return absl::StrCat(text, Crc64(0, text));
 }
 
 std::optional<AofMark> AofMark::Parse(std::string_view text) {
-  const std::vector<std::string_view> words = SplitWords(text, ":");
-  if (words.size() != 4) return std::nullopt;
-  AofMark mark{.base = std::string(words[0]), .ahead = words[3] == "1"};
-  if (!ParseU64(words[1], &mark.bytes) || !ParseU64(words[2], &mark.synced_bytes))
-    return std::nullopt;
-  return mark;
+  std::vector<uint64_t> numbers;
+  for (const std::string_view word : SplitWords(text, ":")) ParseU64(word, &numbers.emplace_back());
+  if (numbers.size() != 7) return std::nullopt;
+  const AofMark mark{numbers[0], numbers[1], numbers[2], numbers[3], numbers[4], numbers[5] != 0};
+  return mark.Text() == text ? std::optional(mark) : std::nullopt;
 }
 
 absl::StatusOr<std::string> ReadFileHead(Storage* storage, const std::string& path,

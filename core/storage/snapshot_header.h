@@ -27,11 +27,15 @@ inline constexpr char kAofMarkField[] = "gossamer-aof";
 
 // An AofMark says how much of the append-only file beside it a snapshot includes.
 struct AofMark {
-  // `<base>:<bytes>:<synced bytes>:<0 or 1>`.
+  // The fields and their CRC-64, separated by colons. A mark is used before its file is verified.
   std::string Text() const;
   static std::optional<AofMark> Parse(std::string_view text);
 
-  std::string base;           // a fingerprint, which a rewrite changes
+  // These identify the file: the number and a CRC-64 of its base, and one of the first line of its
+  // first increment. Each is 0 if there is none.
+  uint64_t base_number = 0;
+  uint64_t base = 0;
+  uint64_t first_line = 0;
   uint64_t bytes = 0;         // of all increments
   uint64_t synced_bytes = 0;  // a power loss cannot have cut these
   bool ahead = false;         // the snapshot also has writes that the file has missed

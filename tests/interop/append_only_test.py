@@ -194,6 +194,58 @@ class Outdated(case.Case):
             self.assertIn("may have writes that the loaded append-only file lacks", server.log())
             self.assertTrue(os.path.exists(f"{server.directory}/dump.rdb.ahead-of-aof"))
 
+    def test_a_snapshot_from_beside_another_file_does_not_replace_this_one(self):
+        options = {**ALONE, "aof_use_rdb_preamble": "no"}
+        other, server = self.written_while_off(**options | {"save": "3600 1"}), self.fleet.ours(**options)
+        server("SET", "key", "own")
+        server.stop()
+        shutil.copy(f"{other.directory}/dump.rdb", server.directory)
+        server.start()
+        self.assertEqual(server("GET", "key"), "own")
+
+    def test_a_snapshot_is_kept_beside_a_file_from_before_a_rewrite(self):
+        server = self.fleet.ours(**{**ALONE, "save": "3600 1"})
+        directory = f"{server.directory}/appendonlydir"
+        shutil.copytree(directory, f"{directory}.old")
+        rewrite(server)
+        server("SET", "key", "later")
+        server.stop()
+        shutil.rmtree(directory)
+        os.rename(f"{directory}.old", directory)
+        server.start()
+        self.assertIn(b"later", pathlib.Path(server.directory, "dump.rdb.ahead-of-aof").read_bytes())
+
+    def test_the_snapshot_of_a_full_sync_is_later(self):
+        primary, server = self.fleet.ours(**ALONE, repl_diskless_sync_delay=0), self.fleet.ours(**ALONE)
+        primary("SET", "key", "synced")
+        server("CONFIG", "SET", "appendonly", "no")
+        server("REPLICAOF", "127.0.0.1", primary.port)
+        until(lambda: server.replication()["master_link_status"] == "up", "the sync")
+        server.stop()
+        server.start()
+        self.assertEqual(server("GET", "key"), "synced")
+
+    def test_appendonly_no_is_refused_until_a_snapshot_has_the_data(self):
+        server = self.fleet.ours(**{**ALONE, "save": "3600 1"})
+        server("SET", "key", "old")
+        server("CONFIG", "SET", "appendonly", "no")
+        server("SET", "key", "new")
+        until(lambda: glob.glob(".*.outdated", root_dir=f"{server.directory}/appendonlydir"), "the marker")
+        server.kill()
+        self.assertRaisesRegex(AssertionError, "appendonly is no", server.start, appendonly="no")
+
+    def test_a_damaged_mark_is_not_obeyed(self):
+        server = self.fleet.ours(**ALONE, rdbchecksum="no", rdbcompression="no")
+        server("SET", "key", "old")
+        server("SAVE")
+        server("SET", "key", "new")
+        server.stop()
+        path = pathlib.Path(server.directory, "dump.rdb")
+        damaged, count = re.subn(rb"(?s)(gossamer-aof.{1,2}(?:\d+:){5})0", rb"\g<1>1", path.read_bytes())
+        path.write_bytes(damaged)
+        server.start()
+        self.assertEqual((count, server("GET", "key")), (1, "new"))
+
     def choices(self, server, finding):
         """Returns the value after each of the two commands that the server prints when it refuses its files."""
         self.assertRaisesRegex(AssertionError, f"(?s)ended with 5.*{finding}", server.start, appendonly="yes")
@@ -214,14 +266,17 @@ class Outdated(case.Case):
             file.write(request("SET", "key", "other"))
         self.assertEqual(self.choices(server, "each have writes that the other lacks"), ["other", "new"])
 
-    def cut_behind_a_snapshot(self, command):
+    def cut_behind_a_snapshot(self, command, restarts=False):
         server = self.fleet.ours(**ALONE, appendfsync="no")
         server("SET", "key", "old")
         path = pathlib.Path(server.directory, "appendonlydir/appendonly.aof.1.incr.aof")
         size = path.stat().st_size
         server("SET", "key", "new")
+        if restarts:
+            server.kill()
+            server.start()
         server(command)
-        until(lambda: persistence(server)["rdb_changes_since_last_save"] == "0", "the snapshot")
+        until(lambda: os.path.exists(f"{server.directory}/dump.rdb"), "the snapshot")
         server.kill()
         os.truncate(path, size)
         return server
@@ -234,7 +289,8 @@ class Outdated(case.Case):
             server.kill()
 
     def test_a_file_that_has_lost_synced_writes_is_refused(self):
-        self.assertEqual(self.choices(self.cut_behind_a_snapshot("SAVE"), "but had"), ["old", "new"])
+        for server in (self.cut_behind_a_snapshot("SAVE"), self.cut_behind_a_snapshot("BGSAVE", restarts=True)):
+            self.assertEqual(self.choices(server, "but had"), ["old", "new"])
 
 
 class Files(case.Case):

@@ -189,6 +189,10 @@ class Explainer {
           "  It has restarted and is checking whether a replica has newer data, for at most ",
           SpanText(check.deadline - now_), " more.");
     }
+    if (check.stage == DataCheck::Stage::kAsking) {
+      return Line("  Its replica ", name_(check.chosen),
+                  " has newer data, and takes over only after CLUSTER FAILOVER FORCE.");
+    }
     Line("  Its replica ", name_(check.chosen), " has newer data, ",
          check.stage == DataCheck::Stage::kCopying ? "which it is copying."
                                                    : "and has been asked to take over.");

@@ -141,7 +141,7 @@ std::string DataCheckText(const NamedEvent& w) {
     case EventType::kDataCheckFailed:
       return StrCat("Serving data that may lack acknowledged writes: ",
                     w.event.value != 0 ? "a newer replica could be neither elected nor copied"
-                                       : "a replica has not answered in time",
+                                       : "a replica has not answered",
                     " (see runbook.md#writes-may-be-missing)");
     default:
       return "";

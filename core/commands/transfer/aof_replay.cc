@@ -156,8 +156,9 @@ void AofReplay::CountInStream(std::string_view word, std::string_view bytes) {
     if (skipped_ != bytes.size() || bytes.size() > kept_bytes) tail_.clear();
     if (bytes.size() <= kept_bytes) tail_ += bytes;
   }
-  // A SELECT at the end may be the file's own, whose annotation was never written.
-  const bool complete = !session_.transaction.open() && !IsWord(word, "select") &&
+  // Outside a batch, a SELECT at the end may be the file's own, whose annotation was never written.
+  const bool may_be_own = batches_.unchecked() && IsWord(word, "select");
+  const bool complete = !session_.transaction.open() && !may_be_own &&
                         (!word.starts_with('#') || word.starts_with(kPositionAnnotation) ||
                          word == kGetAckAnnotation);
   if (stream_position_ && complete) whole_offset_ = stream_position_->offset;

@@ -203,6 +203,14 @@ TEST(AofReplay, ASelectAtTheEndIsNotCounted) {
   EXPECT_EQ(replay.database(), DatabaseId{3});
 }
 
+TEST(AofReplay, ASelectAtTheEndOfABatchIsTheStreams) {
+  CommandRig rig;
+  AofReplay replay(&rig.data, &rig);
+  const std::string select = Encoded({"SELECT", "0"});
+  ASSERT_TRUE(replay.Feed(Batches({"#REPL:7::\r\n" + select})).ok());
+  EXPECT_EQ(replay.stream_position(), StoredPosition{7 + std::ssize(select)});
+}
+
 TEST(AofReplay, CountsTheReplicationOffsetFromTheLastAnnotation) {
   const std::string set = Encoded({"SET", "a", "1"});
   const std::string id(40, 'a');
