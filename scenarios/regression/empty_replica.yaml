@@ -19,7 +19,7 @@ seed: 1
 cluster:
   shards: 3
   replicas_per_shard: 1
-  config: {cluster-node-timeout: 2s}
+  config: {cluster-node-timeout: 2s, cluster-data-check-timeout: 15s}
 duration: 150s
 timeline:
   - {at: 20s, for: 10s, fault: host-loss, target: {node: 3}, with_disk: false}

@@ -18,7 +18,7 @@ seed: 1
 cluster:
   shards: 3
   replicas_per_shard: 2
-  config: {cluster-node-timeout: 5s}
+  config: {cluster-node-timeout: 5s, cluster-data-check-timeout: 15s}
 workload: {clients: 10, rate: 200, persistence: all, server: {repl-diskless-sync-delay: 5}}
 duration: 120s
 timeline:

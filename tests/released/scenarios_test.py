@@ -14,7 +14,8 @@ import unittest
 from releases import HERE
 
 SYNC_DELAY = ("persistence: all}", "persistence: all, server: {repl-diskless-sync-delay: 5}}")
-# Each of these misses one expectation as shipped. It has the reason that the report gives, and a replacement with which it passes.
+OLD_WAIT = ("timeout: 5s}", "timeout: 5s, cluster-data-check-timeout: 15s}")
+# Each of these misses one expectation as shipped. It has the reason that the report gives, and the replacements with which it passes.
 OUTDATED = {
     # These expect a defect that Gossamer no longer has, so a pass would be a regression.
     # A manual failover timed out although its partition ended in time.
@@ -22,6 +23,10 @@ OUTDATED = {
                                          "timeout: 5s}", "timeout: 5s, cluster-manual-failover-timeout: 3s}"),
     # A restarted primary overwrote its replica's newer data.
     "402731e/clients/quick_restart": ("client-lost-writes is 0", "timeout: 15s}", "timeout: 15s, cluster-data-check-timeout: 0s}"),
+    # A restarted primary gave up waiting for a replica that might have newer data.
+    "674ea31/regression/empty_replica": ("not ok at 74.5s", "timeout: 2s}", "timeout: 2s, cluster-data-check-timeout: 15s}"),
+    "674ea31/regression/foreign_heir": ("not covered at 120s", *OLD_WAIT),
+    "674ea31/restart/crash_with_dead_replica": ("not served at 126s", "shard: 1}", "shard: 1, config: {cluster-data-check-timeout: 15s}}"),
     # A successor that could not save its claim accepted writes, and lost them.
     "cbe9d7f/leases/forced_successor_unheard": ("client-lost-writes is 0",
                                                 "22.1s, for: 14s, fault: disk-full", "22.3s, for: 14s, fault: partition, mode: bus"),
@@ -29,7 +34,7 @@ OUTDATED = {
     # These no longer reach the situation that they test, so a pass would prove nothing.
     # Both need a replica without data, but a full sync does not wait 5 s any more.
     "402731e/operators/forced_heir": ("client-lost-writes is 0", *SYNC_DELAY),
-    "402731e/regression/foreign_heir": ("promoted happened once", *SYNC_DELAY),
+    "402731e/regression/foreign_heir": ("promoted happened once", *SYNC_DELAY, *OLD_WAIT),
     # It needs the replica that was cut off to take over, as in 0.3.0. The one with the longer log does, so the second partition would
     # separate node 2 from itself. scenarios/sync/one_shard.yaml forces the original order.
     "cbe9d7f/sync/one_shard": ("hit no node", "{role: primary}, {node: 2}", "{role: primary}, {node: 1}"),
@@ -84,15 +89,17 @@ class Scenarios(unittest.TestCase):
                 else:
                     self.assert_exit_code(0, text, "run", "--brief")
 
-    def test_outdated_scenarios_miss_only_the_stated_expectation_and_pass_with_one_edit(self):
-        for name, (reason, old, new) in OUTDATED.items():
+    def test_outdated_scenarios_miss_only_the_stated_expectation_and_pass_when_edited(self):
+        for name, (reason, *edits) in OUTDATED.items():
             with self.subTest(name):
                 text = self.released[name]
                 done = subprocess.run([program, "run", "--json", "-"], input=text, capture_output=True, text=True, check=False)
                 report = json.loads(done.stdout)
                 self.assertEqual(report["violations"], [])
                 self.assertEqual([reason in one for one in report["reasons"]], [True], report["reasons"])
-                self.assert_exit_code(0, text.replace(old, new), "run", "--brief")
+                for old, new in zip(edits[::2], edits[1::2]):
+                    text = text.replace(old, new)
+                self.assert_exit_code(0, text, "run", "--brief")
 
     def test_some_outdated_scenarios_pass_unchanged_with_the_rules_of_valkey(self):
         for name in PASS_AS_VALKEY:

@@ -167,11 +167,11 @@ bool IsAbsent(const State& s, NodeKey replica) {
 }
 
 // The list is saved, because the next process cannot tell for how long a replica had been down.
+// That process may have a timeout even if this one has none.
 void TrackAbsentReplicas(Turn& t) {
   State& s = t.s;
   std::vector<NodeName> absent;
-  if (ChecksData(s) && s.i_am_voting() && !s.options.awaits_replicas_endlessly() &&
-      !s.rules.bugs.Has(Bug::kAbsentReplicaAwaited)) {
+  if (ChecksData(s) && s.i_am_voting() && !s.rules.bugs.Has(Bug::kAbsentReplicaAwaited)) {
     s.peers.ForEachReplica(s.myself, [&](NodeKey node) {
       if (!s.peers.Has(node, flag::kPfail | flag::kFail)) return;
       const MonoMs heard = std::max(s.peers.data_received_ms(node), s.restarted);
@@ -199,7 +199,8 @@ bool IsConfirmedByReplica(const State& s) {
 // it, so the check does not either if that one has at least this node's data.
 bool IsWorthWaitingFor(Turn& t, NodeKey replica) {
   const State& s = t.s;
-  if (WasShutDown(s) || IsAbsent(s, replica)) return !s.health.safe_to_join;
+  const bool timed_out = IsAbsent(s, replica) && !s.options.awaits_replicas_endlessly();
+  if (WasShutDown(s) || timed_out) return !s.health.safe_to_join;
   const bool failing = s.peers.Has(replica, flag::kPfail | flag::kFail) ||
                        (!IsResponsive(t, replica) && LiveReports(t, replica) > 0);
   if (NewestReplica(s) != nullptr) return !failing && !s.peers.Refuses(replica);
