@@ -32,7 +32,12 @@ bool HasPlace(const Survey& survey, const Node& node) {
 bool IsSuperseded(const Survey& survey, const Node& node, const Entry& entry) {
   const Node* const successor = survey.ReplacementOf(entry);
   const Entry* const known = successor == nullptr ? nullptr : node.Find(successor->self.id);
-  return known != nullptr && !known->hostname.empty() && HasPlace(survey, *successor);
+  if (known == nullptr || known->hostname.empty()) return false;
+  // A restarted primary lets no replica sync while it waits for the former ID.
+  const bool may_be_awaited = entry.primary == node.self.id &&
+                              successor->self.primary == node.self.id && !node.has_record() &&
+                              node.Field("cluster_state") == "fail";
+  return may_be_awaited || HasPlace(survey, *successor);
 }
 
 // A pod that was taken away without being retired, as by a rollback of `replicas`. Only a job is

@@ -8,7 +8,7 @@ version: 1
 name: bound_voter_restarts
 about: A vote still binds after the voter has restarted.
 seed: 2225
-cluster: {shards: 3, replicas_per_shard: 1, config: {cluster-node-timeout: 5s, cluster-require-full-coverage: false}}
+cluster: {shards: 3, replicas_per_shard: 1, config: {cluster-node-timeout: 5s, cluster-data-check-timeout: 15s, cluster-require-full-coverage: false}}
 disk: {fsync: 200ms}
 duration: 100s
 timeline:

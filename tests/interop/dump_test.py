@@ -75,7 +75,7 @@ class DumpTest(case.Case):
         self.assertEqual(first("WAIT", 1, 0), 1)
         second.pause()
         first.kill()
-        first.start()
+        first.start(cluster_data_check_timeout=100)
         until_ok([first])
         # The log goes beyond where the replica was, which then comes back with its position.
         for i in range(100):

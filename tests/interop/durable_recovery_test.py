@@ -511,7 +511,7 @@ class EnableByRestart(fixture.PatientCase):
         primary, replica = self.pair(sync_replication="no", appendonly="yes")
         replica.kill()
         primary.stop()
-        primary.start(sync_replication="yes")
+        primary.start(sync_replication="yes", cluster_data_check_timeout=100)
         until_served(primary, "SET", "key", "new")
         primary.kill()
         primary.start(sync_replication="yes")

@@ -238,6 +238,14 @@ class Losses(Case):
         replica.start()
         self.assert_whole()
 
+    def test_a_replica_loses_its_volume_while_its_primary_crashes(self):
+        primary, replica, *_ = self.install(shards=1, appendonly="yes")
+        replica.lose_volume()
+        primary.kill()
+        primary.start()
+        self.replace(replica)
+        self.assert_whole()
+
     def test_all_primaries_lose_their_volumes(self):
         pods = self.install()
         self.replace(*pods[::2])
