@@ -43,7 +43,7 @@ gossamer_layer(node
     replication/data_check_host.cc replication/data_check_host.h
     replication/handover.cc replication/handover.h
     replication/inherited_slots.cc replication/inherited_slots.h
-    replication/primary_link.cc replication/primary_link.h replication/primary_link_dual.cc
+    replication/primary_link.cc replication/primary_link.h replication/primary_link_discard.cc replication/primary_link_dual.cc
     replication/primary_link_compression.cc
     replication/received_snapshot.cc replication/received_snapshot.h
     replication/replica_links.cc replication/replica_links.h replication/replica_snapshots.cc
