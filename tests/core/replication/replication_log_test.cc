@@ -74,7 +74,8 @@ TEST(ReplicationLogTest, HasTheChecksumAtEachOffsetAcrossIdsAndTrims) {
   for (size_t i = 0; i < 100; ++i) {
     const std::string bytes(i * 71, static_cast<char>(i));
     log.Append(bytes);
-    wanted.emplace_back(HistoryChecksum(wanted.back())).Append(bytes);
+    wanted.push_back(wanted.back());
+    wanted.back().Append(bytes);
     if (i % 10 == 0) log.Fork(std::to_string(i));
     log.Trim(i, log.end());
     ASSERT_EQ(log.CheckInvariants(), "");
